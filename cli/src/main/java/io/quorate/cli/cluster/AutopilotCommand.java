@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /** {@code quorate cluster autopilot}: switches the autopilot, and shows what it does. */
 @Command(
     name = "autopilot",
-    header = "Control the replacement of dead nodes and the balancing of replicas.",
+    header = "Control the replacement of dead nodes and the balancing of replicas and shards.",
     footer = {"  quorate cluster autopilot status", "  quorate cluster autopilot plan"})
 final class AutopilotCommand extends CommandGroup {
   @Command(
@@ -75,7 +75,7 @@ final class AutopilotCommand extends CommandGroup {
                                     move.to(),
                                     move.reason()))
                     .collect(Collectors.joining())
-                + (plan.moves().isEmpty() ? "Nothing to do: " : "After that, ")
+                + (plan.moves().isEmpty() ? "No replica needs to move: " : "After that, ")
                 + plan.end()
                 + "."
                 + (plan.moves().isEmpty()

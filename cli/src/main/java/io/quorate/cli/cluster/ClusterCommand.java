@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
       MembershipCommand.Drain.class,
       MembershipCommand.Decommission.class,
       MembershipCommand.AddGroup.class,
+      MoveCommand.OfGroup.class,
       MembershipCommand.Repair.class,
       MembershipCommand.Recover.class,
       ScrubCommand.class,

@@ -363,7 +363,7 @@ abstract class MembershipCommand extends ResultCommand {
       name = "add-group",
       header = "Add a Raft group for data.",
       description = {
-        "Tenants that are created later use it; existing keys are not moved. To dedicate it to one",
+        "Tenants that are created later use it, and others can be moved to it. To dedicate it to one",
         "tenant: quorate tenant create NAME --groups GROUP"
       },
       footer = {
@@ -392,7 +392,7 @@ abstract class MembershipCommand extends ResultCommand {
 
     @Override
     String warning() {
-      return "A group can't be deleted.";
+      return "Each of these nodes gets a replica of the new group.";
     }
 
     @Override

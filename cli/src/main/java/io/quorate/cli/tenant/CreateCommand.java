@@ -42,7 +42,7 @@ final class CreateCommand extends ResultCommand {
       names = "--shards",
       paramLabel = "N",
       description =
-          "Number of shards, a power of two (default: 16). With 1, transactions can span all keys.")
+          "Number of shards, a power of two (default: 16, which start in one group). With 1, transactions can span all keys.")
   @Nullable Integer shards;
 
   @Option(

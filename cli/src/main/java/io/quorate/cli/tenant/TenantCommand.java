@@ -4,9 +4,12 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.cluster.MoveCommand;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
+import io.quorate.client.admin.MoveRequests.ListShards;
+import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.client.admin.TenantInfo;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
 import java.util.Objects;
@@ -20,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tenant",
     header = "Manage tenants, as staff (tenant \"system\").",
-    subcommands = CreateCommand.class,
+    subcommands = {CreateCommand.class, MoveCommand.OfTenant.class},
     footer = {
       "  quorate tenant create acme --owner ann --password-file ann.password",
       "  quorate tenant list",
@@ -53,6 +56,23 @@ public final class TenantCommand extends CommandGroup {
   @Command(name = "show", header = "Show one tenant.", footer = "  quorate tenant show acme")
   void show(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
     options.print(options.admin().tenant(tenant.name), TenantCommand::describe);
+  }
+
+  @Command(
+      name = "shards",
+      header = "Show which groups have a tenant's shards.",
+      footer = "  quorate tenant shards acme")
+  void shards(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    Table<ShardRange> table =
+        Table.of(ShardRange.class)
+            .text(
+                "SHARDS",
+                range ->
+                    range.firstShard()
+                        + (range.lastShard() == range.firstShard() ? "" : "-" + range.lastShard()))
+            .text("GROUP", ShardRange::group)
+            .text("MOVED", ShardRange::movedAt);
+    options.print(table, options.admin().call(new ListShards(tenant.name)));
   }
 
   @Command(

@@ -67,6 +67,7 @@ public record AdminRoutes(
     PlanClient planner = new PlanClient(catalogs, nodes);
     MemberActions members = new MemberActions(planner, client, this::view, this::newestView);
     members.mount(routes);
+    new MoveActions(catalogs, client, this::newestView).mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
     RestoreRanges ranges = new RestoreRanges(backups, nodes);

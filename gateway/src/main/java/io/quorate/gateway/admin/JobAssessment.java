@@ -32,7 +32,8 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
 
   /** A job without the progress that only the nodes know. */
   static JobInfo info(JobRecord job) {
-    return info(job, reverting(job.getRevert()), null);
+    return info(
+        job, job.hasMove() ? MoveText.progress(job, List.of()) : reverting(job.getRevert()), null);
   }
 
   /** The progress of a running revert; null for other jobs. */
@@ -131,6 +132,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     }
     if (job.hasRevert()) {
       return info(job);
+    }
+    if (job.hasMove()) {
+      return info(job, MoveText.progress(job, observation.catalog().getJobsList()), null);
     }
     if (job.hasBackup()) {
       return info(job, copying(job), null);

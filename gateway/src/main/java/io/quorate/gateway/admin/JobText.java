@@ -15,8 +15,9 @@ final class JobText {
     } else if (job.hasRevert()) {
       return "Revert keys of " + job.getActor().getTenant();
     }
+    String description = job.hasMove() ? MoveText.description(job.getMove()) : job.getDescription();
     if (!job.getAutopilotReason().isEmpty()) {
-      return job.getDescription() + " (autopilot: " + job.getAutopilotReason() + ")";
+      return description + " (autopilot: " + job.getAutopilotReason() + ")";
     }
     String name = job.getTarget().substring(job.getTarget().indexOf('/') + 1);
     return switch (job.getKind()) {
@@ -27,8 +28,7 @@ final class JobText {
       case "member.promote" -> "Promote a learner of " + name;
       case "member.demote" -> "Demote a voter of " + name;
       case "member.repair" -> "Repair a replica of " + name;
-      default ->
-          job.getDescription().isEmpty() ? "Change the replicas of " + name : job.getDescription();
+      default -> description.isEmpty() ? "Change the replicas of " + name : description;
     };
   }
 

@@ -26,7 +26,7 @@ import java.util.Set;
 record TransferAssessment(ClusterObservation observation, List<GroupInfo> groups) {
   /** Empty if the job copies nothing, or if its size is not known. */
   Optional<JobTransfer> of(JobRecord job) {
-    return (job.hasBackup() ? ofKeys(job) : ofReplicas(job))
+    return (job.hasBackup() ? ofKeys(job) : job.hasMove() ? ofShards(job) : ofReplicas(job))
         .filter(transfer -> transfer.bytesTotal() > 0);
   }
 
@@ -90,7 +90,26 @@ record TransferAssessment(ClusterObservation observation, List<GroupInfo> groups
       left += added * group(step.getGroupId()).map(GroupInfo::sizeBytes).orElse(0L);
       members.put(step.getGroupId(), wanted);
     }
-    long total = Math.max(planned, left);
+    return atMeanRate(job, Math.max(planned, left), left);
+  }
+
+  private Optional<JobTransfer> ofShards(JobRecord job) {
+    long staged =
+        observation
+            .answers()
+            .flatMap(node -> node.getCopiesList().stream())
+            .filter(copy -> copy.getJobId() == job.getJobId() && !job.getMove().hasDecision())
+            .mapToLong(CopyProgress::getBytesDone)
+            .max()
+            .orElse(0);
+    long done = job.getMove().getMovedBytes() + staged;
+    long total = Math.max(job.getCopyBytes(), done);
+    return job.getResult().isEmpty() && job.getMove().hasCurrent()
+        ? atMeanRate(job, total, total - done)
+        : Optional.empty();
+  }
+
+  private Optional<JobTransfer> atMeanRate(JobRecord job, long total, long left) {
     long elapsedMs = observation.at().toEpochMilli() - job.getStartedAtMs();
     long rate = elapsedMs <= 0 ? 0 : (total - left) * 1_000 / elapsedMs;
     return Optional.of(

@@ -213,7 +213,11 @@ public final class Dispatcher {
           ReadBatches type = ReadBatches.ofGet(stale, withoutValue ? 0 : values.expected(tenantId));
           ReadOperation get =
               new ReadOperation.Get(tenantId, shard, table.epoch(), revision, withoutValue, key);
-          return submit(tenant.groupOf(shard), type, tenantId, get, deadlineNanos, isWanted);
+          return acrossMoves(
+              submit(tenant.groupOf(shard), type, tenantId, get, deadlineNanos, isWanted),
+              get,
+              shard,
+              deadlineNanos);
         });
   }
 
@@ -267,8 +271,41 @@ public final class Dispatcher {
         (table, tenant) -> {
           ReadOperation read = operation.apply(table.epoch());
           ReadBatches type = ReadBatches.of(read, values.expected(tenantId));
-          return submit(tenant.groupOf(shard), type, tenantId, read, deadlineNanos);
+          return acrossMoves(
+              submit(tenant.groupOf(shard), type, tenantId, read, deadlineNanos),
+              read,
+              shard,
+              deadlineNanos);
         });
+  }
+
+  private Future<ReadResult> acrossMoves(
+      Future<ReadResult> ofOwner, ReadOperation read, int shard, long deadlineNanos) {
+    if (!FormerOwnerReads.concern(read)) {
+      return ofOwner;
+    }
+    FormerOwnerReads former =
+        new FormerOwnerReads(
+            (group, past) ->
+                submit(group, ReadBatches.SCANS, read.tenantId(), past, deadlineNanos));
+    return ofOwner.compose(
+        result ->
+            route(
+                read.tenantId(),
+                (table, tenant) -> former.complete(tenant.layout(shard), read, result)));
+  }
+
+  /** Compacts a tenant's history in a group that had some of its shards; 0 stands for all of it. */
+  public Future<Outcome> compactAtFormerOwner(
+      int tenantId, TenantRoute.GroupShards former, long revision, long deadlineNanos) {
+    Operation compact =
+        new Operation.Revise(
+            tenantId,
+            former.shards()[0],
+            ReadOperation.FORMER_OWNER,
+            Operation.Revise.Action.COMPACT,
+            revision);
+    return submit(former.group(), writes, tenantId, compact, deadlineNanos);
   }
 
   /** Retries a request with a newer routing table while its route is stale. */

@@ -19,6 +19,7 @@ import io.quorate.gateway.watch.OpenWatch;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.KeyRanges;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.ChangeFilter;
@@ -223,6 +224,18 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     } else if (from != state.oldest()) {
       return openAt(watch, keys, from);
     }
+    // A former owner may still have that change with its previous values.
+    return openAt(watch, keys, from)
+        .recover(
+            failure ->
+                Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
+                    ? openAtOldest(watch, keys, state)
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<OpenWatch> openAtOldest(
+      EtcdWatch watch, WatchedKeys keys, ReadResult.TenantState state) {
+    long from = state.oldest();
     KeyRanges watched = KeyRanges.of(List.of(new KeyRange(keys.start(), keys.end())));
     return past.of(
             call.tenantId(), from, state.oldestKeys().stream().filter(watched::contains).toList())

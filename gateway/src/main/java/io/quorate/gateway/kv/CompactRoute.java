@@ -15,11 +15,15 @@ import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RevisionLimits;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * {@code POST /v1/compact}: makes a tenant's earlier revisions unreadable, and can raise its
@@ -77,6 +81,7 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
                               compact(requestKey, group, request)
                                   .onSuccess(revision -> revisions.put(group.groupId(), revision)))
                       .toList())
+              .compose(all -> compactFormerOwners(caller.tenantId(), groups, request.revision))
               .onSuccess(
                   all ->
                       journal.compacted(
@@ -86,6 +91,24 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
                   all -> exchange.json(new JsonObject().put("revisions", revisions)),
                   exchange::fail);
         });
+  }
+
+  /** Scans and watches also read the history that moves have left in other groups. */
+  private Future<?> compactFormerOwners(int tenantId, List<GroupShards> compacted, long revision) {
+    Set<String> done = new HashSet<>(compacted.stream().map(GroupShards::groupId).toList());
+    List<Future<Outcome>> replies = new ArrayList<>();
+    ShardLayout layout = plane.dispatcher().routing().table().tenant(tenantId).layout(-1);
+    while (layout.hasPrevious()) {
+      layout = layout.previous();
+      for (GroupShards former : layout.groups()) {
+        if (done.add(former.groupId())) {
+          long upTo = revision > layout.lastRevision(former.groupId()) ? 0 : revision;
+          replies.add(
+              plane.dispatcher().compactAtFormerOwner(tenantId, former, upTo, plane.deadline()));
+        }
+      }
+    }
+    return Future.all(replies);
   }
 
   /** Returns a revision from which on the tenant's keys in the group can be read. */

@@ -55,7 +55,7 @@ public final class GrpcScan {
     }
     Future.succeededFuture()
         .compose(now -> scanner.next(budget()))
-        .onComplete(this::write, failure -> call.reply().fail(Scanner.failure(failure)));
+        .onComplete(this::write, call.reply()::fail);
   }
 
   /** Returns the next chunk's budget; throws if the deadline has passed or read access is lost. */

@@ -11,6 +11,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.lease.LeaseShards;
 import io.quorate.proto.lease.MergedLease;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.Limits;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Grants, renews, revokes and reads leases. Each group of a tenant has its own record of a lease,
@@ -34,6 +36,8 @@ import java.util.function.Supplier;
  * <p>The groups need no atomic commit. A lease that was granted in some groups only expires there.
  * A lease that has expired in one group is lost: the keep-alive that detects this revokes it in the
  * others, and fails.
+ *
+ * <p>A request during which shards have moved may have missed a group, and is sent again.
  *
  * <p>On its event loop only.
  */
@@ -62,7 +66,7 @@ public final class LeaseOperations {
     }
     return Future.succeededFuture()
         .map(now -> leaseId(requestKey, grant))
-        .compose(leaseId -> grant(requestKey, leaseId, grant.ttlMs(), deadlineNanos));
+        .compose(leaseId -> grant(requestKey, leaseId, grant.ttlMs(), deadlineNanos, false));
   }
 
   /**
@@ -72,12 +76,12 @@ public final class LeaseOperations {
   public Future<Long> grantOrRenew(
       RequestKey requestKey, long ttlMs, byte[] scope, long deadlineNanos) {
     int tenantId = requestKey.tenantId();
-    RequestKey attempt = new RequestKey(tenantId, Long.toHexString(random.getAsLong()));
+    RequestKey attempt = unique(tenantId);
     return Future.succeededFuture()
         .map(now -> leaseId(requestKey, new LeaseGrant(ttlMs, 0, scope)))
         .compose(
             leaseId ->
-                grant(attempt, leaseId, ttlMs, deadlineNanos)
+                grant(attempt, leaseId, ttlMs, deadlineNanos, false)
                     .recover(
                         failure ->
                             Problems.codeOf(failure) == ErrorCode.LEASE_EXISTS
@@ -85,18 +89,84 @@ public final class LeaseOperations {
                                 : Future.failedFuture(failure)));
   }
 
-  private Future<Long> grant(RequestKey requestKey, long leaseId, long ttlMs, long deadlineNanos) {
+  private Future<Long> grant(
+      RequestKey requestKey, long leaseId, long ttlMs, long deadlineNanos, boolean isRepeated) {
+    long epoch = route(requestKey.tenantId()).epoch();
     return write(
             requestKey,
             leaseId,
             shard -> new Operation.GrantLease(requestKey.tenantId(), shard, 0, leaseId, ttlMs),
             deadlineNanos)
-        .map(
+        .compose(
             replies -> {
               requireAll(replies);
-              replies.forEach(LeaseOperations::leased);
-              return leaseId;
+              // A move may have copied this grant to a group before the request for that group
+              // arrived.
+              boolean mayBeCopied =
+                  isRepeated
+                      || (replies.size() > 1
+                          && route(requestKey.tenantId()).epoch() != epoch
+                          && replies.stream()
+                              .anyMatch(reply -> reply.result() instanceof Outcome.Leased));
+              replies.stream()
+                  .filter(reply -> !(mayBeCopied && isRefused(reply, ErrorCode.LEASE_EXISTS)))
+                  .forEach(LeaseOperations::leased);
+              return mayHaveMissedAGroup(requestKey.tenantId(), leaseId, epoch)
+                  ? grant(unique(requestKey.tenantId()), leaseId, ttlMs, deadlineNanos, true)
+                  : Future.succeededFuture(leaseId);
             });
+  }
+
+  private RequestKey unique(int tenantId) {
+    return new RequestKey(tenantId, Long.toHexString(random.getAsLong()));
+  }
+
+  private boolean mayHaveMissedAGroup(int tenantId, long leaseId, long epoch) {
+    return !LeaseIds.isOfShard(leaseId)
+        && route(tenantId).shards() > 1
+        && route(tenantId).epoch() != epoch;
+  }
+
+  /** Reads in several groups, again until all of them have responded under the same routes. */
+  private Future<List<Future<ReadResult>>> readAll(
+      long deadlineNanos, Supplier<List<Integer>> shards, IntFunction<Future<ReadResult>> read) {
+    return dispatcher.retryStale(
+        deadlineNanos,
+        () ->
+            fanOut(shards, read)
+                .map(
+                    replies -> {
+                      for (Future<ReadResult> reply : replies) {
+                        if (reply.result() instanceof ReadResult.Refused refused
+                            && refused.code() == ErrorCode.STALE_EPOCH) {
+                          throw Refusals.of(refused);
+                        }
+                      }
+                      return replies;
+                    }));
+  }
+
+  /** Renews or revokes in all groups, and returns the replies of all rounds. */
+  private Future<List<Future<Outcome>>> writeAll(
+      RequestKey requestKey,
+      long leaseId,
+      IntFunction<Operation.OfLease> operation,
+      long deadlineNanos) {
+    int tenantId = requestKey.tenantId();
+    return Future.succeededFuture()
+        .map(now -> route(tenantId).epoch())
+        .compose(
+            epoch ->
+                write(requestKey, leaseId, operation, deadlineNanos)
+                    .compose(
+                        replies ->
+                            mayHaveMissedAGroup(tenantId, leaseId, epoch)
+                                ? writeAll(unique(tenantId), leaseId, operation, deadlineNanos)
+                                    .map(
+                                        later ->
+                                            Stream.concat(replies.stream(), later.stream())
+                                                .toList())
+                                : Future.succeededFuture(replies)));
   }
 
   private long leaseId(RequestKey requestKey, LeaseGrant grant) {
@@ -111,7 +181,7 @@ public final class LeaseOperations {
    */
   public Future<Long> keepAlive(int tenantId, long leaseId, long deadlineNanos) {
     RequestKey unnamed = new RequestKey(tenantId, null);
-    return write(
+    return writeAll(
             unnamed,
             leaseId,
             shard -> new Operation.KeepLease(tenantId, shard, 0, leaseId),
@@ -135,7 +205,7 @@ public final class LeaseOperations {
    * @return the number of attached keys deleted so far
    */
   public Future<Long> revoke(RequestKey requestKey, long leaseId, long deadlineNanos) {
-    return write(
+    return writeAll(
             requestKey,
             leaseId,
             shard -> new Operation.RevokeLease(requestKey.tenantId(), shard, 0, leaseId),
@@ -165,7 +235,8 @@ public final class LeaseOperations {
    * @param keys the maximum number of attached keys to return
    */
   public Future<MergedLease> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
-    return fanOut(
+    return readAll(
+            deadlineNanos,
             () -> LeaseShards.of(route(tenantId), leaseId),
             shard ->
                 dispatcher.read(
@@ -206,7 +277,8 @@ public final class LeaseOperations {
 
   /** Lists the tenant's leases in id order. */
   Future<Page> list(int tenantId, long afterLeaseId, int limit, long deadlineNanos) {
-    return fanOut(
+    return readAll(
+            deadlineNanos,
             () -> LeaseShards.onePerGroup(route(tenantId)),
             shard ->
                 dispatcher.read(
@@ -280,8 +352,11 @@ public final class LeaseOperations {
   }
 
   private static boolean isGone(Future<Outcome> reply) {
-    return reply.result() instanceof Outcome.Refused refused
-        && refused.code() == ErrorCode.LEASE_NOT_FOUND;
+    return isRefused(reply, ErrorCode.LEASE_NOT_FOUND);
+  }
+
+  private static boolean isRefused(Future<Outcome> reply, ErrorCode code) {
+    return reply.result() instanceof Outcome.Refused refused && refused.code() == code;
   }
 
   private static Outcome.Leased leased(Future<Outcome> reply) {

@@ -26,7 +26,7 @@ import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.Queue.Standing;
 import io.quorate.proto.queue.QueueName;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
@@ -261,12 +261,12 @@ public final class Queues {
     return Future.succeededFuture(dispatcher().routing())
         .compose(
             routing -> {
-              RoutingTable table = routing.table();
-              GroupShards part = watched.parts(table).get(0);
+              ShardLayout layout = watched.layout(routing.table());
+              GroupShards part = layout.groups().get(0);
               return dispatcher()
                   .awaitChanges(
                       part.group(),
-                      watched.after(revision, part.shards(), table.epoch(), POLL_BYTES, waitMs));
+                      watched.after(revision, part.shards(), layout.epoch(), POLL_BYTES, waitMs));
             });
   }
 

@@ -5,8 +5,9 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.XxHash64;
+import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /** What the catalog records about the events in which a tenant's data can have gone back. Pure. */
@@ -36,7 +37,11 @@ public record DataLineage(TenantDirectory tenants, int tenantId) {
   }
 
   private LongStream floors() {
-    List<String> groupIds = tenants.groups(tenantId);
+    Set<String> groupIds = new HashSet<>(tenants.groups(tenantId));
+    // A move away from a recovered group must not bring back the id from before the recovery.
+    tenants
+        .routes(tenantId)
+        .forEach(route -> route.getHandoversList().forEach(move -> groupIds.add(move.getSource())));
     return tenants.view().getGroupsList().stream()
         .filter(group -> groupIds.contains(group.getGroupId()))
         .mapToLong(

@@ -19,10 +19,9 @@ public interface KeyCounter {
       long deadlineNanos = dispatcher.timer().nanoTime() + 3_000_000_000L;
       Scanner.Budget chunk = new Scanner.Budget(10_000, 1 << 20, deadlineNanos, 3_000_000_000L);
       Listing counting = new Listing(Folders.NONE, new byte[0], true);
-      return dispatcher
-          .retryStale(
-              deadlineNanos,
-              () -> {
+      return Future.succeededFuture()
+          .compose(
+              now -> {
                 Scanner scanner = Scanner.begin(dispatcher, tenantId, range, false);
                 return new KeySearch(
                         scanner, counting, chunk, dispatcher.timer()::nanoTime, () -> {})

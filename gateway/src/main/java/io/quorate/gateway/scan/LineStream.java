@@ -38,10 +38,7 @@ final class LineStream {
     access.run();
     Scanner.Budget budget =
         new Scanner.Budget(Math.min(left, CHUNK_ROWS), CHUNK_BYTES, endNanos, plane.timeoutNanos());
-    return scanner
-        .next(budget)
-        .map(this::piece)
-        .recover(failure -> Future.failedFuture(Scanner.failure(failure)));
+    return scanner.next(budget).map(this::piece);
   }
 
   private LineResponse.Piece piece(Scanner.Chunk chunk) {

@@ -7,6 +7,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.time.TimeText;
 import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
@@ -56,8 +57,18 @@ sealed interface ReadPoint {
     return new Past(timeMs, System::currentTimeMillis);
   }
 
+  /** Where the keys were at this point. */
+  default ShardLayout layout(ShardLayout current) {
+    return current;
+  }
+
   /** Given revisions, by group. */
   record AtPosition(Map<String, Long> revisions) implements ReadPoint {
+    @Override
+    public ShardLayout layout(ShardLayout current) {
+      return current.at(revisions);
+    }
+
     @Override
     public Future<Chosen> choose(
         Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos) {
@@ -107,6 +118,11 @@ sealed interface ReadPoint {
   record Past(long timeMs, LongSupplier wallClockMs) implements ReadPoint {
     /** With the spacing of the marks, this keeps the error below a second. */
     private static final long MAX_CLOCK_SKEW_MS = 750;
+
+    @Override
+    public ShardLayout layout(ShardLayout current) {
+      return current.atTime(timeMs);
+    }
 
     @Override
     public Future<Chosen> choose(

@@ -53,24 +53,28 @@ public final class RevertScans {
     ReadPoint point = ReadPoint.before(before);
     meters.requireMore(scope.getTenantId(), 1);
     ScanRange range = new ScanRange(RevertWorks.start(scope), RevertWorks.end(scope), true, false);
-    return dispatcher.retryStale(
-        nanoTime() + timeoutNanos,
-        () -> {
-          Scanner earlier = new Scanner(dispatcher, scope.getTenantId(), range, false, null, point);
-          Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
-          // In this order, no revision of the earlier state is above that of the current one.
-          return earlier
-              .next(budget(1))
-              .compose(first -> current.next(budget(1)))
-              .map(
-                  first ->
-                      scope.toBuilder()
-                          .putAllTarget(earlier.revisions())
-                          .putAllReplaced(current.revisions())
-                          .setAsOfMs(
-                              earlier.asOf().map(Instant::toEpochMilli).orElse(scope.getAsOfMs()))
-                          .build());
-        });
+    return Future.succeededFuture()
+        .compose(
+            now -> {
+              Scanner earlier =
+                  new Scanner(dispatcher, scope.getTenantId(), range, false, null, point);
+              Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
+              // In this order, no revision of the earlier state is above that of the current one.
+              return earlier
+                  .next(budget(1))
+                  .compose(first -> current.next(budget(1)))
+                  .map(
+                      first ->
+                          scope.toBuilder()
+                              .putAllTarget(earlier.revisions())
+                              .putAllReplaced(current.revisions())
+                              .setAsOfMs(
+                                  earlier
+                                      .asOf()
+                                      .map(Instant::toEpochMilli)
+                                      .orElse(scope.getAsOfMs()))
+                              .build());
+            });
   }
 
   /**

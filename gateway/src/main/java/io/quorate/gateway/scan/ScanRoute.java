@@ -165,13 +165,10 @@ public final class ScanRoute {
       enqueue(page);
       return;
     }
-    // Only the first page can restart after a shard move; later ones are pinned to revisions.
-    boolean isFirst = page.token() == null;
-    plane
-        .dispatcher()
-        .retryStale(isFirst ? page.deadlineNanos() : plane.nanoTime(), () -> read(page, reserved))
+    Future.succeededFuture()
+        .compose(now -> read(page, reserved))
         .onComplete(sent -> buffers.release(reserved))
-        .onFailure(failure -> page.exchange().fail(isFirst ? failure : Scanner.failure(failure)));
+        .onFailure(page.exchange()::fail);
   }
 
   private Future<Void> read(Page page, long reserved) {

@@ -1,16 +1,15 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.scan.Folders;
 import io.quorate.proto.scan.GroupCursor;
 import io.quorate.proto.scan.MergedScan;
 import io.quorate.proto.scan.ScanRange;
@@ -42,16 +41,23 @@ public final class Scanner {
 
   private final Dispatcher dispatcher;
   private final int tenantId;
-  private final long routeEpoch;
+  private final ScanRange range;
+  private final @Nullable PageToken token;
+  private final Folders folders;
   private final long fingerprint;
   private final boolean keysOnly;
   private final boolean stale;
-  private final MergedScan merge;
+
+  // Chosen again if a move rejects the first fetches.
+  private long routeEpoch;
+  private ShardLayout layout;
+  private MergedScan merge;
+  private boolean hasBegun;
+
   private byte @Nullable [] lastKey;
   private int emptyFetches;
   private int rounds;
-  // Null once the revisions are chosen.
-  private @Nullable ReadPoint unchosen;
+  private final @Nullable ReadPoint point;
   private @Nullable Instant asOf;
 
   /**
@@ -73,7 +79,7 @@ public final class Scanner {
    *
    * @param token where an earlier page ended, or null
    * @param point chooses the revisions of a scan without a token; null for the latest ones
-   * @throws QuorateException REVISION_COMPACTED when shards have moved since that page,
+   * @throws QuorateException REVISION_COMPACTED when the history of that page is gone,
    *     PAGE_TOKEN_INVALID
    */
   Scanner(
@@ -96,7 +102,7 @@ public final class Scanner {
       @Nullable ReadPoint point,
       Listing listing) {
     // An empty range is read only for its revisions; its bounds may be inverted.
-    ScanRange range =
+    this.range =
         requested.empty()
             ? new ScanRange(
                 requested.start(), requested.start(), requested.keysOnly(), requested.reverse())
@@ -104,26 +110,56 @@ public final class Scanner {
     if (token != null) {
       token.requireWithin(range);
     }
-    RoutingTable table = dispatcher.routing().table();
-    TenantRoute tenant = table.tenant(tenantId);
+    this.token = token;
+    this.folders = listing.folders();
     this.dispatcher = dispatcher;
     this.tenantId = tenantId;
-    this.routeEpoch = tenant.epoch();
+
     this.keysOnly = requested.keysOnly();
     this.fingerprint = fingerprint(requested, point, listing);
-    this.unchosen = token == null ? point : null;
+    this.point = token == null ? point : null;
     this.stale = stale;
-    ScanRange rest = token == null ? range : range.after(token.lastKey());
+    route();
+  }
+
+  private void route() {
+    TenantRoute tenant = dispatcher.routing().table().tenant(tenantId);
+    routeEpoch = tenant.epoch();
     // Route by the whole range: the rest may be narrower, but the token lists all its groups.
-    List<GroupShards> groups = tenant.groups(range.start(), range.end());
-    this.merge = new MergedScan(tenantId, table.epoch(), groups, rest, listing.folders());
-    if (token != null) {
-      merge.pin(groupId -> pinned(token, groupId));
-      if (token.routeEpoch() != routeEpoch || token.revisions().size() != groups.size()) {
+    layout = tenant.layout(range.start(), range.end());
+    if (token != null && token.routeEpoch() <= routeEpoch) {
+      layout = layout.at(token.revisions());
+    } else if (point != null) {
+      layout = point.layout(layout);
+    }
+    merge =
+        new MergedScan(
+            tenantId, layout, token == null ? range : range.after(token.lastKey()), folders);
+  }
+
+  /** Fixes the revisions that a token or a read point asks for. */
+  private Future<?> pin(long deadlineNanos) {
+    PageToken resumed = token;
+    if (resumed != null) {
+      if (resumed.routeEpoch() > routeEpoch) {
+        throw ErrorCode.STALE_EPOCH.error("this gateway does not know the scan's routes yet");
+      } else if (resumed.revisions().size() != layout.groups().size()) {
         throw moved();
       }
-      merge.skipFolderOf(token.lastKey());
+      merge.pin(groupId -> layout.clamp(groupId, pinned(resumed, groupId)));
+      merge.skipFolderOf(resumed.lastKey());
     }
+    return point == null
+        ? Future.succeededFuture()
+        : point
+            .choose(dispatcher, tenantId, merge.groups(), deadlineNanos)
+            .map(
+                chosen -> {
+                  merge.pin(
+                      groupId -> layout.clamp(groupId, chosen.revisionOf().applyAsLong(groupId)));
+                  asOf = chosen.asOf();
+                  return chosen;
+                });
   }
 
   /** Starts a scan at the beginning of its range; used by streams. */
@@ -147,7 +183,7 @@ public final class Scanner {
    *
    * @param token a result of {@link #pageToken}
    * @throws QuorateException PAGE_TOKEN_INVALID if it belongs to another scan, REVISION_COMPACTED
-   *     if shards have moved since
+   *     if its history is gone
    */
   public static Scanner resume(
       Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale, String token) {
@@ -155,30 +191,28 @@ public final class Scanner {
     return new Scanner(dispatcher, tenantId, range, stale, decoded, null);
   }
 
-  static QuorateException moved() {
+  private static QuorateException moved() {
     return ErrorCode.REVISION_COMPACTED.error(
         "shards have moved since this scan started; start it again without page_token");
   }
 
-  /** Maps a stale route to REVISION_COMPACTED, for a scan that has sent rows and can't restart. */
-  public static Throwable failure(Throwable failure) {
-    return Problems.codeOf(failure) == ErrorCode.STALE_EPOCH ? moved() : failure;
+  public Future<Chunk> next(Budget budget) {
+    if (hasBegun) {
+      return fetchChunk(budget);
+    }
+    long deadlineNanos = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
+    return dispatcher.retryStale(
+        deadlineNanos,
+        () -> {
+          if (hasBegun) {
+            route();
+          }
+          hasBegun = true;
+          return pin(deadlineNanos).compose(pinned -> fetchChunk(budget));
+        });
   }
 
-  public Future<Chunk> next(Budget budget) {
-    ReadPoint point = unchosen;
-    if (point != null) {
-      long deadlineNanos = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
-      return point
-          .choose(dispatcher, tenantId, merge.groups(), deadlineNanos)
-          .compose(
-              chosen -> {
-                merge.pin(chosen.revisionOf());
-                asOf = chosen.asOf();
-                unchosen = null;
-                return next(budget);
-              });
-    }
+  private Future<Chunk> fetchChunk(Budget budget) {
     Run run = new Run(budget);
     run.step();
     return run.promise.future();

@@ -4,6 +4,7 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -61,6 +62,13 @@ final class HistoryReads {
       return result;
     }
 
+    /** This response without the changes that follow a cursor's layout. */
+    Response within(WatchCursor cursor, int part) {
+      return result instanceof ReadResult.Changed changed && !cursor.layout().isCurrent()
+          ? new Response(after, cursor.bounded(part, changed))
+          : this;
+    }
+
     /** Whether the response covers the changes that follow a revision. */
     private boolean isFor(long revision) {
       return after == revision
@@ -89,9 +97,11 @@ final class HistoryReads {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Reads the changes after a revision; the response may start earlier. */
-  Future<Response> read(WatchedKeys keys, GroupShards route, long after) {
-    long epoch = dispatcher.routing().table().epoch();
+  /** Reads the changes after a position; the response may start earlier. */
+  Future<Response> read(WatchedKeys keys, WatchCursor cursor, int part) {
+    GroupShards route = cursor.layout().groups().get(part);
+    long epoch = cursor.layout().epoch();
+    long after = cursor.at().at(part);
     Source source = new Source(keys, route.groupId(), IntBuffer.wrap(route.shards()), epoch);
     Waiter waiter = new Waiter(route, after, Promise.promise());
     join(source, waiter, false);

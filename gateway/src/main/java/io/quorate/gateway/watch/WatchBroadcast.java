@@ -1,18 +1,17 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
@@ -41,6 +40,7 @@ final class WatchBroadcast {
   private static final int WAIT_SPREAD_MS = 10_000;
 
   private final WatchedKeys keys;
+  private final long epoch;
   private final Dispatcher dispatcher;
   private final Runnable whenUnused;
   private final List<Part> parts = new ArrayList<>();
@@ -75,17 +75,13 @@ final class WatchBroadcast {
    *
    * @param whenUnused runs when the last watcher has left; the broadcast has ended then
    */
-  WatchBroadcast(
-      WatchedKeys keys,
-      List<GroupShards> groups,
-      Positions at,
-      Dispatcher dispatcher,
-      Runnable whenUnused) {
+  WatchBroadcast(WatchedKeys keys, WatchCursor from, Dispatcher dispatcher, Runnable whenUnused) {
     this.keys = keys;
-    this.at = at;
+    this.at = from.at();
+    this.epoch = from.layout().epoch();
     this.dispatcher = dispatcher;
     this.whenUnused = whenUnused;
-    for (GroupShards route : groups) {
+    for (GroupShards route : from.layout().groups()) {
       parts.add(new Part(parts.size(), route));
     }
   }
@@ -134,12 +130,11 @@ final class WatchBroadcast {
     if (closed) {
       return;
     }
-    RoutingTable table = dispatcher.routing().table();
     int waitMs = MIN_WAIT_MS + dispatcher.timer().random(WAIT_SPREAD_MS);
     dispatcher
         .awaitChanges(
             part.route.group(),
-            keys.after(at.at(part.index), part.route.shards(), table.epoch(), PAGE_BYTES, waitMs))
+            keys.after(at.at(part.index), part.route.shards(), epoch, PAGE_BYTES, waitMs))
         .onComplete(result -> polled(part, result), failure -> retryLater(part));
   }
 
@@ -155,7 +150,7 @@ final class WatchBroadcast {
     return dispatcher.read(
         keys.tenantId(),
         part.route.shards()[0],
-        epoch -> new ReadOperation.EndPolls(keys.tenantId(), epoch, keys.start(), keys.end()),
+        newest -> new ReadOperation.EndPolls(keys.tenantId(), newest, keys.start(), keys.end()),
         deadlineNanos);
   }
 
@@ -170,29 +165,24 @@ final class WatchBroadcast {
     if (closed) {
       return;
     }
-    List<GroupShards> now;
+    ShardLayout now;
     try {
-      now = keys.parts(dispatcher.routing().table());
+      now = keys.layout(dispatcher.routing().table());
     } catch (QuorateException e) {
       retryLater(part);
       return;
     }
-    if (!isOf(now)) {
-      endAll();
+    if (now.epoch() != epoch) {
+      dissolve();
       return;
     }
-    part.route = now.get(part.index);
+    part.route = now.groups().get(part.index);
     poll(part);
   }
 
-  /** Whether its keys are in these shards of these groups. */
-  boolean isOf(List<GroupShards> groups) {
-    return parts.size() == groups.size()
-        && parts.stream().allMatch(part -> isSame(part.route, groups.get(part.index)));
-  }
-
-  private static boolean isSame(GroupShards one, GroupShards other) {
-    return one.groupId().equals(other.groupId()) && Arrays.equals(one.shards(), other.shards());
+  /** The routing epoch of its shards. */
+  long epoch() {
+    return epoch;
   }
 
   private void polled(Part part, ReadResult result) {
@@ -208,8 +198,7 @@ final class WatchBroadcast {
       batches.forEach(batch -> batch.add(page, bytes));
       notifyNext();
       pollMore(part);
-    } else if (result instanceof ReadResult.Refused refused
-        && refused.code() == ErrorCode.STALE_EPOCH) {
+    } else if (WatchErrors.isStale(result)) {
       dispatcher.routing().suspectStale();
       retryLater(part);
     } else {
@@ -267,11 +256,11 @@ final class WatchBroadcast {
     notifyNext();
   }
 
-  /** Ends all watches because their keys have moved to other shards or groups. */
-  void endAll() {
-    endAll(
-        ErrorCode.STALE_EPOCH.error(
-            "shards have moved; read the keys again and start a new watch"));
+  /** Ends the broadcast, but not its watches, because shards of the tenant have moved. */
+  void dissolve() {
+    closed = true;
+    whenUnused.run();
+    List.copyOf(batches).forEach(WatcherBatch::dissolve);
   }
 
   private void endAll(QuorateException why) {

@@ -10,6 +10,10 @@ import io.vertx.core.json.JsonObject;
 final class WatchErrors {
   private WatchErrors() {}
 
+  static boolean isStale(ReadResult result) {
+    return result instanceof ReadResult.Refused refused && refused.code() == ErrorCode.STALE_EPOCH;
+  }
+
   static QuorateException of(String groupId, ReadResult result) {
     if (result instanceof ReadResult.Compacted compacted) {
       // The lowest revision from which a watch can be resumed.

@@ -8,9 +8,7 @@ import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.WatchState;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
@@ -90,64 +88,16 @@ public final class WatchHub {
           ErrorCode.TOO_MANY_REQUESTS.error(
               "too many watches at this gateway; close some, or watch a prefix"));
     }
-    Opening opening = new Opening(keys, start, access, sink);
-    return dispatcher.retryStale(
-        dispatcher.timer().nanoTime() + timeoutNanos, () -> attempt(opening));
-  }
-
-  private record Opening(WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {}
-
-  /** Reads from each group, and starts the watch when all have responded. */
-  private Future<OpenWatch> attempt(Opening opening) {
-    RoutingTable table = dispatcher.routing().table();
-    List<GroupShards> groups = opening.keys().parts(table);
-    Positions from = opening.start().positions(groups);
-    List<Future<HistoryReads.Response>> reads = new ArrayList<>();
-    for (int part = 0; part < groups.size(); part++) {
-      reads.add(read(opening, groups.get(part), from.at(part), table.epoch()));
-    }
-    return Future.all(reads)
-        .compose(all -> begin(opening, groups, from, reads.stream().map(Future::result).toList()));
-  }
-
-  private Future<HistoryReads.Response> read(
-      Opening opening, GroupShards route, long after, long epoch) {
-    return opening.start() instanceof WatchStart.Now
-        ? dispatcher
-            .changes(
-                route.group(),
-                opening.keys().fromNow(route.shards(), epoch),
-                dispatcher.timer().nanoTime() + timeoutNanos)
-            .map(WatchHub::present)
-        : history.read(opening.keys(), route, after);
-  }
-
-  private Future<OpenWatch> begin(
-      Opening opening,
-      List<GroupShards> groups,
-      Positions from,
-      List<HistoryReads.Response> first) {
-    Positions at = from;
-    for (int part = 0; part < first.size(); part++) {
-      ReadResult result = first.get(part).result();
-      if (!(result instanceof ReadResult.Changed changed)) {
-        return Future.failedFuture(WatchErrors.of(groups.get(part).groupId(), result));
-      }
-      at = opening.start() instanceof WatchStart.Now ? at.with(part, changed.upTo()) : at;
-    }
-    WatchedKeys keys = opening.keys();
-    Watcher watcher =
-        new Watcher(this, keys, groups, at, opening.access(), opening.sink(), dispatcher);
-    watchers.add(watcher);
-    watchersOf.merge(keys.tenantId(), 1, Integer::sum);
-    watcher.start(first);
-    return Future.succeededFuture(watcher);
-  }
-
-  /** Wraps the first read of a watch that starts now, without history. */
-  private static HistoryReads.Response present(ReadResult result) {
-    return new HistoryReads.Response(
-        result instanceof ReadResult.Changed changed ? changed.upTo() : 0, result);
+    return new WatchOpening(keys, dispatcher, history, timeoutNanos)
+        .open(start)
+        .map(
+            opened -> {
+              Watcher watcher = new Watcher(this, keys, opened.cursor(), access, sink, dispatcher);
+              watchers.add(watcher);
+              watchersOf.merge(keys.tenantId(), 1, Integer::sum);
+              watcher.start(opened.first());
+              return watcher;
+            });
   }
 
   HistoryReads history() {
@@ -193,23 +143,29 @@ public final class WatchHub {
   /** Position of the broadcast for a watcher's keys; null without one over the same groups. */
   @Nullable Positions liveAt(Watcher watcher) {
     WatchBroadcast broadcast = broadcasts.get(watcher.keys());
-    return broadcast == null || !broadcast.isOf(watcher.groups()) ? null : broadcast.at();
+    return broadcast == null || broadcast.epoch() != watcher.cursor().layout().epoch()
+        ? null
+        : broadcast.at();
+  }
+
+  /** Whether shards of a watcher's tenant have moved since it looked them up. */
+  boolean isOutdated(Watcher watcher) {
+    TenantRoute tenant = dispatcher.routing().table().find(watcher.keys().tenantId());
+    return tenant != null && tenant.epoch() != watcher.cursor().layout().epoch();
   }
 
   /** Adds a watcher that has caught up to the broadcast of its keys, creating it if necessary. */
   WatcherBatch join(Watcher watcher) {
     WatchedKeys keys = watcher.keys();
     WatchBroadcast present = broadcasts.get(keys);
-    if (present != null && present.isOf(watcher.groups())) {
+    if (present != null && present.epoch() == watcher.cursor().layout().epoch()) {
       return present.join(watcher);
     }
     if (present != null) {
-      // Shards have moved. The old broadcast's watchers would end soon anyway.
-      present.endAll();
+      present.dissolve();
     }
     WatchBroadcast fresh =
-        new WatchBroadcast(
-            keys, watcher.groups(), watcher.position(), dispatcher, () -> broadcasts.remove(keys));
+        new WatchBroadcast(keys, watcher.cursor(), dispatcher, () -> broadcasts.remove(keys));
     broadcasts.put(keys, fresh);
     dispatcher.timer().soon(fresh::start);
     return fresh.join(watcher);

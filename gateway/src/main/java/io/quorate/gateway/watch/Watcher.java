@@ -5,8 +5,9 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import java.util.Arrays;
@@ -39,11 +40,11 @@ final class Watcher implements OpenWatch {
 
   private final WatchHub hub;
   private final WatchedKeys keys;
-  private final List<GroupShards> groups;
+  private ShardLayout layout;
   private final Runnable access;
   private final WatchSink sink;
   private final Dispatcher dispatcher;
-  private final boolean[] caughtUp;
+  private boolean[] caughtUp;
 
   /** The client's position; null while it equals the position of its batch. */
   private @Nullable Positions own;
@@ -62,19 +63,18 @@ final class Watcher implements OpenWatch {
   Watcher(
       WatchHub hub,
       WatchedKeys keys,
-      List<GroupShards> groups,
-      Positions from,
+      WatchCursor from,
       Runnable access,
       WatchSink sink,
       Dispatcher dispatcher) {
     this.hub = hub;
     this.keys = keys;
-    this.groups = groups;
-    this.own = from;
+    this.layout = from.layout();
+    this.own = from.at();
     this.access = access;
     this.sink = sink;
     this.dispatcher = dispatcher;
-    this.caughtUp = new boolean[groups.size()];
+    this.caughtUp = new boolean[from.at().count()];
     this.sentNanos = dispatcher.timer().nanoTime();
     this.checkedNanos = sentNanos;
   }
@@ -83,8 +83,33 @@ final class Watcher implements OpenWatch {
     return keys;
   }
 
-  List<GroupShards> groups() {
-    return groups;
+  WatchCursor cursor() {
+    return new WatchCursor(layout, position());
+  }
+
+  private void moveTo(WatchCursor cursor) {
+    layout = cursor.layout();
+    own = cursor.at();
+    caughtUp = new boolean[cursor.at().count()];
+  }
+
+  /** Looks up its position in the newest routing table, and continues from there. */
+  private void relocate() {
+    try {
+      moveTo(cursor().relocated(keys.layout(dispatcher.routing().table())));
+    } catch (QuorateException e) {
+      end(e);
+    }
+    resume();
+  }
+
+  /** Leaves a broadcast whose shards have moved. */
+  void rerouted() {
+    guard(
+        () -> {
+          leaveBatch();
+          relocate();
+        });
   }
 
   /** Whether it is open and not part of a broadcast. */
@@ -117,7 +142,7 @@ final class Watcher implements OpenWatch {
 
   private void begin(List<HistoryReads.Response> first) {
     sink.begin(position(), this::gone);
-    for (int part = 0; part < first.size() && !ended; part++) {
+    for (int part = 0; part < first.size() && !ended && layout.isCurrent(); part++) {
       deliver(part, first.get(part));
     }
     catchUp();
@@ -126,7 +151,7 @@ final class Watcher implements OpenWatch {
   /** Sends changes unless backpressure applies; in that case they are read again later. */
   private void deliver(int part, HistoryReads.Response response) {
     if (!(response.result() instanceof ReadResult.Changed changed)) {
-      end(WatchErrors.of(groups.get(part).groupId(), response.result()));
+      end(WatchErrors.of(position().group(part), response.result()));
       return;
     }
     if (sink.isFull() || !hub.maySend(keys.tenantId())) {
@@ -139,6 +164,9 @@ final class Watcher implements OpenWatch {
       send(page);
     }
     own = page.after();
+    if (!layout.isCurrent()) {
+      moveTo(cursor().settled());
+    }
   }
 
   /** Whether a response may have been cut at a size limit, so that more changes may follow. */
@@ -208,7 +236,9 @@ final class Watcher implements OpenWatch {
       return;
     }
     int part = nextPart();
-    if (part < 0) {
+    if (part < 0 && hub.isOutdated(this)) {
+      retryLater();
+    } else if (part < 0) {
       WatcherBatch joined = hub.join(this);
       batch = joined;
       own = position().equalTo(joined.at()) ? null : own;
@@ -224,6 +254,9 @@ final class Watcher implements OpenWatch {
   }
 
   private int nextPart() {
+    if (!layout.isCurrent()) {
+      return cursor().drainingPart();
+    }
     Positions live = hub.liveAt(this);
     Positions mine = position();
     for (int part = 0; part < caughtUp.length; part++) {
@@ -238,20 +271,28 @@ final class Watcher implements OpenWatch {
   private void read(int part) {
     waiting = true;
     hub.history()
-        .read(keys, groups.get(part), position().at(part))
+        .read(keys, cursor(), part)
         .onComplete(response -> guard(() -> received(part, response)), failure -> retryLater());
   }
 
   private void retryLater() {
-    dispatcher.timer().schedule(dispatcher.timer().backoffMs(failures++), this::resume);
+    waiting = true;
+    dispatcher
+        .timer()
+        .schedule(dispatcher.timer().backoffMs(failures++), () -> guard(this::relocate));
   }
 
   private void received(int part, HistoryReads.Response response) {
     if (ended) {
       return;
     }
+    if (WatchErrors.isStale(response.result())) {
+      dispatcher.routing().suspectStale();
+      retryLater();
+      return;
+    }
     failures = 0;
-    deliver(part, response);
+    deliver(part, response.within(cursor(), part));
     resume();
   }
 
@@ -320,13 +361,17 @@ final class Watcher implements OpenWatch {
 
   /** Removes the watcher after its client has disconnected. Idempotent. */
   void gone() {
+    leaveBatch();
+    ended = true;
+    hub.remove(this);
+  }
+
+  private void leaveBatch() {
     WatcherBatch left = batch;
     if (left != null) {
       own = position();
       batch = null;
       left.leave(this);
     }
-    ended = true;
-    hub.remove(this);
   }
 }

@@ -80,6 +80,16 @@ final class WatcherBatch {
     at = page.after();
   }
 
+  /** Delivers what is pending, and lets each watcher follow a move by itself. */
+  void dissolve() {
+    if (hasPending()) {
+      deliver();
+    }
+    for (Watcher watcher : watchers.toArray(new Watcher[0])) {
+      watcher.rerouted();
+    }
+  }
+
   void endAll(QuorateException why) {
     for (Watcher watcher : watchers.toArray(new Watcher[0])) {
       watcher.end(why);

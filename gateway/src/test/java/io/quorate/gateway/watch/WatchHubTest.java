@@ -30,9 +30,10 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
@@ -500,11 +501,13 @@ final class WatchHubTest {
   @Test
   void aFeedThatNobodyUsesKeepsNothing() {
     routing.table = Table.of("g1", "g2");
-    List<GroupShards> shares = ALL.parts(routing.table);
+    ShardLayout layout = ALL.layout(routing.table);
     Positions at = new Positions(List.of("g1", "g2"), new long[] {5, 5});
-    WatchBroadcast broadcast = new WatchBroadcast(ALL, shares, at, dispatcher, () -> {});
+    WatchBroadcast broadcast =
+        new WatchBroadcast(ALL, new WatchCursor(layout, at), dispatcher, () -> {});
     Sink sink = new Sink();
-    Watcher watcher = new Watcher(hub, ALL, shares, at, () -> {}, sink, dispatcher);
+    Watcher watcher =
+        new Watcher(hub, ALL, new WatchCursor(layout, at), () -> {}, sink, dispatcher);
     WatcherBatch batch = broadcast.join(watcher);
     broadcast.start();
     loop.run();

@@ -199,7 +199,7 @@ public interface MemberRequests {
       value = "POST /admin/v1/groups",
       summary = "Create a group",
       description =
-          "The group takes shards of tenants created later; existing shards do not move. It"
+          "The group takes shards of tenants created later, and shards that are moved to it. It"
               + " can be used within seconds.",
       status = 201)
   record CreateGroup(

@@ -53,7 +53,7 @@ public interface TenantRequests {
       value = "POST /admin/v1/tenants",
       summary = "Create a tenant",
       description =
-          "Its shards are placed in the allowed groups that have the fewest shards. It can"
+          "Its shards are placed in the groups that have the fewest shards; without `shards` and `allowed_groups`, in one group. It can"
               + " be used within about a second.",
       status = 201)
   record CreateTenant(

@@ -12,6 +12,7 @@ import io.quorate.client.admin.EtcdRequests;
 import io.quorate.client.admin.GroupRequests;
 import io.quorate.client.admin.IssuerRequests;
 import io.quorate.client.admin.MemberRequests;
+import io.quorate.client.admin.MoveRequests;
 import io.quorate.client.admin.RequiredPermission;
 import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.RoleRequests;
@@ -94,6 +95,7 @@ public record AdminAction<R>(
             GroupRequests.class,
             IssuerRequests.class,
             MemberRequests.class,
+            MoveRequests.class,
             RevertRequests.class,
             RoleRequests.class,
             SigningKeyRequests.class,

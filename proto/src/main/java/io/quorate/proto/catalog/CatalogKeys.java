@@ -60,6 +60,9 @@ public final class CatalogKeys {
   /** The latest periodic cut of the data groups. It changes up to twice a second. */
   public static final String CUT = "cut";
 
+  /** The last committed move. It sorts after {@link #CUT}, with which it is archived. */
+  public static final String LAST_MOVE = "last-move";
+
   public static final String AUDIT_SETTINGS = "audit/settings";
   public static final String AUDIT_HEADS = "audit/head/";
   public static final String AUDIT_LINES = "audit/line/";

@@ -32,10 +32,13 @@ public enum FormatLevel {
    * Definitions of tenants, conditional changes of issuers, sessions of single sign-on, and the
    * autopilot.
    */
-  SELF_SERVICE(8);
+  SELF_SERVICE(8),
+
+  /** Moves of shards between groups, and the removal of groups. */
+  MOVES(9);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = SELF_SERVICE;
+  public static final FormatLevel SUPPORTED = MOVES;
 
   private final int number;
 

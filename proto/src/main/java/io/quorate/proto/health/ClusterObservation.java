@@ -76,7 +76,7 @@ public record ClusterObservation(
 
   /** The judgement on which operators' plans and the controller's decisions are based. */
   public ObservedCluster observed() {
-    ObservedCluster.Builder cluster = ObservedCluster.newBuilder();
+    ObservedCluster.Builder cluster = ObservedCluster.newBuilder().setAtMs(at.toEpochMilli());
     for (String nodeId : Memberships.nodeIds(catalog)) {
       statusOf(nodeId)
           .ifPresent(

@@ -156,6 +156,8 @@ public final class GroupMembers {
             .setKeys(most.getKeys())
             .setSizeBytes(most.getSizeBytes())
             .setDataBytes(most.getDataBytes())
+            .setOperationsPerSecond(most.getOperationsPerSecond())
+            .addAllTenants(most.getTenantsList())
             .setLogLastIndex(most.getLogLastIndex());
     for (MemberInfo member : members()) {
       observed

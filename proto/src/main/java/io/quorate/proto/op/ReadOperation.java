@@ -2,6 +2,12 @@ package io.quorate.proto.op;
 
 /** A read of one group's data on behalf of one tenant. Arrays are not copied. */
 public sealed interface ReadOperation {
+  /**
+   * In place of an epoch, marks a read of a past revision at which the group owned the shards. The
+   * group serves it from its history, even if the shards have moved since.
+   */
+  long FORMER_OWNER = (1L << 62) + 1;
+
   int tenantId();
 
   long epoch();

@@ -41,7 +41,8 @@ public sealed interface ReadResult {
   }
 
   /**
-   * The requested changes have been compacted, at least in part.
+   * The requested changes have been compacted, at least in part. For a read of keys, it means that
+   * the revision is from before the shard moved to this group.
    *
    * @param after the requested revision
    * @param compactRevision changes after this revision can still be read

@@ -39,6 +39,11 @@ public final class Refusals {
       String detail = refused.detail().isEmpty() ? refused.code().title() : refused.detail();
       return refused.code().error(detail);
     }
+    if (result instanceof ReadResult.Compacted moved) {
+      return ErrorCode.REVISION_COMPACTED.error(
+          "revision %s is from before the keys moved to their group, whose history of them begins at %s"
+              .formatted(moved.after(), moved.compactRevision()));
+    }
     if (result instanceof ReadResult.Absent) {
       return ErrorCode.NOT_FOUND.error("there is no such key");
     }

@@ -2,6 +2,7 @@ package io.quorate.proto.routing;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
@@ -11,10 +12,14 @@ import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +102,27 @@ public final class RoutingTable {
     GroupRoute[] groupOfShard = groupsByShard(tenantId);
     long tenantEpoch =
         directory.routes(tenantId).stream().mapToLong(ShardRangeRecord::getEpoch).max().orElse(0);
-    return groupOfShard.length == 0 ? null : new TenantRoute(tenantId, tenantEpoch, groupOfShard);
+    return groupOfShard.length == 0
+        ? null
+        : new TenantRoute(tenantId, tenantEpoch, groupOfShard, pastMoves(tenantId));
+  }
+
+  /** Each route has its own copy of a handover. If one has lost the source, so has the move. */
+  private List<ShardLayout.PastMove> pastMoves(int tenantId) {
+    SortedMap<Long, ShardLayout.PastMove> byEpoch = new TreeMap<>();
+    for (ShardRangeRecord route : directory.routes(tenantId)) {
+      for (Handover handover : route.getHandoversList()) {
+        ShardLayout.PastMove known = byEpoch.get(handover.getEpoch());
+        BitSet shards = known == null ? new BitSet() : known.shards();
+        shards.set(route.getFirstShard(), route.getLastShard() + 1);
+        if (known == null || known.source() != null) {
+          byEpoch.put(
+              handover.getEpoch(),
+              new ShardLayout.PastMove(handover, groups.get(handover.getSource()), shards));
+        }
+      }
+    }
+    return List.copyOf(byEpoch.values());
   }
 
   /** Whether all nodes can take consistent cuts and find the revision of a past time. */

@@ -6,6 +6,7 @@ import io.quorate.proto.key.Shards;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public final class TenantRoute {
   private final long epoch;
   private final @Nullable GroupRoute[] groupOfShard;
   private final List<GroupShards> groups;
+  private final List<ShardLayout.PastMove> moves;
 
   /**
    * The tenant's shards in one group.
@@ -33,7 +35,12 @@ public final class TenantRoute {
    * @param epoch the newest epoch among the tenant's shard ranges
    * @param groupOfShard indexed by shard; null where the catalog names no group
    */
-  TenantRoute(int tenantId, long epoch, @Nullable GroupRoute[] groupOfShard) {
+  TenantRoute(
+      int tenantId,
+      long epoch,
+      @Nullable GroupRoute[] groupOfShard,
+      List<ShardLayout.PastMove> moves) {
+    this.moves = moves;
     this.tenantId = tenantId;
     this.epoch = epoch;
     this.groupOfShard = groupOfShard;
@@ -81,9 +88,38 @@ public final class TenantRoute {
    *
    * @param end exclusive; empty: no end
    */
-  public List<GroupShards> groups(byte[] start, byte[] end) {
-    int shard = Shards.shardOfRange(start, end, groupOfShard.length);
-    return shard < 0 ? groups() : List.of(new GroupShards(groupOf(shard), new int[] {shard}));
+  public ShardLayout layout(byte[] start, byte[] end) {
+    return layout(Shards.shardOfRange(start, end, groupOfShard.length));
+  }
+
+  /** The current layout of one shard, or of all for a negative number. */
+  public ShardLayout layout(int shard) {
+    List<ShardLayout.PastMove> relevant =
+        shard < 0 || moves.isEmpty()
+            ? moves
+            : moves.stream().filter(move -> move.shards().get(shard)).toList();
+    return new ShardLayout(this, shard, relevant, relevant.size());
+  }
+
+  public boolean hasMoved() {
+    return !moves.isEmpty();
+  }
+
+  /** The groups of one shard, or of all, before their last moves. */
+  List<GroupShards> groupsBefore(int shard, List<ShardLayout.PastMove> last) {
+    if (shard >= 0) {
+      GroupRoute owner =
+          last.isEmpty() ? groupOf(shard) : Objects.requireNonNull(last.get(0).source());
+      return List.of(new GroupShards(owner, new int[] {shard}));
+    } else if (last.isEmpty()) {
+      return groups();
+    }
+    @Nullable GroupRoute[] owners = groupOfShard.clone();
+    for (int i = last.size() - 1; i >= 0; i--) {
+      ShardLayout.PastMove move = last.get(i);
+      move.shards().stream().forEach(moved -> owners[moved] = move.source());
+    }
+    return byGroup(owners);
   }
 
   private QuorateException unrouted(int shard) {

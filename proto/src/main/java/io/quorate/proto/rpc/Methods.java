@@ -26,6 +26,8 @@ import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.PlanReply;
@@ -113,6 +115,7 @@ public final class Methods {
   private static final ServiceName USAGE = ServiceName.create("quorate.internal.v1.Usage");
   private static final ServiceName RATES = ServiceName.create("quorate.internal.v1.Rates");
   private static final ServiceName CUTS = ServiceName.create("quorate.internal.v1.Cuts");
+  private static final ServiceName MOVES = ServiceName.create("quorate.internal.v1.Moves");
   private static final ServiceName HEALTH = ServiceName.create("grpc.health.v1.Health");
   private static final ServiceName NODE = ServiceName.create("quorate.internal.v1.Node");
 
@@ -192,6 +195,9 @@ public final class Methods {
       protobuf(RATES, "Share", ShareRequest.parser(), ShareReply.parser());
   public static final Method<TrafficRequest, TrafficReply> RATES_TRAFFIC =
       protobuf(RATES, "Traffic", TrafficRequest.parser(), TrafficReply.parser());
+
+  public static final Method<MoveCall, MoveReply> MOVES_CALL =
+      protobuf(MOVES, "Call", MoveCall.parser(), MoveReply.parser());
 
   public static final Method<TakeCutRequest, Cut> CUTS_TAKE =
       protobuf(CUTS, "Take", TakeCutRequest.parser(), Cut.parser());

@@ -1,5 +1,6 @@
 package io.quorate.proto.scan;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
@@ -20,11 +21,12 @@ public final class GroupCursor {
   private static final int ROWS_AFTER_SKIP = 4;
 
   private final int tenantId;
-  private final long epoch;
+  private long epoch;
   private final GroupShards part;
   private ScanRange rest;
   private long revision;
   private boolean pinned;
+  private boolean hasFetched;
   private boolean more;
   private List<Entry> rows = List.of();
   private int next;
@@ -122,12 +124,21 @@ public final class GroupCursor {
    * @throws QuorateException if the group rejected the read
    */
   public void fetched(ReadResult result) {
+    if (hasFetched
+        && epoch != ReadOperation.FORMER_OWNER
+        && result instanceof ReadResult.Refused refused
+        && refused.code() == ErrorCode.STALE_EPOCH) {
+      // The first page has shown that the group had the shards at this revision.
+      epoch = ReadOperation.FORMER_OWNER;
+      return;
+    }
     ReadResult.Page page = Refusals.expect(ReadResult.Page.class, result);
     if (pinned && page.revision() != revision) {
       throw new IllegalStateException(
           "requested revision " + revision + " of " + group() + ", got " + page.revision());
     }
     pinned = true;
+    hasFetched = true;
     revision = page.revision();
     rows = page.entries();
     next = 0;

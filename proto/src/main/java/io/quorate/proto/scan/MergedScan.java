@@ -3,7 +3,7 @@ package io.quorate.proto.scan;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.ShardLayout;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,22 +21,14 @@ public final class MergedScan {
   private final Folders folders;
 
   /**
-   * Creates a scan before the first row of the range.
-   *
-   * @param epoch of the routing table that the groups came from
-   */
-  public MergedScan(int tenantId, long epoch, List<GroupShards> groups, ScanRange range) {
-    this(tenantId, epoch, groups, range, Folders.NONE);
-  }
-
-  /**
    * Creates a scan that returns only the first row of each folder. With folders, it must ascend.
    */
-  public MergedScan(
-      int tenantId, long epoch, List<GroupShards> groups, ScanRange range, Folders folders) {
+  public MergedScan(int tenantId, ShardLayout layout, ScanRange range, Folders folders) {
     this.folders = folders;
     this.cursors =
-        groups.stream().map(group -> new GroupCursor(tenantId, epoch, group, range)).toList();
+        layout.groups().stream()
+            .map(group -> new GroupCursor(tenantId, layout.epoch(), group, range))
+            .toList();
     this.reverse = range.reverse();
   }
 

@@ -65,6 +65,14 @@ public record Positions(List<String> groups, long[] revisions) {
         groups, new TreeMap<>(revisions).values().stream().mapToLong(Long::longValue).toArray());
   }
 
+  public Map<String, Long> byGroup() {
+    Map<String, Long> byGroup = new HashMap<>();
+    for (int part = 0; part < revisions.length; part++) {
+      byGroup.put(groups.get(part), revisions[part]);
+    }
+    return byGroup;
+  }
+
   public int count() {
     return revisions.length;
   }

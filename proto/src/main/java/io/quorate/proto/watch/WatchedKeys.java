@@ -4,9 +4,8 @@ import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.ShardLayout;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The target of a watch: a tenant's key or range, and a filter on its changes. Equal targets share
@@ -24,8 +23,8 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
   }
 
   /** Returns the groups and shards that may hold these keys. */
-  public List<GroupShards> parts(RoutingTable table) {
-    return table.tenant(tenantId).groups(start, end);
+  public ShardLayout layout(RoutingTable table) {
+    return table.tenant(tenantId).layout(start, end);
   }
 
   public ReadOperation.Changes after(

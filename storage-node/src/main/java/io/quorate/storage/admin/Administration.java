@@ -139,6 +139,9 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setJob(LostHistory.raiseRevisions(change.getRaiseRevisions(), catalog));
       case REVERT -> answer.setJob(Reverts.begin(change.getRevert(), catalog));
       case APPLY_TENANT -> answer.setApplied(new TenantReconciliation(change, catalog, this).run());
+      case MOVE_TENANT -> answer.setJob(TenantMoves.begin(change.getMoveTenant(), catalog));
+      case REMOVE_GROUP -> answer.setJob(GroupRemoval.begin(change.getRemoveGroup(), catalog));
+      case CLAIM_SHARDS -> TenantMoves.claim(change.getClaimShards(), catalog);
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();

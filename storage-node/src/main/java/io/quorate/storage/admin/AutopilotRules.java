@@ -24,10 +24,7 @@ final class AutopilotRules {
    */
   static void beforeMembersChange(ChangeMembersRequest request, CatalogTransaction catalog) {
     if (!request.getAutopilotReason().isEmpty()) {
-      catalog.detail("autopilot", request.getAutopilotReason());
-      if (!catalog.cluster().getAutopilot()) {
-        throw AdminErrors.conflict("the autopilot was turned off meanwhile");
-      }
+      requireOn(request.getAutopilotReason(), catalog);
       return;
     }
     Map<String, List<String>> members = new HashMap<>();
@@ -53,6 +50,18 @@ final class AutopilotRules {
       if (isDrained != node.getDrained()) {
         catalog.put(
             CatalogKeys.node(node.getNodeId()), node.toBuilder().setDrained(isDrained).build());
+      }
+    }
+  }
+
+  /**
+   * Checks and audits a change by the autopilot. An empty reason stands for an operator's change.
+   */
+  static void requireOn(String reason, CatalogTransaction catalog) {
+    if (!reason.isEmpty()) {
+      catalog.detail("autopilot", reason);
+      if (!catalog.cluster().getAutopilot()) {
+        throw AdminErrors.conflict("the autopilot was turned off meanwhile");
       }
     }
   }

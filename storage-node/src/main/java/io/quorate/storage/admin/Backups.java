@@ -19,6 +19,8 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.backup.BackupId;
 import java.util.List;
@@ -92,7 +94,7 @@ final class Backups {
             .setBackupId(BackupId.of(name, catalog.nowMs(), clusterId, jobId, cut))
             .addGroups(CatalogKeys.GROUP);
     cut.ifPresent(work::setCut);
-    if (work.hasCut() && !work.getGroupsList().stream().allMatch(work.getCut()::containsGroups)) {
+    if (work.hasCut() && !isCovered(work, catalog)) {
       throw ErrorCode.UNAVAILABLE.error("the catalog changed while the backup began; retry");
     }
     return work;
@@ -121,6 +123,23 @@ final class Backups {
                 .setPrefix(request.getPrefix()));
     catalog.detail("saved", job.getBackup().getBackupId());
     return begin(job, catalog);
+  }
+
+  /** Whether the cut has all groups, each after the arrival of its shards. */
+  private static boolean isCovered(BackupWork.Builder work, CatalogTransaction catalog) {
+    Cut cut = work.getCut();
+    TenantDirectory placement = catalog.placement();
+    List<ShardRangeRecord> routes =
+        work.getTenant().getShards() == 0
+            ? placement.view().getRoutesList()
+            : placement.routes(work.getTenant().getTenantId());
+    return work.getGroupsList().stream().allMatch(cut::containsGroups)
+        && routes.stream()
+            .filter(route -> cut.containsGroups(route.getGroupId()))
+            .allMatch(
+                route ->
+                    cut.getGroupsOrThrow(route.getGroupId()).getRevision()
+                        >= MoveWorks.lastHandover(route).getTargetRevision());
   }
 
   /** Also logs the action in the tenant's own audit log, subject to its audit rate limit. */

@@ -11,7 +11,6 @@ import io.quorate.proto.error.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -81,7 +80,8 @@ final class CatalogRestore {
         shardsByGroup.merge(
             one.getGroupId(), one.getFirstShard() - one.getLastShard() - 1, Integer::sum);
       }
-      TenantCreation.place(restored, Set.of(), shardsByGroup, catalog);
+      TenantCreation.place(
+          restored, catalog.dataGroupIds(), restored.getShards(), shardsByGroup, catalog);
     }
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.catalog.CatalogRecord;
@@ -146,6 +147,10 @@ final class CatalogTransaction {
 
   List<GroupRecord> groups() {
     return list(CatalogKeys.GROUPS, GroupCreation.MAX_GROUPS, GroupRecord.parser());
+  }
+
+  GroupChoice groupChoice(TenantDirectory placement) {
+    return new GroupChoice(placement, groups(), Jobs.running(this));
   }
 
   /** All groups but {@code meta}. */

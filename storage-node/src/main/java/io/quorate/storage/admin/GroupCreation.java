@@ -7,10 +7,11 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Creates a data group in a running cluster. Its voters bootstrap its Raft log themselves, as in a
- * new cluster. Existing tenants are not rebalanced. Pure.
+ * new cluster. Pure.
  */
 final class GroupCreation {
   static final int MAX_GROUPS = 1_000;
@@ -19,12 +20,15 @@ final class GroupCreation {
 
   static GroupRecord apply(CreateGroupRequest request, CatalogTransaction catalog) {
     catalog.describe("group.create", "group");
+    AutopilotRules.requireOn(request.getAutopilotReason(), catalog);
     List<GroupRecord> groups = catalog.groups();
     if (groups.size() >= MAX_GROUPS) {
       throw conflict("the cluster has reached its limit of " + MAX_GROUPS + " groups");
     }
     int number = groups.size(); // the count includes meta, which has no number
-    while (catalog.getBytes(CatalogKeys.group("g" + number)).isPresent()) {
+    Set<String> removed = Set.copyOf(catalog.cluster().getRemovedGroupsList());
+    while (removed.contains("g" + number)
+        || catalog.getBytes(CatalogKeys.group("g" + number)).isPresent()) {
       number++;
     }
     String groupId = "g" + number;

@@ -83,7 +83,10 @@ final class Jobs {
             + job.getStepsCount()
             + job.getRestartsCount()
             + job.getRevert().getGroupsCount();
-    if (job.getRaising() || left + BackupWorks.current(job).getGroupsCount() > 0) {
+    if (job.getRaising()
+        || job.getMove().hasCurrent()
+        || job.getMove().getEmptiedAtMs() != 0
+        || left + BackupWorks.current(job).getGroupsCount() > 0) {
       JobRecord next = job.build();
       catalog.put(running, next);
       return next;
@@ -106,6 +109,7 @@ final class Jobs {
       case RESTARTED -> NodeRestarts.restarted(request.getRestarted(), job);
       case BACKUP -> Backups.advance(request.getBackup(), job, catalog);
       case REVERT -> Reverts.advance(request.getRevert(), job, catalog);
+      case MOVE -> TenantMoves.advance(request.getMove(), job, catalog);
       case RAISED -> job.clearRaising();
       case EVENT_NOT_SET -> throw Administration.unknownChange();
     }
@@ -164,6 +168,7 @@ final class Jobs {
     MemberChanges.turnBack(job, catalog);
     Backups.abandon(job, catalog);
     Reverts.abandon(job, catalog);
+    TenantMoves.abandon(job);
     return save(job, catalog);
   }
 }

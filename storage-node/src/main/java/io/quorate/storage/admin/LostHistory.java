@@ -144,6 +144,7 @@ final class LostHistory {
       put(next, catalog);
     }
     MemberChanges.cancelRecoveries(catalog);
+    TenantMoves.catalogWentBack(catalog);
     ClusterRecord cluster = catalog.cluster();
     long nowMs = Math.max(catalog.nowMs(), cluster.getRecoveredAtMs() + 1);
     catalog.put(CatalogKeys.CLUSTER, cluster.toBuilder().setRecoveredAtMs(nowMs).build());

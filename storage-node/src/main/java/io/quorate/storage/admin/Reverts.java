@@ -7,11 +7,14 @@ import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.Shards;
 import io.quorate.proto.watch.Positions;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +46,7 @@ final class Reverts {
           "the keys of a suspended or deleted tenant can't be reverted");
     }
     Backups.requireNoJob(tenant, true, catalog);
+    requireUnmoved(scope, tenant, catalog);
     List<JobRecord> own = running(tenant, catalog);
     for (JobRecord job : own) {
       RevertScope other = job.getRevert().getScope();
@@ -67,6 +71,26 @@ final class Reverts {
     job.getRevertBuilder().setScope(scope).addAllGroups(groups(scope));
     audit(job, "begun", catalog);
     return Jobs.save(job, catalog);
+  }
+
+  /** Each group reverts from its own history. */
+  private static void requireUnmoved(
+      RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
+    int shard =
+        Shards.shardOfRange(RevertWorks.start(scope), RevertWorks.end(scope), tenant.getShards());
+    for (ShardRangeRecord route : catalog.placement().routes(tenant.getTenantId())) {
+      boolean isReverted =
+          shard < 0 || (shard >= route.getFirstShard() && shard <= route.getLastShard());
+      if (isReverted
+          && scope.getTargetOrDefault(route.getGroupId(), 0)
+              < MoveWorks.lastHandover(route).getTargetRevision()) {
+        throw conflict(
+            "the keys moved to group %s at %s, and a revert can't reach back across a move; read the earlier values with `quorate kv scan --before`, or restore the keys to that time with `quorate restore`"
+                .formatted(
+                    route.getGroupId(),
+                    Instant.ofEpochMilli(MoveWorks.lastHandover(route).getAtMs())));
+      }
+    }
   }
 
   private static RevertScope request(RevertScope scope) {

@@ -10,13 +10,14 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.Shards;
 import io.quorate.storage.controller.placement.Placement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -66,7 +67,19 @@ final class TenantCreation {
     TenantRecord made =
         TenantUpdate.applied(tenant.build(), request.getSettings(), clusterWindowMs);
     catalog.put(made);
-    place(made, others.reservedGroups(), new HashMap<>(others.shardsByGroup()), catalog);
+    // Once shards can move, a tenant starts in one group, where scans, watches and leases cost
+    // least.
+    boolean isSmall =
+        request.getShards() == 0
+            && made.getAllowedGroupsCount() == 0
+            && catalog.cluster().getFormatLevel() >= FormatLevel.MOVES.number();
+    GroupChoice choice = catalog.groupChoice(others);
+    place(
+        made,
+        made.getAllowedGroupsCount() == 0 ? choice.shared() : choice.staying(),
+        isSmall ? 1 : shards,
+        new HashMap<>(others.shardsByGroup()),
+        catalog);
     if (request.hasOwner()) {
       owner(made, request.getOwner(), catalog);
     }
@@ -82,13 +95,14 @@ final class TenantCreation {
   /** Writes a tenant's routes, and counts its shards in {@code shardsByGroup}. */
   static void place(
       TenantRecord tenant,
-      Set<String> reserved,
+      List<String> groups,
+      int maxGroups,
       Map<String, Integer> shardsByGroup,
       CatalogTransaction catalog) {
-    List<String> groups = catalog.dataGroupIds();
 
     long epoch = CatalogNumbers.nextEpoch(catalog);
-    for (ShardRangeRecord route : Placement.place(tenant, groups, reserved, shardsByGroup, epoch)) {
+    for (ShardRangeRecord route :
+        Placement.place(tenant, groups, maxGroups, shardsByGroup, epoch)) {
       shardsByGroup.merge(
           route.getGroupId(), route.getLastShard() - route.getFirstShard() + 1, Integer::sum);
       catalog.put(CatalogKeys.route(route.getTenantId(), route.getFirstShard()), route);

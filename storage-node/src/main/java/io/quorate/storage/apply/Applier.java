@@ -1,5 +1,6 @@
 package io.quorate.storage.apply;
 
+import io.quorate.internal.v1.MoveStatus;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ final class Applier {
   private final KeyWriter writer;
   private final DeduplicationTable requests;
   private final LeaseTable leases;
+  private final MoveTable moves;
+  private final LeaseHandover movedLeases;
   private final TenantRemoval removal;
   private final TimeMarkWriter marks;
   private final TenantRevisions tenants;
@@ -65,10 +69,12 @@ final class Applier {
     this.writer = new KeyWriter(store, usage, changed.andThen(tenants::changed));
     this.requests = new DeduplicationTable(store, writer);
     this.leases = new LeaseTable(store, writer);
+    this.moves = writer.moves();
+    this.movedLeases = new LeaseHandover(store, writer, leases);
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.marks = new TimeMarkWriter(writer);
     this.holds = HistoryHolds.read(store);
-    this.ownership = OwnershipRecords.read(store);
+    this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
     Position position = store.position();
     this.appliedIndex = position.appliedIndex();
     this.appliedTerm = position.appliedTerm();
@@ -149,6 +155,9 @@ final class Applier {
     for (Command command : entry.commands()) {
       results.add(apply(command));
       tenants.endCommand(writer, revision);
+      if (moves.endCommand(writer, revision)) {
+        ownership = ownership.withMoves(moves.written());
+      }
     }
     if (requests.hasAdded()) {
       requests.write(index, stampMs, ++revision);
@@ -166,9 +175,10 @@ final class Applier {
       case EXPIRE -> expire((Command.Expire) command);
       case REMOVE_TENANT -> remove((Command.RemoveTenant) command);
       case ASSIGN_SHARDS -> assign((Command.AssignShards) command);
+      case MOVE -> move((Command.Move) command);
       case RAISE_REVISION -> raise((Command.RaiseRevision) command);
       case COMPACT -> {
-        long wanted = holds.limit(((Command.Compact) command).revision());
+        long wanted = moves.limit(any -> true, holds.limit(((Command.Compact) command).revision()));
         compactRevision = Math.max(compactRevision, Math.min(wanted, revision));
         yield CommandResult.DONE;
       }
@@ -186,7 +196,7 @@ final class Applier {
     if (invalid != null) {
       return new Outcome.Refused(invalid);
     }
-    if (!ownership.owns(operation.tenantId(), operation.shard(), operation.epoch())) {
+    if (!ownership.accepts(operation)) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
     return apply(operation, false);
@@ -396,12 +406,20 @@ final class Applier {
     long upToMs = Math.min(expire.upToMs(), stampMs);
     long next = revision + 1;
     List<byte[]> due = writer.expirations().due(upToMs, expire.limit());
-    due.forEach(storeKey -> writer.delete(storeKey, next));
+    int deleted = 0;
+    for (byte[] storeKey : due) {
+      if (moves.mayExpire(storeKey)) {
+        writer.delete(storeKey, next);
+        deleted++;
+      } else {
+        writer.expirations().park(storeKey, next);
+      }
+    }
     LeaseTable.Ended ended = leases.expire(upToMs, expire.limit(), next);
     if (!due.isEmpty() || ended.leases() > 0) {
       revision = next;
     }
-    return new CommandResult.Expired(due.size() + ended.keys(), ended.leases());
+    return new CommandResult.Expired(deleted + ended.keys(), ended.leases());
   }
 
   private CommandResult updateCatalog(Command.CatalogUpdate update) {
@@ -433,6 +451,7 @@ final class Applier {
     if (ownership.removal(remove.tenantId()) != Ownership.Removal.DONE) {
       revision++;
       tenants.remove(writer, remove.tenantId(), revision);
+      removeMove(remove.tenantId());
       ownership = removal.step(remove.tenantId(), remove.limit(), ownership, revision);
     }
     return new CommandResult.Removed(
@@ -441,7 +460,10 @@ final class Applier {
 
   private CommandResult compact(Command.CompactKeyspace compact) {
     byte[] storeKey = CompactRevisions.recordKey(compact.keyspace());
-    long wanted = holds.limit(compact.keyspace(), Math.min(compact.revision(), revision));
+    long wanted =
+        moves.limit(
+            keyspace -> keyspace == compact.keyspace(),
+            holds.limit(compact.keyspace(), Math.min(compact.revision(), revision)));
     if (wanted > compactRevision(compact.keyspace())) {
       writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
     }
@@ -455,7 +477,7 @@ final class Applier {
 
   private CommandResult raise(Command.RaiseRevision raise) {
     if (raise.floor() > revision) {
-      boolean hasLeases = leases.firstMs() != ExpirationIndex.NEVER;
+      boolean hasLeases = leases.count() > 0;
       boolean isDoubtful = raise.certainUpTo() < revision;
       revision =
           hasLeases || isDoubtful ? new KeyRenumbering(store, writer).apply(raise) : raise.floor();
@@ -469,22 +491,37 @@ final class Applier {
   }
 
   private CommandResult assign(Command.AssignShards assign) {
-    long next = revision + 1;
-    for (int shard = assign.firstShard(); shard <= assign.lastShard(); shard++) {
-      if (ownership.isChangedBy(assign, shard)) {
-        byte[] storeKey = OwnershipRecords.key(assign.tenantId(), shard);
-        byte[] value = OwnershipRecords.value(assign.epoch(), assign.owned());
-        writer.put(storeKey, value, next);
-        revision = next;
-      }
-    }
-    if (revision == next) {
-      ownership = ownership.with(assign);
+    // Only the decision of their move assigns shards that are hidden.
+    if (IntStream.rangeClosed(assign.firstShard(), assign.lastShard())
+        .noneMatch(shard -> ownership.hides(assign.tenantId(), shard))) {
+      OwnershipRecords.write(writer, ownership, assign, revision + 1)
+          .ifPresent(
+              changed -> {
+                ownership = changed;
+                revision++;
+              });
     }
     return CommandResult.DONE;
   }
 
+  private CommandResult move(Command.Move move) {
+    MoveRun run = new MoveRun(movedLeases, requests, tenants, ownership, position());
+    MoveStatus status = run.apply(move.step());
+    ownership = run.ownership();
+    revision = run.revision();
+    return new CommandResult.Moved(status);
+  }
+
+  private void removeMove(int tenantId) {
+    boolean isUndecided = moves.of(tenantId).isUndecided();
+    moves.remove(writer, tenantId, revision);
+    ownership = ownership.withMoves(moves.written());
+    if (isUndecided) {
+      leases.resume(tenantId, movedLeases.unchanged(tenantId, revision), revision);
+    }
+  }
+
   private static long modRevision(@Nullable Version version) {
-    return version == null ? 0 : version.modRevision();
+    return version == null ? 0 : version.visibleRevision();
   }
 }

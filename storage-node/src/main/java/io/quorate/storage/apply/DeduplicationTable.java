@@ -119,12 +119,35 @@ final class DeduplicationTable {
     if (fresh != null) {
       return fresh;
     }
-    Tenant tenant = tenants.get(tenantId);
-    return tenant == null ? null : ids.find(requestId, bits -> find(tenant, bits, requestId));
+    return ids.find(
+        requestId,
+        bits -> {
+          AppliedRequest own = find(tenants.get(tenantId), bits, requestId);
+          return own != null ? own : find(tenants.get(importedOf(tenantId)), bits, requestId);
+        });
+  }
+
+  /**
+   * The id under which a tenant's requests from other groups are stored. They have their own share
+   * of the capacity, so that a move does not evict the tenant's newer requests.
+   */
+  static int importedOf(int tenantId) {
+    return tenantId | Integer.MIN_VALUE;
+  }
+
+  /** Adds a request that another group has applied, unless the table has it. */
+  void addImported(int tenantId, AppliedRequest request) {
+    if (find(tenantId, request.requestId()) == null) {
+      add(importedOf(tenantId), request);
+    }
   }
 
   /** Searches a tenant's rows of the log entries whose index has these low 32 bits. */
-  private @Nullable AppliedRequest find(Tenant tenant, int indexBits, RequestId requestId) {
+  private @Nullable AppliedRequest find(
+      @Nullable Tenant tenant, int indexBits, RequestId requestId) {
+    if (tenant == null) {
+      return null;
+    }
     long last = tenant.newest.key().index();
     for (long index = last - Integer.toUnsignedLong((int) last - indexBits);
         index >= tenant.oldest.key().index();
@@ -154,9 +177,12 @@ final class DeduplicationTable {
 
   /** Adds a request that {@link #find} did not find. */
   void add(int tenantId, RequestId requestId, long fingerprint, Outcome outcome) {
-    AppliedRequest request = AppliedRequest.of(requestId, fingerprint, outcome);
+    add(tenantId, AppliedRequest.of(requestId, fingerprint, outcome));
+  }
+
+  private void add(int tenantId, AppliedRequest request) {
     added.computeIfAbsent(tenantId, id -> new ArrayList<>()).add(request);
-    addedById.put(requestId, request);
+    addedById.put(request.requestId(), request);
   }
 
   /** Whether the entry added requests, so that {@link #write} is to be called. */

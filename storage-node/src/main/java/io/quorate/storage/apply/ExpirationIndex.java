@@ -8,6 +8,7 @@ import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * key has that expiration. The engine keeps the nodes of removed rows in its tree, and iterating
  * over them costs time. So the time of the first row is cached, and the search for the next one
  * starts there. On the apply thread.
+ *
+ * <p>A key that becomes due while a move keeps it from expiring is <i>parked</i>: its row gets the
+ * time {@link #NEVER}, so that it does not block the rows after it.
  *
  * <pre>
  * key   = expiresAtMs:i64 tenant:i32 shard:u16 key    (of tenant 0, shard {@link StoreKeys#EXPIRATIONS})
@@ -50,13 +54,10 @@ final class ExpirationIndex {
     long is = after == null ? 0 : after.expiresAtMs();
     if (was != is) {
       if (was != 0) {
-        writer.delete(row(was, storeKey), revision);
-        isStale |= was == firstMs;
+        remove(storeKey, was, revision);
       }
       if (is != 0) {
-        writer.put(row(is, storeKey), VALUE, revision);
-        isStale &= is > firstMs;
-        firstMs = Math.min(firstMs, is);
+        add(storeKey, is, revision);
       }
     }
     long wasOf = before == null ? 0 : before.leaseId();
@@ -71,6 +72,49 @@ final class ExpirationIndex {
         writer.put(LeaseRow.keyRow(tenantId, isOf, place), LeaseRow.KEY_ROW_VALUE, revision);
       }
     }
+  }
+
+  private void add(byte[] storeKey, long atMs, long revision) {
+    writer.put(row(atMs, storeKey), VALUE, revision);
+    isStale &= atMs > firstMs;
+    firstMs = Math.min(firstMs, atMs);
+  }
+
+  private void remove(byte[] storeKey, long atMs, long revision) {
+    byte[] row = row(atMs, storeKey);
+    Version indexed = writer.present(row);
+    if (indexed == null) {
+      writer.delete(row(NEVER, storeKey), revision);
+    } else {
+      writer.delete(row, indexed, revision);
+      isStale |= atMs == firstMs;
+    }
+  }
+
+  void park(byte[] storeKey, long revision) {
+    remove(storeKey, expiryOf(storeKey), revision);
+    writer.put(row(NEVER, storeKey), VALUE, revision);
+  }
+
+  /** Lets parked keys of a tenant's owned shards expire, and returns how many. */
+  int unpark(int tenantId, int limit, long revision) {
+    List<byte[]> rows =
+        writer.moves().visibleRows(tenantId, row(NEVER, StoreKeys.of(tenantId)), limit);
+    for (byte[] row : rows) {
+      byte[] storeKey = storeKeyOf(row);
+      writer.delete(row, revision);
+      add(storeKey, expiryOf(storeKey), revision);
+    }
+    return rows.size();
+  }
+
+  private long expiryOf(byte[] storeKey) {
+    return Objects.requireNonNull(writer.present(storeKey), "an indexed key is absent")
+        .expiresAtMs();
+  }
+
+  private static byte[] storeKeyOf(byte[] row) {
+    return Arrays.copyOfRange(row, StoreKeys.PREFIX_BYTES + TIME_BYTES, row.length);
   }
 
   /** The next expiration time, {@link #NEVER} when there is none. */
@@ -88,8 +132,7 @@ final class ExpirationIndex {
     List<byte[]> keys = new ArrayList<>();
     if (firstMs() <= upToMs) {
       for (KeyVersion row : store.latest(row(firstMs, NOTHING), row(upToMs + 1, NOTHING), limit)) {
-        byte[] name = row.key();
-        keys.add(Arrays.copyOfRange(name, StoreKeys.PREFIX_BYTES + TIME_BYTES, name.length));
+        keys.add(storeKeyOf(row.key()));
       }
     }
     return keys;

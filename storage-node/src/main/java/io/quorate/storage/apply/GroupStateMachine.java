@@ -1,8 +1,11 @@
 package io.quorate.storage.apply;
 
+import io.quorate.internal.v1.MoveCommand;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
+import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.EntryCodec;
 import io.quorate.storage.command.LogEntry;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,7 +157,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   /** A tenant's storage usage in this group, as of the last applied entry. */
   public Usage usage(int tenantId) {
-    return published.handle().usage().of(tenantId);
+    Published now = published;
+    return now.ownership().move(tenantId).counted(now.handle().usage().of(tenantId));
   }
 
   /** The revision to which a tenant has last raised this replica since it was opened; 0 if none. */
@@ -187,7 +192,17 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   /** The {@link #usage} of every tenant that has keys in this group. */
   public SortedMap<Integer, Usage> usageByTenant() {
-    return published.handle().usage().byTenant();
+    Published now = published;
+    SortedMap<Integer, Usage> stored = now.handle().usage().byTenant();
+    List<MoveState> moves = now.ownership().unfinishedMoves();
+    if (moves.isEmpty()) {
+      return stored;
+    }
+    SortedMap<Integer, Usage> counted = new TreeMap<>(stored);
+    moves.forEach(
+        move -> counted.computeIfPresent(move.tenantId(), (id, all) -> move.counted(all)));
+    counted.values().removeIf(usage -> usage.keys() == 0);
+    return counted;
   }
 
   /**
@@ -252,16 +267,32 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
     if (proposal == null) {
       LogEntry entry = EntryCodec.read(run.entry());
-      operations += entry.commands().size();
+      announce(entry);
       applier.apply(entry, run.index(), run.term());
     } else if (proposal instanceof AppliedProposal own) {
       // Registered before it is applied, so that a failure while applying reaches it.
       List<CommandResult> results = new ArrayList<>(own.entry().commands().size());
       answers.add(new Answer(own, results));
-      operations += own.entry().commands().size();
+      announce(own.entry());
       results.addAll(applier.apply(own.entry(), run.index(), run.term()));
     } else {
       throw new IllegalStateException("a proposal of " + proposal.getClass());
+    }
+  }
+
+  private void announce(LogEntry entry) {
+    operations += entry.commands().size();
+    for (Command command : entry.commands()) {
+      if (command instanceof Command.Move move) {
+        MoveCommand step = move.step();
+        operations += step.hasClean() ? Limits.MAX_DELETE_STEP : step.getStage().getKeysCount();
+        if (step.hasFreeze()
+            || step.getStage().getLast()
+            || step.hasResolveSource()
+            || step.hasResolveTarget()) {
+          listener.rerouted(step.getMove().getTenantId());
+        }
+      }
     }
   }
 

@@ -18,6 +18,7 @@ final class KeyWriter {
   private final Consumer<byte[]> changed;
   private final StateChecksum hash = new StateChecksum();
   private final ExpirationIndex expirations;
+  private final MoveTable moves;
   private long keys;
   private long checksum;
 
@@ -25,12 +26,13 @@ final class KeyWriter {
    * Writes to a store.
    *
    * @param usage the tenants' storage usage in the store
-   * @param changed called for each key of a tenant that is written or deleted
+   * @param changed called for each key of an owned shard that is written or deleted
    */
   KeyWriter(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
     this.store = store;
     this.usage = usage;
     this.changed = changed;
+    this.moves = new MoveTable(store);
     this.expirations = new ExpirationIndex(store, this);
     this.keys = store.position().keys();
     this.checksum = store.position().checksum();
@@ -52,6 +54,10 @@ final class KeyWriter {
   @Nullable Version present(byte[] storeKey) {
     Version latest = store.latest(storeKey);
     return latest == null || latest.isDeleted() ? null : latest;
+  }
+
+  MoveTable moves() {
+    return moves;
   }
 
   ExpirationIndex expirations() {
@@ -146,7 +152,10 @@ final class KeyWriter {
   private void notifyListener(byte[] storeKey, @Nullable Version previous, @Nullable Version next) {
     if (!StoreKeys.isOwn(storeKey)) {
       usage.changed(storeKey, previous, next);
-      changed.accept(storeKey);
+      moves.changed(storeKey, previous, next);
+      if (!moves.hides(storeKey)) {
+        changed.accept(storeKey);
+      }
     }
   }
 }

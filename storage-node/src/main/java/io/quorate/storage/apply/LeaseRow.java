@@ -5,7 +5,9 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.LeaseKey;
+import io.quorate.storage.mvcc.MvccStore;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The stored form of a lease. The lease and each key attached to it have one row each:
@@ -85,6 +87,11 @@ public record LeaseRow(
     byte[] place = StoreKeys.of(tenantId, after.shard(), after.key());
     byte[] behind = Arrays.copyOf(place, place.length + 1);
     return keyRow(tenantId, leaseId, StoreKeys.withoutTenant(behind));
+  }
+
+  /** The rows of this lease's keys, without those that a move stages or deletes. */
+  public List<MvccStore.KeyRange> keyRows(Ownership ownership) {
+    return ownership.move(tenantId).visibleRows(keyRows(tenantId, leaseId));
   }
 
   static byte[] keyRows(int tenantId, long leaseId) {

@@ -8,11 +8,12 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.mvcc.MvccStore;
-import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,10 @@ final class LeaseTable {
   /** By tenant; read by any thread. */
   private final Map<Integer, Integer> counts = new ConcurrentHashMap<>();
 
-  /** Leases by expiration time; ending leases come first, since they are already due. */
+  /**
+   * Leases by expiration time; ending leases come first, since they are already due. It lacks the
+   * leases of paused tenants.
+   */
   private final TreeSet<LeaseRow> byExpiry =
       new TreeSet<>(
           Comparator.comparingLong(LeaseTable::expiryOf)
@@ -178,15 +182,49 @@ final class LeaseTable {
     return ended.size();
   }
 
+  /** A tenant's leases by id. */
+  SortedMap<Long, LeaseRow> of(int tenantId) {
+    SortedMap<Long, LeaseRow> found = new TreeMap<>();
+    StoreKeys.forEach(
+        store,
+        LeaseRow.storeKey(tenantId, 0),
+        LeaseRow.endOf(tenantId),
+        row -> {
+          LeaseRow lease = LeaseRow.read(row.key(), row.version().value());
+          found.put(lease.leaseId(), lease);
+        });
+    return found;
+  }
+
+  /** Stops the expiry of a tenant's leases. */
+  void pause(int tenantId) {
+    of(tenantId).values().forEach(byExpiry::remove);
+  }
+
+  /** Replaces the leases of a tenant that is no longer paused. It deletes no keys. */
+  void resume(int tenantId, SortedMap<Long, LeaseRow> wanted, long revision) {
+    of(tenantId).values().stream()
+        .filter(lease -> !wanted.containsKey(lease.leaseId()))
+        .forEach(lease -> remove(lease, revision));
+    for (LeaseRow lease : wanted.values()) {
+      if (lease.equals(leases.get(Name.of(lease)))) {
+        byExpiry.add(lease);
+      } else {
+        write(lease, revision);
+      }
+    }
+  }
+
   /** Deletes one step of the lease's keys, and the lease itself with the last of them. */
   private int end(LeaseRow lease, long revision) {
     byte[] start = LeaseRow.keyRows(lease.tenantId(), lease.leaseId());
-    byte[] end = LeaseRow.endOfKeyRows(lease.tenantId(), lease.leaseId());
+
     // Fetch one row more than the limit, to detect whether any remain.
-    List<KeyVersion> rows = store.latest(start, end, Limits.MAX_DELETE_STEP + 1);
+    List<byte[]> rows =
+        writer.moves().visibleRows(lease.tenantId(), start, Limits.MAX_DELETE_STEP + 1);
     int count = Math.min(rows.size(), Limits.MAX_DELETE_STEP);
-    for (KeyVersion row : rows.subList(0, count)) {
-      LeaseKey key = LeaseRow.keyOf(row.key());
+    for (byte[] row : rows.subList(0, count)) {
+      LeaseKey key = LeaseRow.keyOf(row);
       writer.delete(StoreKeys.of(lease.tenantId(), key.shard(), key.key()), revision);
     }
     if (rows.size() == count) {
@@ -212,7 +250,9 @@ final class LeaseTable {
     } else {
       byExpiry.remove(before);
     }
-    byExpiry.add(lease);
+    if (!writer.moves().of(lease.tenantId()).isPaused()) {
+      byExpiry.add(lease);
+    }
   }
 
   private void remove(LeaseRow lease, long revision) {

@@ -1,16 +1,21 @@
 package io.quorate.storage.apply;
 
+import io.quorate.internal.v1.ShardInventory;
 import io.quorate.proto.catalog.SharedMap;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.command.Command.AssignShards;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Which shards the group owns, and since which routing epoch. Immutable: changes are rare, and
  * every operation looks it up, on any thread.
  */
-public record Ownership(Map<Integer, long[]> epochs) {
+public final class Ownership {
   /** Progress of a tenant's removal from the group. A removal is irreversible. */
   public enum Removal {
     NONE,
@@ -24,11 +29,118 @@ public record Ownership(Map<Integer, long[]> epochs) {
   private static final long[] REMOVED = {};
 
   // Per tenant and shard: 0 never assigned, n owned since epoch n, -n released at epoch n.
+  private final Map<Integer, long[]> epochs;
+  private final Map<Integer, MoveState> moves;
 
-  /** Whether the group owns the shard, and already owned it at {@code epoch}. */
+  Ownership(Map<Integer, long[]> epochs, Map<Integer, MoveState> moves) {
+    this.epochs = epochs;
+    this.moves = moves;
+  }
+
+  /**
+   * Whether the group serves a request for the shard that was routed at {@code epoch}. It does not
+   * while a move pauses the tenant, or if shards of the tenant have come or gone since.
+   */
   public boolean owns(int tenantId, int shard, long epoch) {
     long since = epochOf(tenantId, shard);
-    return since > 0 && epoch >= since;
+    MoveState move = move(tenantId);
+    return since > 0 && epoch >= since && epoch >= move.fence().minEpoch() && !move.isPaused();
+  }
+
+  /**
+   * Whether the group serves a read of the shard, as its owner or from the history of its time as
+   * the owner.
+   */
+  public boolean serves(ReadOperation read, int shard) {
+    return read.epoch() == ReadOperation.FORMER_OWNER
+        ? epochOf(read.tenantId(), shard) != 0
+        : owns(read.tenantId(), shard, read.epoch());
+  }
+
+  /**
+   * The epoch since which the group has the shard, even if it is paused; 0 if it does not have it.
+   */
+  public long since(int tenantId, int shard) {
+    return Math.max(0, epochOf(tenantId, shard));
+  }
+
+  /** Whether the group applies a write. A former owner still compacts the history that it has. */
+  boolean accepts(Operation write) {
+    boolean isOfHistory =
+        write.epoch() == ReadOperation.FORMER_OWNER
+            && write instanceof Operation.Revise revise
+            && revise.action() == Operation.Revise.Action.COMPACT;
+    return isOfHistory
+        ? epochOf(write.tenantId(), write.shard()) != 0
+        : owns(write.tenantId(), write.shard(), write.epoch());
+  }
+
+  /** Whether any move of the tenant has begun in this group. */
+  public boolean hasMoved(int tenantId) {
+    return moves.containsKey(tenantId);
+  }
+
+  /** Whether an unfinished move stages or deletes the shard's rows. */
+  public boolean hides(int tenantId, int shard) {
+    return move(tenantId).hides(shard);
+  }
+
+  /**
+   * The revision before which one of some shards was in another group; 0 if none was moved here.
+   */
+  public long adoptedAt(int tenantId, int... shards) {
+    MoveState.Fence fence = move(tenantId).fence();
+    long revision = 0;
+    for (int shard : shards) {
+      revision = Math.max(revision, fence.adoptedAt(shard));
+    }
+    return revision;
+  }
+
+  /** Lists the owned and the released shards, and the unfinished moves. */
+  public ShardInventory inventory() {
+    ShardInventory.Builder inventory = ShardInventory.newBuilder();
+    new TreeMap<>(epochs)
+        .forEach(
+            (tenantId, shards) -> {
+              int first = 0;
+              for (int end = 1; end <= shards.length; end++) {
+                if (end == shards.length || shards[end] != shards[first]) {
+                  if (shards[first] != 0) {
+                    inventory
+                        .addOwnedBuilder()
+                        .setTenantId(tenantId)
+                        .setFirstShard(first)
+                        .setLastShard(end - 1)
+                        .setEpoch(Math.abs(shards[first]))
+                        .setReleased(shards[first] < 0)
+                        .setAdoptedRevision(adoptedAt(tenantId, first));
+                  }
+                  first = end;
+                }
+              }
+            });
+    unfinishedMoves().forEach(move -> inventory.addMoves(move.status()));
+    return inventory.build();
+  }
+
+  List<MoveState> unfinishedMoves() {
+    return moves.values().stream().filter(move -> !move.isDone()).toList();
+  }
+
+  MoveState move(int tenantId) {
+    MoveState move = moves.isEmpty() ? null : moves.get(tenantId);
+    return move == null ? MoveState.NONE : move;
+  }
+
+  /** The shards of a tenant that the group has. */
+  IntStream shards(int tenantId) {
+    return IntStream.range(0, epochs.getOrDefault(tenantId, REMOVED).length)
+        .filter(shard -> epochOf(tenantId, shard) > 0);
+  }
+
+  Ownership withMoves(Map<Integer, MoveState> others) {
+    return new Ownership(epochs, others);
   }
 
   /** Whether the assignment has a newer epoch than the shard, and the tenant is not removed. */
@@ -61,7 +173,7 @@ public record Ownership(Map<Integer, long[]> epochs) {
   }
 
   private Ownership replace(int tenantId, long[] shards) {
-    return new Ownership(SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)));
+    return new Ownership(SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)), moves);
   }
 
   /** The element of {@link #epochs} for a shard after that assignment. */

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The stored form of shard ownership, one record per shard under the internal tenant 0:
@@ -46,7 +47,20 @@ final class OwnershipRecords {
     return new ByteWriter(2).u8(1).u8(done ? 1 : 0).toByteArray();
   }
 
-  /** Loads the ownership from a store's records; on the apply thread. */
+  /** Writes an assignment, and returns the new ownership; empty if it changes no shard. */
+  static Optional<Ownership> write(
+      KeyWriter writer, Ownership before, AssignShards assign, long revision) {
+    boolean hasChanged = false;
+    for (int shard = assign.firstShard(); shard <= assign.lastShard(); shard++) {
+      if (before.isChangedBy(assign, shard)) {
+        writer.put(key(assign.tenantId(), shard), value(assign.epoch(), assign.owned()), revision);
+        hasChanged = true;
+      }
+    }
+    return hasChanged ? Optional.of(before.with(assign)) : Optional.empty();
+  }
+
+  /** Loads the ownership from a store's records, without the moves; on the apply thread. */
   static Ownership read(MvccStore store) {
     // Descending, so that a tenant's highest shard comes first and sizes its array.
     Deque<KeyVersion> records = new ArrayDeque<>();
@@ -74,6 +88,6 @@ final class OwnershipRecords {
       key.end();
       value.end();
     }
-    return new Ownership(epochs);
+    return new Ownership(epochs, Map.of());
   }
 }

@@ -43,8 +43,7 @@ public record RevisionHistory(StateView view, int tenantId, TenantRevision recor
   }
 
   /** The tenant's record as of its last change whose history is compacted, if that is known. */
-  public Optional<TenantRevision> beforeHistory() {
-    long oldest = view.compactRevision(tenantId);
+  public Optional<TenantRevision> beforeHistory(long oldest) {
     TenantRevision then = TenantRevision.at(view, tenantId, recordedFrom(oldest));
     return Optional.of(then).filter(found -> found.isTracked() && found.lastChange() <= oldest);
   }

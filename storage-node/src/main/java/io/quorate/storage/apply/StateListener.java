@@ -7,6 +7,9 @@ public interface StateListener {
   /** A tenant's key was written or deleted; the change is published with the current batch. */
   default void changed(byte[] storeKey) {}
 
+  /** The current batch may pause a tenant or change its shards. */
+  default void rerouted(int tenantId) {}
+
   /** Everything up to this position is visible to readers now. */
   default void published(Position position) {}
 

@@ -1,5 +1,7 @@
 package io.quorate.storage.apply;
 
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.mvcc.CompactRevisions;
 import io.quorate.storage.mvcc.HistoryUsage;
 import io.quorate.storage.mvcc.Keyspaces;
@@ -74,6 +76,15 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
   /** The oldest revision at which the store has a tenant's keys; it may be newer than this view. */
   public long compactRevision(int tenantId) {
     return compactRevisions().of(Keyspaces.ofTenant(tenantId));
+  }
+
+  /** As {@link #compactRevision}, but not before a move brought one of a read's shards here. */
+  public long oldestRevision(ReadOperation read) {
+    long adoptedAt =
+        read.epoch() == ReadOperation.FORMER_OWNER
+            ? 0
+            : ownership.adoptedAt(read.tenantId(), ReadRoutes.shards(read));
+    return Math.max(adoptedAt, compactRevision(read.tenantId()));
   }
 
   @Override

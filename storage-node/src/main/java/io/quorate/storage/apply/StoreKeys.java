@@ -20,7 +20,8 @@ import java.util.function.Consumer;
  * transactions (the catalog, in group {@code meta}), shard 1 one record per shard that the group
  * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases,
  * shard 5 the keys that are attached to leases, shard 6 the time mark, shard 7 the {@link
- * io.quorate.storage.mvcc.CompactRevisions} of tenants, and shard 8 their {@link TenantRevision}.
+ * io.quorate.storage.mvcc.CompactRevisions} of tenants, shard 8 their {@link TenantRevision}, shard
+ * 9 their {@link MoveState}, and shard 10 the leases that a move has staged.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;
@@ -34,6 +35,8 @@ public final class StoreKeys {
   static final int LEASE_KEYS = 5;
   static final int TIME_MARK = 6;
   static final int TENANT_REVISIONS = 8;
+  static final int MOVES = 9;
+  static final int STAGED_LEASES = 10;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -108,6 +111,15 @@ public final class StoreKeys {
 
   public static int tenantOf(byte[] storeKey) {
     return (int) INT.get(storeKey, 0);
+  }
+
+  public static int shardOf(byte[] storeKey) {
+    return Short.toUnsignedInt((short) SHORT.get(storeKey, Integer.BYTES));
+  }
+
+  /** The key, or the prefix of the keys, of a tenant's internal records of one kind. */
+  static byte[] ownOfTenant(int kind, int tenantId) {
+    return of(OWN_TENANT, kind, of(tenantId));
   }
 
   /** The store key without its tenant: shard and key. */

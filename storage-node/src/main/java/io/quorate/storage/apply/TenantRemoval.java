@@ -27,7 +27,9 @@ record TenantRemoval(
     int left = limit - deleteAll(StoreKeys.of(tenantId), limit, revision);
     left -= leases.endAll(tenantId, left, revision);
     left -= requests.removeTenant(tenantId, left, revision);
-    boolean isDone = left > 0 && !requests.has(tenantId);
+    int imported = DeduplicationTable.importedOf(tenantId);
+    left -= requests.removeTenant(imported, left, revision);
+    boolean isDone = left > 0 && !requests.has(tenantId) && !requests.has(imported);
     writer.put(
         OwnershipRecords.removalKey(tenantId), OwnershipRecords.removalValue(isDone), revision);
     return ownership.without(tenantId, isDone);

@@ -119,6 +119,32 @@ final class TenantRevisions {
             });
   }
 
+  void noteRaise(long revision) {
+    lastRaise = revision;
+  }
+
+  /** Takes over the record of the group that a tenant comes from. */
+  void adopt(KeyWriter writer, int tenantId, TenantRevision record, long revision) {
+    if (!record.equals(TenantRevision.NONE) || records.containsKey(tenantId)) {
+      write(writer, tenantId, record, revision);
+    }
+  }
+
+  /**
+   * Notes that a tracked tenant's rows are dropped, so that no later revision stands for an earlier
+   * one.
+   */
+  void release(KeyWriter writer, int tenantId, long revision) {
+    TenantRevision before = of(tenantId);
+    if (before.isTracked()) {
+      write(
+          writer,
+          tenantId,
+          new TenantRevision(revision, before.compactRevision(), 0, null),
+          revision);
+    }
+  }
+
   /** Deletes the record of a tenant that is being removed. */
   void remove(KeyWriter writer, int tenantId, long revision) {
     if (records.remove(tenantId) != null) {

@@ -47,7 +47,7 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
     return switch (field) {
       case VERSION -> version.version();
       case CREATE_REVISION -> version.createRevision();
-      case MOD_REVISION -> version.modRevision();
+      case MOD_REVISION -> version.visibleRevision();
       case LEASE -> version.leaseId();
     };
   }

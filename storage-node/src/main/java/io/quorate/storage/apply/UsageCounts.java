@@ -69,7 +69,7 @@ final class UsageCounts {
     }
   }
 
-  private static long bytes(byte[] storeKey, @Nullable Version version) {
+  static long bytes(byte[] storeKey, @Nullable Version version) {
     return version == null ? 0 : storeKey.length - StoreKeys.PREFIX_BYTES + version.value().length;
   }
 

@@ -48,6 +48,7 @@ final class ArchiveWriter {
   private volatile @Nullable HistoryPoint archived;
   private volatile long gapAtMs;
   private volatile long rivalAtMs;
+  private volatile List<String> removedGroups = List.of();
 
   ArchiveWriter(
       ChangeArchive archive,
@@ -75,6 +76,11 @@ final class ArchiveWriter {
   /** When another copy of the cluster last wrote to this archive; 0 if none was seen. */
   long rivalAtMs() {
     return rivalAtMs;
+  }
+
+  /** Names removed groups, whose archives have no writer that would prune them. */
+  void alsoPrune(List<String> groupIds) {
+    removedGroups = groupIds;
   }
 
   /** Writes the changes since the last segment, if there are any. */
@@ -214,7 +220,13 @@ final class ArchiveWriter {
             .mapToLong(id -> id.earliestMs() - ChangeArchive.CLOCK_SLACK_MS)
             .min()
             .orElse(0);
-    if (archive.deleteBefore(Math.max(oldestMs, nowMs - KEPT_MS))) {
+    long beforeMs = Math.max(oldestMs, nowMs - KEPT_MS);
+    boolean hasMore = archive.deleteBefore(beforeMs);
+    for (String groupId : removedGroups) {
+      hasMore |=
+          new ChangeArchive(archive.store(), archive.clusterId(), groupId).deleteBefore(beforeMs);
+    }
+    if (hasMore) {
       prunedMs = 0;
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.storage.backup;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.error.ErrorCode;
@@ -34,6 +35,9 @@ final class ArchivedChanges {
 
   private long markMs;
 
+  /** The changes up to this revision were passed on by earlier calls. */
+  private long passedRevision;
+
   private record Removal(long revision, long atMs) {}
 
   ArchivedChanges(BackupStore store, BackupInfo backup, BackupInfo.Part part) throws IOException {
@@ -52,6 +56,16 @@ final class ArchivedChanges {
     chain = SegmentChain.after(archive, start, markMs);
   }
 
+  /** The changes of a group that the backup lacks, from a move to that group on. */
+  ArchivedChanges(BackupStore store, BackupInfo backup, ArchivedMove first) throws IOException {
+    archive = new ChangeArchive(store, backup.clusterId(), first.getMove().getTarget());
+    savedRevision = first.getDecision().getTargetRevision();
+    markMs = first.getAtMs();
+    legacy = new LegacyArchive.Continuation(List.of(), savedRevision, markMs, false, false);
+    start = Segment.point(savedRevision, first.getDecision().getTargetHistoryId());
+    chain = SegmentChain.after(archive, start, Instant.parse(backup.createdAt()).toEpochMilli());
+  }
+
   SegmentChain chain() {
     return chain;
   }
@@ -67,8 +81,8 @@ final class ArchivedChanges {
   }
 
   /**
-   * Passes the changes of tenants' keys up to a point to the sink, in order. The purge of a deleted
-   * tenant is left out, so that its last state is restored.
+   * Passes the changes of tenants' keys up to a point to the sink, in order. A later call continues
+   * from there. The purge of a deleted tenant is left out, so that its last state is restored.
    *
    * @param cancelled checked for each change
    * @throws QuorateException ARCHIVE_INCOMPLETE, before any change is passed on
@@ -82,16 +96,22 @@ final class ArchivedChanges {
           BackupStore.throwIfCancelled(cancelled);
           accept(revision, row, sink);
         };
-    new LegacyArchive(archive).forEachChange(legacy.files(), savedRevision, last, changes);
-    for (Segment segment : path) {
-      archive.read(
-          segment,
-          (revision, row) -> {
-            if (revision > start.getRevision() && revision <= last) {
-              changes.accept(revision, row);
-            }
-          });
+    if (passedRevision == 0) {
+      new LegacyArchive(archive).forEachChange(legacy.files(), savedRevision, last, changes);
     }
+    long after = Math.max(passedRevision, start.getRevision());
+    for (Segment segment : path) {
+      if (segment.to().getRevision() > after) {
+        archive.read(
+            segment,
+            (revision, row) -> {
+              if (revision > after && revision <= last) {
+                changes.accept(revision, row);
+              }
+            });
+      }
+    }
+    passedRevision = last;
   }
 
   private Optional<List<Segment>> pathTo(HistoryPoint until) throws IOException {

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.cut.CutRecorder;
+import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.time.Instant;
@@ -16,7 +17,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,7 +34,7 @@ final class ArchivedCuts {
 
   private final ChangeArchive archive;
   private final SegmentChain chain;
-  private final Map<String, Long> savedRevisions = new TreeMap<>();
+  private final ArchivedMoves moves;
 
   /**
    * A cut that the groups were seen at from its own time until a later one.
@@ -48,7 +48,7 @@ final class ArchivedCuts {
     boolean test(Cut cut) throws IOException;
   }
 
-  ArchivedCuts(BackupStore store, BackupInfo backup) throws IOException {
+  ArchivedCuts(BackupStore store, BackupInfo backup, int tenantId) throws IOException {
     archive = new ChangeArchive(store, backup.clusterId(), CatalogKeys.GROUP);
     long savedMs = Instant.parse(backup.createdAt()).toEpochMilli();
     Optional<Cut> cut = BackupCuts.of(backup);
@@ -56,7 +56,7 @@ final class ArchivedCuts {
         cut.isPresent()
             ? SegmentChain.after(archive, cut.get().getGroupsOrThrow(CatalogKeys.GROUP), savedMs)
             : SegmentChain.afterUpgrade(archive, savedMs);
-    BackupCuts.dataParts(backup).forEach(one -> savedRevisions.put(one.groupId(), one.revision()));
+    moves = new ArchivedMoves(archive, chain, backup, tenantId);
   }
 
   SegmentChain chain() {
@@ -136,34 +136,33 @@ final class ArchivedCuts {
     return OptionalLong.empty();
   }
 
-  /** A segment's cuts that have all of the backup's groups, and are not older than the backup. */
+  /**
+   * A segment's cuts that have all groups with the backup's keys, and are not older than the
+   * backup.
+   */
   private List<CutSpan> read(Segment segment) throws IOException {
     byte[] cutKey = ChangeArchive.cutKey();
-    List<CutSpan> spans = new ArrayList<>();
+    List<Row> rows = new ArrayList<>();
     archive.read(
         segment,
         (revision, row) -> {
           if (Arrays.equals(row.key(), cutKey)) {
-            CutRecord record = parse(row.versions().get(0));
-            if (record.getPreviousUntilMs() > 0 && row.versions().size() > 1) {
-              add(parse(row.versions().get(1)), record.getPreviousUntilMs(), segment, spans);
-            }
-            add(record, record.getCut().getAtMs(), segment, spans);
+            rows.add(row);
           }
         });
-    return spans;
-  }
-
-  private void add(CutRecord record, long untilMs, Segment segment, List<CutSpan> spans) {
-    Cut.Builder cut = Cut.newBuilder().setAtMs(record.getCut().getAtMs());
-    for (Map.Entry<String, Long> saved : savedRevisions.entrySet()) {
-      HistoryPoint point = record.getCut().getGroupsMap().get(saved.getKey());
-      if (point == null || point.getRevision() < saved.getValue()) {
-        return;
+    List<CutSpan> spans = new ArrayList<>();
+    for (Row row : rows) {
+      CutRecord record = parse(row.versions().get(0));
+      if (record.getPreviousUntilMs() > 0 && row.versions().size() > 1) {
+        moves
+            .narrow(parse(row.versions().get(1)), segment)
+            .ifPresent(cut -> spans.add(new CutSpan(cut, record.getPreviousUntilMs(), segment)));
       }
-      cut.putGroups(saved.getKey(), point);
+      moves
+          .narrow(record, segment)
+          .ifPresent(cut -> spans.add(new CutSpan(cut, cut.getAtMs(), segment)));
     }
-    spans.add(new CutSpan(cut.build(), untilMs, segment));
+    return spans;
   }
 
   private static CutRecord parse(Version version) {

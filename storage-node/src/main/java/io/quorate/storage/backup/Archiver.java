@@ -13,6 +13,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -162,10 +163,14 @@ public final class Archiver {
     boolean isUrgent =
         current.backlog() > MANY_REVISIONS
             || current.writer.archived().isEmpty()
-            || view.getJobsList().stream().anyMatch(Archiver::waitsForArchive);
+            || view.getJobsList().stream().anyMatch(Archiver::waitsForArchive)
+            || view.getJobsList().stream()
+                .anyMatch(job -> job.getMove().getRemovedGroup().equals(groupId));
     long waitMs = isUrgent ? Math.min(intervalMs, LEAST_INTERVAL_MS) : intervalMs;
     if (millisSince(current.startedNanos) >= waitMs && !current.isBusy) {
       current.isBusy = true;
+      current.writer.alsoPrune(
+          group.isMeta() ? view.getCluster().getRemovedGroupsList() : List.of());
       current.startedNanos = System.nanoTime();
       thread.execute(() -> run(current));
     }
@@ -217,6 +222,13 @@ public final class Archiver {
   /** The time of the last gap in a group's archive; 0 if there was none while this node led it. */
   public long gapAtMs(String groupId) {
     return writer(groupId).map(ArchiveWriter::gapAtMs).orElse(0L);
+  }
+
+  /** Whether a group that this node leads may have changes to archive. */
+  public boolean isBehind(String groupId) {
+    LedGroup current = led.get(groupId);
+    return intervalMs > 0
+        && (current == null || current.writer.archived().isEmpty() || current.backlog() > 0);
   }
 
   /** The point of {@code meta} that was archived last, if this node leads it. */

@@ -4,9 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
@@ -42,6 +43,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,9 +156,12 @@ public final class BackupReader {
   private long sourceRevision(BackupInfo backup) {
     List<String> groups = source(backup).groups();
     long highest =
-        backup.parts().stream()
-            .filter(part -> groups.isEmpty() || groups.contains(part.groupId()))
-            .mapToLong(part -> work.getRevisionsOrDefault(part.groupId(), part.revision()))
+        LongStream.concat(
+                backup.parts().stream()
+                    .filter(part -> groups.isEmpty() || groups.contains(part.groupId()))
+                    .mapToLong(part -> work.getRevisionsOrDefault(part.groupId(), part.revision())),
+                work.getCut().getMovesList().stream()
+                    .mapToLong(move -> work.getRevisionsOrDefault(move.getMove().getTarget(), 0)))
             .max()
             .orElse(0);
     return work.getTenant().getRestoredBy() != 0 && highest >= RevisionLimits.SHORT ? 0 : highest;
@@ -180,17 +186,15 @@ public final class BackupReader {
     if (work.getRevisionsCount() == 0) {
       compare();
     }
-    for (BackupInfo.Part part : backup.parts()) {
-      store.run(() -> replay(backup, part));
-    }
+    store.run(() -> replay(backup));
   }
 
-  /** Applies a group's archived changes. Each run is applied before the next one is sent. */
-  private void replay(BackupInfo backup, BackupInfo.Part part) throws IOException {
+  /** Applies the archived changes. Each run is applied before the next one is sent. */
+  private void replay(BackupInfo backup) throws IOException {
     SortedChanges run = new SortedChanges();
     forEachChange(
         backup,
-        part,
+        any -> true,
         row -> {
           batch.keyRead();
           if (place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
@@ -209,16 +213,38 @@ public final class BackupReader {
     run.clear();
   }
 
-  /** Passes a group's archived changes to the sink, if this is a point-in-time restore. */
-  void forEachChange(BackupInfo backup, BackupInfo.Part part, Consumer<Row> sink)
+  /**
+   * Passes the archived changes to the sink, if this is a point-in-time restore.
+   *
+   * @param groups selects among the groups that have the keys at that time
+   */
+  void forEachChange(BackupInfo backup, Predicate<String> groups, Consumer<Row> sink)
       throws IOException {
-    Long until = work.getRevisionsMap().get(part.groupId());
-    if (until != null) {
-      // A job that an earlier version began has no cut, and its files have no history ids.
-      HistoryPoint point =
-          work.getCut().getGroupsOrDefault(part.groupId(), Segment.point(until, 0));
-      new ArchivedChanges(store, backup, part).forEach(point, cancelled, sink);
-    }
+    Cut.Builder cut = work.getCut().toBuilder().clearGroups();
+    work.getRevisionsMap()
+        .forEach(
+            (groupId, until) -> {
+              if (groups.test(groupId)) {
+                // A job that an earlier version began has no cut, and its files have no history
+                // ids.
+                cut.putGroups(
+                    groupId, work.getCut().getGroupsOrDefault(groupId, Segment.point(until, 0)));
+              }
+            });
+    new ArchiveReplay(store, narrowed(backup)).forEach(cut.build(), cancelled, sink);
+  }
+
+  /** The backup without the parts that have none of the restored keys. */
+  BackupInfo narrowed(BackupInfo backup) {
+    return BackupCuts.narrowed(
+        backup, work.getTenant().getShards() == 0 ? 0 : source(backup).tenantId());
+  }
+
+  /** Whether any of the restored shards was in another group before. */
+  boolean hasMovedShards() {
+    return targets.values().stream()
+        .flatMap(target -> target.routes().stream())
+        .anyMatch(route -> route.getHandoversCount() > 0);
   }
 
   /**
@@ -227,11 +253,12 @@ public final class BackupReader {
    */
   public void requireFewChanges(CatalogView catalog) {
     BackupInfo backup = store.read(work.getBackupId());
-    for (BackupInfo.Part part : backup.parts()) {
+    for (String groupId : BackupWorks.groups(work)) {
       targets.clear();
-      addTargets(backup, part.groupId(), catalog);
-      var inPlace = new InPlaceRestore(this, backup, part.groupId(), savedRevision);
-      store.run(inPlace::readChanges);
+      addTargets(backup, groupId, catalog);
+      if (!targets.isEmpty()) {
+        store.run(new InPlaceRestore(this, backup, groupId, savedRevision)::readChanges);
+      }
     }
   }
 

@@ -25,6 +25,7 @@ import io.quorate.storage.snapshot.SnapshotWriter;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -105,7 +106,7 @@ public record BackupWriter(
     if (groupId.equals(CatalogKeys.GROUP)) {
       CATALOG.stream().sorted().map(BackupWriter::records).forEach(ranges::add);
     } else if (work.getTenant().getShards() == 0) {
-      ranges.add(new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants()));
+      ranges.addAll(allTenants(view, groupId, catalog));
     } else {
       List<ShardRangeRecord> routes = routes(work.getTenant(), groupId, catalog);
       routes.forEach(route -> ranges.add(keys(route)));
@@ -142,17 +143,44 @@ public record BackupWriter(
     }
   }
 
+  /** The keys of all tenants, without the rows that moves have copied here or not yet deleted. */
+  private static List<KeyRange> allTenants(StateView view, String groupId, CatalogView catalog) {
+    List<KeyRange> elsewhere =
+        catalog.getRoutesList().stream()
+            .filter(
+                route ->
+                    !route.getGroupId().equals(groupId)
+                        && (route.getHandoversCount() > 0
+                            || view.ownership().hasMoved(route.getTenantId())))
+            .map(BackupWriter::keys)
+            .sorted((one, other) -> Arrays.compareUnsigned(one.start(), other.start()))
+            .toList();
+    List<KeyRange> ranges = new ArrayList<>();
+    byte[] start = StoreKeys.startOfTenants();
+    for (KeyRange skipped : elsewhere) {
+      ranges.add(new KeyRange(start, skipped.start()));
+      start = skipped.end();
+    }
+    ranges.add(new KeyRange(start, StoreKeys.endOfTenants()));
+    return ranges;
+  }
+
   private static KeyRange records(String prefix) {
     byte[] start = StoreKeys.ownKey(CatalogKeys.bytes(prefix));
     return new KeyRange(start, KeyPrefix.end(start));
   }
 
-  /** The shards of a tenant that a group holds, ascending. */
+  /**
+   * The shards of a tenant that a group holds, ascending, with the epoch that writes to them need.
+   */
   static List<ShardRangeRecord> routes(TenantRecord tenant, String groupId, CatalogView catalog) {
     return catalog.getRoutesList().stream()
         .filter(route -> route.getTenantId() == tenant.getTenantId())
         .filter(route -> route.getGroupId().equals(groupId))
         .sorted(Comparator.comparingInt(ShardRangeRecord::getFirstShard))
+        .map(
+            route ->
+                route.toBuilder().setEpoch(Math.max(route.getEpoch(), catalog.getEpoch())).build())
         .toList();
   }
 

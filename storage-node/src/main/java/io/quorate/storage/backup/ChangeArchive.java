@@ -3,6 +3,7 @@ package io.quorate.storage.backup;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.apply.MovedRows;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
@@ -33,7 +34,8 @@ import java.util.function.BooleanSupplier;
  * <p>A {@link Segment} is a snapshot file whose keys are a revision, eight bytes, and a store key,
  * so that they sort in change order. It has the group's time marks, which identify each revision's
  * history. A data group's segment has the tenants' keys and the records of removed tenants. A
- * segment of {@code meta} has the periodic cuts, each with the previous one as its second version.
+ * segment of {@code meta} has the periodic cuts and the moves, each with the previous one as its
+ * second version.
  */
 record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   /** The most names that are held in memory, and so the most segments that a restore applies. */
@@ -93,13 +95,14 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
     SnapshotMetadata info =
         new SnapshotMetadata(clusterId, groupId, segment.endMs(), view.position());
     long last = segment.to().getRevision();
+    MovedRows moved = new MovedRows(view);
     try (BackupFile file = store.createFile(directory(), segment.name());
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
       for (long after = segment.from().getRevision(); after < last; ) {
         ChangePage page = view.changes(ranges, after, isMeta() ? PAGE_OF_CUTS : PAGE);
         for (Change change : page.changes()) {
           // The store may have published more since the view was made.
-          if (change.revision() <= last) {
+          if (change.revision() <= last && !moved.contains(change.key(), change.revision())) {
             out.add(key(change.revision(), change.key()), versions(change, clockLagMs));
           }
         }
@@ -110,7 +113,7 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   }
 
   private static List<KeyRange> rangesOfMeta() {
-    return List.of(only(cutKey()), only(TimeMark.storeKey()));
+    return List.of(only(cutKey()), only(moveKey()), only(TimeMark.storeKey()));
   }
 
   private static List<KeyRange> rangesOfData() {
@@ -124,6 +127,10 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
     return new KeyRange(key, Arrays.copyOf(key, key.length + 1));
   }
 
+  static byte[] moveKey() {
+    return StoreKeys.ownKey(CatalogKeys.bytes(CatalogKeys.LAST_MOVE));
+  }
+
   static byte[] cutKey() {
     return StoreKeys.ownKey(CatalogKeys.bytes(CatalogKeys.CUT));
   }
@@ -132,7 +139,9 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
     Version next =
         Objects.requireNonNullElseGet(change.next(), () -> Version.tombstone(change.revision()));
     Version previous = change.previous();
-    return previous != null && change.hasPreviousValue() && Arrays.equals(change.key(), cutKey())
+    return previous != null
+            && change.hasPreviousValue()
+            && (Arrays.equals(change.key(), cutKey()) || Arrays.equals(change.key(), moveKey()))
         ? List.of(next, previous)
         : List.of(next.expiringLater(clockLagMs));
   }

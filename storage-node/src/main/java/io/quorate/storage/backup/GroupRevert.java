@@ -123,7 +123,7 @@ public final class GroupRevert {
 
   private void write(KeyDifference key) {
     if (key.effect() == RevertEffect.DELETE) {
-      long[] unchanged = {Objects.requireNonNull(key.replaced()).modRevision()};
+      long[] unchanged = {Objects.requireNonNull(key.replaced()).visibleRevision()};
       batch.delete(key.shard(), key.key(), new Condition.Revisions(unchanged));
     } else if (key.effect() != RevertEffect.SKIP) {
       batch.putUntouched(

@@ -9,14 +9,13 @@ import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
-import io.quorate.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,11 @@ final class InPlaceRestore {
   private final BackupReader reader;
   private final BackupInfo backup;
   private final long savedRevision;
-  private final BackupInfo.Part part;
+
+  /** The groups that may have had the keys. */
+  private final Predicate<String> groups;
+
+  private final List<BackupInfo.Part> parts;
 
   /** The changes between the backup and the target time, by key. */
   private final SortedChanges changes = new SortedChanges();
@@ -46,12 +49,14 @@ final class InPlaceRestore {
     this.reader = reader;
     this.backup = backup;
     this.savedRevision = savedRevision;
-    // Shards stay in their groups.
-    this.part =
-        backup.parts().stream()
-            .filter(one -> one.groupId().equals(groupId))
-            .findFirst()
-            .orElseThrow(() -> ErrorCode.CONFLICT.error("the backup has no keys of " + groupId));
+    this.groups = reader.hasMovedShards() ? any -> true : groupId::equals;
+    this.parts =
+        BackupCuts.dataParts(reader.narrowed(backup)).stream()
+            .filter(part -> groups.test(part.groupId()))
+            .toList();
+    if (parts.isEmpty()) {
+      throw ErrorCode.CONFLICT.error("the backup has no keys of " + groupId);
+    }
   }
 
   /**
@@ -66,7 +71,10 @@ final class InPlaceRestore {
     // A linearizable read ensures that all acknowledged writes are applied here.
     var unused = reader.group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     try (StateView view = reader.group.machine().view();
-        SnapshotReader file = reader.store.open(backup.backupId(), part.file())) {
+        MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
+      for (BackupInfo.Part part : parts) {
+        saved.open(part, ranges);
+      }
       long revision = view.position().revision();
       reader.group.keepHistoryFrom(backup.backupId(), Math.min(savedRevision, revision));
       if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
@@ -74,7 +82,7 @@ final class InPlaceRestore {
             "the group was compacted or recovered after the restore began, so it can't keep later deletions");
       }
       StateMerge.join(
-          new Wanted(BackupReader.rows(file, backup, part, ranges)),
+          new Wanted(saved),
           StateMerge.rowsAt(view, revision, ranges),
           (storeKey, wanted, current) -> {
             reader.batch.keyRead();
@@ -101,7 +109,7 @@ final class InPlaceRestore {
   void readChanges() throws IOException {
     reader.forEachChange(
         backup,
-        part,
+        groups,
         row -> {
           reader.batch.keyRead();
           if (reader.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
@@ -121,14 +129,13 @@ final class InPlaceRestore {
 
   /** Iterates over the target state in key order: the backup, overlaid with the changes. */
   private final class Wanted implements StateMerge.SortedRows {
-    private final BackupInfo.Tenant source = reader.source(backup);
-    private final Iterator<Row> rows;
+    private final StateMerge.SortedRows rows;
     private final Iterator<Map.Entry<byte[], Version>> changed =
         changes.byKey().entrySet().iterator();
     private @Nullable KeyVersion row;
     private @Nullable KeyVersion change;
 
-    Wanted(Iterator<Row> rows) {
+    Wanted(StateMerge.SortedRows rows) {
       this.rows = rows;
       this.row = nextRow();
       this.change = nextChange();
@@ -150,13 +157,11 @@ final class InPlaceRestore {
     }
 
     private @Nullable KeyVersion nextRow() {
-      if (!rows.hasNext()) {
-        return null;
+      KeyVersion found = rows.next();
+      if (found != null) {
+        reader.copied.increment();
       }
-      reader.copied.increment();
-      Row found = rows.next();
-      byte[] key = BackupReader.storeKey(backup, part, source, found);
-      return new KeyVersion(key, found.versions().get(0));
+      return found;
     }
 
     private @Nullable KeyVersion nextChange() {
@@ -184,10 +189,12 @@ final class InPlaceRestore {
             && !wanted.isDeleted()
             && Arrays.equals(wanted.value(), present.value())
             && wanted.expires() == present.expires()
-            && (!present.expires() || wanted.modRevision() == present.modRevision());
+            && (!present.expires() || wanted.visibleRevision() == present.visibleRevision());
     if (!isSame) {
       Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
-      Condition unchanged = new Condition.Revisions(new long[] {present.modRevision()});
+      // A block compares the revisions of this group, and a deletion those that clients see.
+      long revision = next == null ? present.visibleRevision() : present.modRevision();
+      Condition unchanged = new Condition.Revisions(new long[] {revision});
       reader.write(place, key, next, unchanged);
     }
   }

@@ -65,7 +65,7 @@ public final class PointInTime {
   public Target find(long ms, int tenantId, boolean isUpgraded) {
     return store.access(
         () -> {
-          ArchivedCuts cuts = new ArchivedCuts(store, backup);
+          ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
           Optional<Cut> cut = ms == LATEST ? latest(cuts) : at(cuts, ms);
           return cut.isPresent()
               ? new Target(verified(cut.get(), ms, tenantId), true)
@@ -77,11 +77,11 @@ public final class PointInTime {
    * Whether waiting can't help to reach a time: the backup's groups have archived it, or a gap
    * follows.
    */
-  public boolean isArchived(long ms) {
+  public boolean isArchived(long ms, int tenantId) {
     try {
       return store.access(
           () -> {
-            ArchivedCuts cuts = new ArchivedCuts(store, backup);
+            ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
             return cuts.chain().isBroken()
                 || latest(cuts).filter(cut -> cut.getAtMs() >= ms).isPresent();
           });
@@ -152,31 +152,18 @@ public final class PointInTime {
   /** Groups archive at different moments, so the newest cuts may be ahead of some of them. */
   private Optional<ArchivedCuts.CutSpan> newestArchived(ArchivedCuts cuts, List<Segment> branch)
       throws IOException {
-    Optional<ArchivedCuts.CutSpan> span = cuts.newest(branch, cut -> true);
-    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
-      ArchivedChanges changes = new ArchivedChanges(store, backup, part);
-      if (span.isPresent() && !changes.reaches(span.get().cut().getGroupsOrThrow(part.groupId()))) {
-        if (changes.chain().isBroken() || changes.chain().isTruncated()) {
-          throw changes.unreachable();
-        }
-        Cut ahead = span.get().cut();
-        span =
-            cuts.newest(
-                branch,
-                cut ->
-                    isNotAfter(cut, ahead)
-                        && changes.reaches(cut.getGroupsOrThrow(part.groupId())));
-      }
-    }
-    return span;
-  }
-
-  private static boolean isNotAfter(Cut cut, Cut other) {
-    return cut.getGroupsMap().entrySet().stream()
-        .allMatch(
-            group ->
-                group.getValue().getRevision()
-                    <= other.getGroupsOrThrow(group.getKey()).getRevision());
+    ArchiveReplay replay = new ArchiveReplay(store, backup);
+    return cuts.newest(
+        branch,
+        cut -> {
+          List<ArchivedChanges> incomplete = replay.incomplete(cut);
+          for (ArchivedChanges changes : incomplete) {
+            if (changes.chain().isBroken() || changes.chain().isTruncated()) {
+              throw changes.unreachable();
+            }
+          }
+          return incomplete.isEmpty();
+        });
   }
 
   /** Each group's revision by its own clock, at the earliest of the times that they reach. */
@@ -208,12 +195,9 @@ public final class PointInTime {
 
   /** Reads all changes up to a cut. A tenant that was purged before it ends at that time. */
   private Cut verified(Cut cut, long ms, int tenantId) throws IOException {
-    long reachedMs = cut.getAtMs();
-    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
-      ArchivedChanges changes = new ArchivedChanges(store, backup, part);
-      changes.forEach(cut.getGroupsOrThrow(part.groupId()), cancelled, row -> {});
-      reachedMs = Math.min(reachedMs, changes.removedAtMs(tenantId).orElse(reachedMs));
-    }
+    ArchiveReplay replay = new ArchiveReplay(store, backup);
+    replay.forEach(cut, cancelled, row -> {});
+    long reachedMs = Math.min(cut.getAtMs(), replay.removedAtMs(tenantId).orElse(Long.MAX_VALUE));
     if (ms != LATEST && ms - reachedMs > PRECISION_MS) {
       throw ErrorCode.ARCHIVE_INCOMPLETE.error(
           "the tenant was deleted at %s: choose an earlier time, or latest for its last state"

@@ -41,7 +41,7 @@ final class WriteBatch {
 
   private static final int KEYS_BETWEEN_CANCEL_CHECKS = 20;
 
-  /** A shard that keys are restored to, with the routing epoch at which its group acquired it. */
+  /** A shard that keys are restored to, with the routing epoch. */
   record Destination(int tenantId, int shard, long epoch) {}
 
   private record BlockId(Destination destination, Mode mode) {}

@@ -1,5 +1,7 @@
 package io.quorate.storage.command;
 
+import io.quorate.internal.v1.MoveCommand;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
@@ -22,7 +24,8 @@ public sealed interface Command {
     EXPIRE(6),
     REMOVE_TENANT(7),
     RAISE_REVISION(8),
-    COMPACT_KEYSPACE(9);
+    COMPACT_KEYSPACE(9),
+    MOVE(10);
 
     private static final Kind[] ALL = values();
 
@@ -70,6 +73,26 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.ASSIGN_SHARDS;
+    }
+  }
+
+  /** A step of a move of shards. It needs the format level {@code MOVES}. */
+  record Move(MoveCommand step) implements Command {
+    public Move {
+      ShardMove move = step.getMove();
+      if (step.getStepCase() == MoveCommand.StepCase.STEP_NOT_SET
+          || move.getMoveId() < 1
+          || move.getTenantId() < 1
+          || move.getFirstShard() < 0
+          || move.getLastShard() < move.getFirstShard()
+          || move.getLastShard() >= Shards.MAX_SHARDS) {
+        throw new IllegalArgumentException("step " + step.getStepCase() + " of move " + move);
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.MOVE;
     }
   }
 

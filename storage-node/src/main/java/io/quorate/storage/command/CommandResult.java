@@ -1,5 +1,6 @@
 package io.quorate.storage.command;
 
+import io.quorate.internal.v1.MoveStatus;
 import io.quorate.proto.op.Outcome;
 
 /** The result of a {@link Command}. The same log gives the same results on every replica. */
@@ -36,6 +37,9 @@ public sealed interface CommandResult {
    * @param done nothing of the tenant is left
    */
   record Removed(boolean done) implements CommandResult {}
+
+  /** The result of a {@link Command.Move}: the tenant's last move, which may be another one. */
+  record Moved(MoveStatus status) implements CommandResult {}
 
   /** The result of all other commands, which cannot be rejected. */
   record Done() implements CommandResult {}

@@ -1,5 +1,7 @@
 package io.quorate.storage.command;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.internal.v1.MoveCommand;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
@@ -26,6 +28,7 @@ import java.util.List;
  * remove     (7) = tenant:varint limit:varint
  * raise      (8) = floor:varint certainUpTo:varint
  * keyspace   (9) = keyspace:varint revision:varint
+ * move      (10) = the protobuf message MoveCommand
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -74,6 +77,7 @@ public final class EntryCodec {
             out.varint(assign.tenantId()).varint(assign.firstShard()).varint(assign.lastShard());
             yield out.varint(assign.epoch()).u8(assign.owned() ? 1 : 0);
           }
+          case MOVE -> out.raw(((Command.Move) command).step().toByteArray());
           case COMPACT -> out.varint(((Command.Compact) command).revision());
           case COMPACT_KEYSPACE -> {
             Command.CompactKeyspace compact = (Command.CompactKeyspace) command;
@@ -107,6 +111,7 @@ public final class EntryCodec {
           switch (kind) {
             case DATA -> new Command.Data(OperationCodec.read(in));
             case ASSIGN_SHARDS -> assign(in);
+            case MOVE -> new Command.Move(MoveCommand.parseFrom(in.rest()));
             case COMPACT -> new Command.Compact(in.varint());
             case COMPACT_KEYSPACE -> new Command.CompactKeyspace(in.varint(), in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());
@@ -121,7 +126,7 @@ public final class EntryCodec {
           };
       in.end();
       return command;
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
       throw new MalformedException("command " + kind + ": " + e.getMessage());
     }
   }

@@ -150,7 +150,12 @@ public record NodeConfig(
   public record Integrity(long scrubIntervalMs, long scrubBytesPerSecond, int repairsPerDay) {}
 
   /** The settings that apply while this node leads {@code meta}. */
-  public record Controller(int parallelBackups, long replaceAfterMs, long balanceAfterMs) {}
+  public record Controller(
+      int parallelBackups,
+      long replaceAfterMs,
+      long balanceAfterMs,
+      long groupBytes,
+      long groupOperationsPerSecond) {}
 
   public NodeConfig {
     peers = new TreeMap<>(peers);

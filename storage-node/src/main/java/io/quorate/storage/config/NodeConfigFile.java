@@ -89,6 +89,11 @@ public final class NodeConfigFile {
               .means("How long a node must be silent before the autopilot replaces it"),
           Setting.number("autopilot.balance_after_ms", 300_000, 1_000, 604_800_000)
               .means("How long nodes and members must be unchanged before the autopilot balances"),
+          Setting.number("autopilot.group_bytes", 512L << 20, 1 << 20, 1L << 40)
+              .means(
+                  "Size of a group's keys and values above which the autopilot moves shards away"),
+          Setting.number("autopilot.group_operations_per_second", 10_000, 10, 1_000_000_000)
+              .means("Reads and writes of a group above which the autopilot moves shards away"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text(
@@ -201,7 +206,9 @@ public final class NodeConfigFile {
         new NodeConfig.Controller(
             settings.integer("backup.parallel_jobs"),
             settings.number("autopilot.replace_after_ms"),
-            settings.number("autopilot.balance_after_ms")),
+            settings.number("autopilot.balance_after_ms"),
+            settings.number("autopilot.group_bytes"),
+            settings.number("autopilot.group_operations_per_second")),
         settings.inForce());
   }
 

@@ -7,6 +7,8 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.ObservedNode;
@@ -14,6 +16,7 @@ import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.admin.GroupRemoval;
 import io.quorate.storage.health.NodeStates;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +28,39 @@ import java.util.stream.Stream;
  * from the catalog and the nodes' reports, so the next leader continues. Pure.
  */
 public final class JobSteps {
+  /**
+   * How long an emptied group stays, for the watches and scans that still read its history. Each
+   * watch gets a new token within 15 seconds.
+   */
+  private static final long EMPTY_GROUP_MS = 30_000;
+
   private JobSteps() {}
+
+  /**
+   * The removal of an emptied group, once its readers have had their time and its archive is
+   * complete.
+   */
+  static Optional<CatalogChange.Builder> nextRemoval(
+      CatalogView view, NodeStates states, long historyMs, long nowMs) {
+    return view.getJobsList().stream()
+        .filter(
+            job -> {
+              MoveWork work = job.getMove();
+              // The absolute value ends the wait when the clock is set back.
+              return work.getEmptiedAtMs() != 0
+                  && Math.abs(nowMs - work.getEmptiedAtMs()) >= Math.min(historyMs, EMPTY_GROUP_MS)
+                  && states.isArchived(work.getRemovedGroup()).orElse(work.getMovedShards() == 0)
+                  && !GroupRemoval.isInUse(work.getRemovedGroup(), view.getJobsList());
+            })
+        .findFirst()
+        .map(
+            job ->
+                CatalogChange.newBuilder()
+                    .setAdvanceJob(
+                        AdvanceJobRequest.newBuilder()
+                            .setJobId(job.getJobId())
+                            .setMove(MoveEvent.newBuilder().setRemoveGroup(true))));
+  }
 
   static Optional<CatalogChange.Builder> next(
       CatalogView view, NodeStates states, ObservedCluster observed) {

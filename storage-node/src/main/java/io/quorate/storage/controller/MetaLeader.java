@@ -18,6 +18,7 @@ import io.quorate.storage.controller.autopilot.Autopilot;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.identity.PeerIdentities;
+import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.rpc.internal.StoredCatalog;
@@ -48,6 +49,7 @@ public final class MetaLeader {
   private final NodeStates states;
   private final ClusterObserver observer;
   private final Autopilot autopilot;
+  private final MoveJobs moves;
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
   private final PendingStep step = new PendingStep();
@@ -67,6 +69,7 @@ public final class MetaLeader {
       NodeStates states,
       ClusterObserver observer,
       Autopilot autopilot,
+      MoveJobs moves,
       PeerIdentities peers,
       Replicas replicas,
       CatalogService catalogService) {
@@ -74,6 +77,7 @@ public final class MetaLeader {
     this.states = states;
     this.observer = observer;
     this.autopilot = autopilot;
+    this.moves = moves;
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
@@ -110,6 +114,9 @@ public final class MetaLeader {
         ObservedCluster observed = observer.current().orElse(ObservedCluster.getDefaultInstance());
         FormatLevels.next(catalog.view(), states.nodes())
             .or(() -> JobSteps.next(catalog.view(), states, observed))
+            .or(
+                () ->
+                    JobSteps.nextRemoval(catalog.view(), states, config.raft().historyMs(), nowMs))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
             .or(() -> AutomaticRepair.next(catalog.view(), states, observed, monotonicMs))
             .or(() -> nextOfAutopilot(catalog.view()))
@@ -128,6 +135,7 @@ public final class MetaLeader {
                     revertStep.begin(catalogService.change(meta, change), "advancing a revert"));
       }
       signingKeys.tick(meta, catalog, nowMs);
+      moves.tick(meta);
     }
   }
 
@@ -142,7 +150,7 @@ public final class MetaLeader {
             .current()
             .map(observed -> autopilot.next(view, observed))
             .filter(next -> next.change().isPresent());
-    verdict.ifPresent(next -> LOG.info("autopilot changes members reason=\"{}\"", next.reason()));
+    verdict.ifPresent(next -> LOG.info("autopilot acts reason=\"{}\"", next.reason()));
     return verdict.flatMap(Autopilot.Verdict::change).map(CatalogChange::toBuilder);
   }
 

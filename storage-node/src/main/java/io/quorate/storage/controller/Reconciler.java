@@ -137,6 +137,7 @@ public final class Reconciler {
               () -> backups.archiver().remove(group.getGroupId()));
     }
     if (accepted) {
+      deleteRemovedGroups(view);
       members.reconciled(view);
     }
     spreader.tick(replicas, view);
@@ -187,6 +188,20 @@ public final class Reconciler {
       long since = joinedEpoch == group.getKnownEpoch() && joinedEpoch > 0 ? epoch : joinedEpoch;
       replicas.open(
           group.getGroupId(), isInitialMember ? group.getReplicasList() : List.of(), since);
+    }
+  }
+
+  private void deleteRemovedGroups(CatalogView view) {
+    for (String groupId : view.getCluster().getRemovedGroupsList()) {
+      replicas
+          .find(groupId)
+          .ifPresent(
+              removed -> {
+                LOG.info("deleting the replica of a removed group group={}", groupId);
+                backups.archiver().remove(groupId);
+                directory.recordLeaving(view.getEpoch());
+                replicas.delete(removed);
+              });
     }
   }
 

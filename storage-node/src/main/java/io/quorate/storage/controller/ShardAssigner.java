@@ -116,7 +116,9 @@ public final class ShardAssigner {
 
   private static boolean ownsAll(Ownership ownership, ShardRangeRecord route) {
     for (int shard = route.getFirstShard(); shard <= route.getLastShard(); shard++) {
-      if (!ownership.owns(route.getTenantId(), shard, route.getEpoch())) {
+      // The decision of their move assigns hidden shards.
+      if (ownership.since(route.getTenantId(), shard) == 0
+          && !ownership.hides(route.getTenantId(), shard)) {
         return false;
       }
     }

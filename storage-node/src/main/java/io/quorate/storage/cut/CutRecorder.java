@@ -134,15 +134,20 @@ public final class CutRecorder {
 
   private CompletionStage<Boolean> write(
       Group meta, long term, long modRevision, Cut cut, long previousUntilMs) {
+    byte[] moveKey = CatalogKeys.bytes(CatalogKeys.LAST_MOVE);
+    long lastMove =
+        meta.readOwnLocally(keys -> keys.get(moveKey).map(Entry::modRevision).orElse(0L));
     byte[] value =
         CutRecord.newBuilder()
+            .setLastMoveRevision(lastMove)
             .setCut(cut)
             .setPreviousUntilMs(previousUntilMs)
             .build()
             .toByteArray();
     return meta.propose(
             new Command.CatalogUpdate(
-                List.of(new Command.Guard(key(), modRevision)),
+                List.of(
+                    new Command.Guard(key(), modRevision), new Command.Guard(moveKey, lastMove)),
                 List.of(new Command.Mutation(key(), false, value))))
         .thenApply(
             result -> {

@@ -69,6 +69,7 @@ public final class Group implements AutoCloseable {
   private final Watches watches;
   private final ChangeReads changeReads;
   private final RevisionHold hold;
+  private final TenantOperations load;
   private final MemoryAccount leaseMemory;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
@@ -96,6 +97,7 @@ public final class Group implements AutoCloseable {
     this.machine = machine;
     this.diskFull = diskFull;
     this.clock = clock;
+    this.load = new TenantOperations(clock::nanoTime);
     this.leaseMemory = memory.account(MemoryUse.LEASES, replica.groupId());
     this.proposer =
         new Proposer(
@@ -219,6 +221,7 @@ public final class Group implements AutoCloseable {
   private Function<Operation, @Nullable ErrorCode> refusals(Admission rules) {
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
+      load.count(operation.tenantId());
       ErrorCode ofFormat = admission.refusalOfFormat(operation);
       if (ofFormat != null) {
         return ofFormat;
@@ -255,6 +258,9 @@ public final class Group implements AutoCloseable {
         && request.operations().get(0) instanceof ReadOperation.EndPolls polls) {
       changeReads.endPolls(polls, done);
     } else {
+      for (ReadOperation operation : request.operations()) {
+        load.count(operation.tenantId());
+      }
       reads.read(request, done);
     }
   }
@@ -350,7 +356,7 @@ public final class Group implements AutoCloseable {
     Position position = machine.position();
     if (position.compactRevision() < wanted) {
       throw ErrorCode.CHANGE_IN_PROGRESS.error(
-          "the group was compacted only to revision %s, because a revert or a restore in place holds its later history; retry when that job has ended"
+          "the group was compacted only to revision %s, because a revert, a move or a restore in place holds its later history; retry when that job has ended"
               .formatted(position.compactRevision()));
     }
     return position;
@@ -362,6 +368,19 @@ public final class Group implements AutoCloseable {
    */
   public <T> CompletionStage<T> readOwn(Function<OwnKeys, T> read) {
     return reads.linearizable(view -> read.apply(new OwnKeys(view)));
+  }
+
+  /** As {@link #readOwn}, but reads the whole state. */
+  public <T> CompletionStage<T> readState(Function<StateView, T> read) {
+    return reads.linearizable(read);
+  }
+
+  public TenantOperations load() {
+    return load;
+  }
+
+  public boolean isDiskFull() {
+    return diskFull.getAsBoolean();
   }
 
   /** As {@link #readOwn}, but reads this replica's applied state, on the caller's thread. */
@@ -446,6 +465,11 @@ public final class Group implements AutoCloseable {
     @Override
     public void changed(byte[] storeKey) {
       watches.changed(storeKey);
+    }
+
+    @Override
+    public void rerouted(int tenantId) {
+      watches.rerouted(tenantId);
     }
 
     @Override

@@ -8,10 +8,12 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.LeaseRow;
 import io.quorate.storage.apply.StateView;
+import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -25,9 +27,6 @@ record LeaseReader(StateView view, long nowMs, int maxBytes, boolean findsEnding
   private static final ScanBudget RECORDS = new ScanBudget(256, 1 << 20, false, false);
 
   ReadResult read(ReadOperation.OfLeases operation) {
-    if (!view.ownership().owns(operation.tenantId(), operation.shard(), operation.epoch())) {
-      return new ReadResult.Refused(ErrorCode.STALE_EPOCH, "shard " + operation.shard());
-    }
     return operation instanceof ReadOperation.Lease lease
         ? lease(lease)
         : leases((ReadOperation.Leases) operation);
@@ -45,15 +44,22 @@ record LeaseReader(StateView view, long nowMs, int maxBytes, boolean findsEnding
     List<LeaseKey> keys = new ArrayList<>();
     boolean more = false;
     if (limit > 0) {
-      List<KeyVersion> rows =
-          view.scan(
-              LeaseRow.keyRowsAfter(lease.tenantId(), lease.leaseId(), operation.after()),
-              LeaseRow.endOfKeyRows(lease.tenantId(), lease.leaseId()),
-              view.position().revision(),
-              new ScanBudget(limit, maxBytes, true, false));
+      byte[] first = LeaseRow.keyRowsAfter(lease.tenantId(), lease.leaseId(), operation.after());
+      List<KeyVersion> rows = new ArrayList<>();
+      for (MvccStore.KeyRange range : lease.keyRows(view.ownership())) {
+        byte[] start = Arrays.compareUnsigned(first, range.start()) > 0 ? first : range.start();
+        if (!more && Arrays.compareUnsigned(start, range.end()) < 0) {
+          rows.addAll(
+              view.scan(
+                  start,
+                  range.end(),
+                  view.position().revision(),
+                  new ScanBudget(limit - rows.size(), maxBytes, true, false)));
+          // A page cut off by the byte limit may be the last one; the next page is then empty.
+          more = !rows.isEmpty() && (rows.size() == limit || bytes(rows) >= maxBytes);
+        }
+      }
       rows.forEach(row -> keys.add(LeaseRow.keyOf(row.key())));
-      // A page cut off by the byte limit may be the last one; the next page is then empty.
-      more = !rows.isEmpty() && (rows.size() == limit || bytes(rows) >= maxBytes);
     }
     return new ReadResult.LeaseFound(state(lease), keys, more);
   }

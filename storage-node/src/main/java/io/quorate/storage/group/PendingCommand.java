@@ -25,6 +25,8 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
       for (Command.Mutation mutation : update.mutations()) {
         bytes += OVERHEAD_BYTES + mutation.key().length + mutation.value().length;
       }
+    } else if (command instanceof Command.Move move) {
+      bytes += move.step().getSerializedSize();
     }
     return bytes;
   }

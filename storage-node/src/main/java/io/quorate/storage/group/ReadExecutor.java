@@ -3,6 +3,7 @@ package io.quorate.storage.group;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.RevisionHistory;
 import io.quorate.storage.apply.StateView;
@@ -107,6 +108,12 @@ final class ReadExecutor {
           : new ReadResult.AtRevision(
               RevisionHistory.of(view, operation.tenantId()).current(), result);
     }
+    // This comes first, because a revision of another group means nothing here.
+    for (int shard : ReadRoutes.shards(operation)) {
+      if (!view.ownership().serves(operation, shard)) {
+        return refused(ErrorCode.STALE_EPOCH, "shard " + shard);
+      }
+    }
     Position position = view.position();
     long wanted = operation.revision();
     if (operation instanceof ReadOperation.RevisionAt at) {
@@ -127,7 +134,7 @@ final class ReadExecutor {
     if (wanted != 0) {
       // Checked once, before the page starts, so that the moving window cannot cut it off.
       RevisionHistory history = RevisionHistory.of(view, operation.tenantId());
-      long compact = view.compactRevision(operation.tenantId());
+      long compact = view.oldestRevision(operation);
       long oldest =
           Math.max(
               compact,
@@ -135,13 +142,24 @@ final class ReadExecutor {
       revision = history.retained(wanted, oldest);
       long ownCompact = isContinued ? 0 : history.record().compactRevision();
       if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
-        return compacted(wanted, Math.max(oldest, ownCompact));
+        boolean isAtFormerOwner =
+            wanted >= ownCompact
+                && oldest
+                    == view.ownership()
+                        .adoptedAt(operation.tenantId(), ReadRoutes.shards(operation));
+        return isAtFormerOwner
+            ? new ReadResult.Compacted(wanted, oldest)
+            : compacted(wanted, Math.max(oldest, ownCompact));
       }
     }
     if (operation instanceof ReadOperation.Get get) {
       return get(view, get, revision);
     } else if (operation instanceof ReadOperation.Versions versions) {
-      return new VersionReader(view, versions, oldestReadable(view, versions.tenantId()), clock)
+      return new VersionReader(
+              view,
+              versions,
+              Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId())),
+              clock)
           .page(revision, limits.scanTimeMs());
     } else if (operation instanceof ReadOperation.Count count) {
       return count(view, count, revision);
@@ -180,9 +198,6 @@ final class ReadExecutor {
   }
 
   private ReadResult get(StateView view, ReadOperation.Get get, long revision) {
-    if (!view.ownership().owns(get.tenantId(), get.shard(), get.epoch())) {
-      return refused(ErrorCode.STALE_EPOCH, "shard " + get.shard());
-    }
     Version version = view.get(StoreKeys.of(get.tenantId(), get.shard(), get.key()), revision);
     if (version == null) {
       return new ReadResult.Absent(revision);
@@ -194,9 +209,6 @@ final class ReadExecutor {
   private ReadResult scan(StateView view, ReadOperation.Scan scan, long revision, int maxBytes) {
     Set<Integer> shards = new HashSet<>();
     for (int shard : scan.shards()) {
-      if (!view.ownership().owns(scan.tenantId(), shard, scan.epoch())) {
-        return refused(ErrorCode.STALE_EPOCH, "shard " + shard);
-      }
       shards.add(shard);
     }
     if (scan.limit() < 1 || scan.maxBytes() < 0 || shards.size() != scan.shards().length) {
@@ -207,9 +219,6 @@ final class ReadExecutor {
   }
 
   private ReadResult count(StateView view, ReadOperation.Count count, long revision) {
-    if (!view.ownership().owns(count.tenantId(), count.shard(), count.epoch())) {
-      return refused(ErrorCode.STALE_EPOCH, "shard " + count.shard());
-    }
     long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.scanTimeMs());
     byte[] start = StoreKeys.of(count.tenantId(), count.shard(), count.start());
     byte[] end = StoreKeys.endOf(count.tenantId(), count.shard(), count.end());
@@ -226,14 +235,11 @@ final class ReadExecutor {
   }
 
   private ReadResult state(StateView view, ReadOperation.TenantState state) {
-    if (!view.ownership().owns(state.tenantId(), state.shard(), state.epoch())) {
-      return refused(ErrorCode.STALE_EPOCH, "shard " + state.shard());
-    }
     RevisionHistory history = RevisionHistory.of(view, state.tenantId());
     TenantRevision record = history.record();
     TenantRevision oldest =
         state.withOldest()
-            ? history.beforeHistory().orElse(TenantRevision.NONE)
+            ? history.beforeHistory(view.oldestRevision(state)).orElse(TenantRevision.NONE)
             : TenantRevision.NONE;
     List<byte[]> oldestKeys = oldest.keys();
     return new ReadResult.TenantState(

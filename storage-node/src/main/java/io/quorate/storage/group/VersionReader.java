@@ -1,6 +1,5 @@
 package io.quorate.storage.group;
 
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -23,9 +22,6 @@ record VersionReader(StateView view, ReadOperation.Versions read, long oldest, G
 
   /** Reads from a revision backwards. The page has at least one version, if there is any. */
   ReadResult page(long revision, long timeMs) {
-    if (!view.ownership().owns(read.tenantId(), read.shard(), read.epoch())) {
-      return new ReadResult.Refused(ErrorCode.STALE_EPOCH, "shard " + read.shard());
-    }
     long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeMs);
     long nowMs = clock.nowMs(view.position());
     Timeline timeline = new Timeline(view);
@@ -35,7 +31,9 @@ record VersionReader(StateView view, ReadOperation.Versions read, long oldest, G
     while (next != null) {
       long written = next.modRevision();
       Entry entry = next.entry(read.key(), nowMs);
-      found.add(new ReadResult.TimedVersion(timeline.timeOf(written), entry));
+      found.add(
+          new ReadResult.TimedVersion(
+              next.originRevision() == 0 ? timeline.timeOf(written) : 0, entry));
       bytes += entry.bytes();
       next = written > oldest ? lastUpTo(written - 1) : null;
       if (found.size() >= read.limit()

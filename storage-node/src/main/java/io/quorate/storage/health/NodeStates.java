@@ -158,6 +158,11 @@ public final class NodeStates {
     return Optional.ofNullable(atMs != null && nowMs - atMs < FRESH_MS ? nodes.get(nodeId) : null);
   }
 
+  /** Whether a group has no changes left to archive; empty if no leader has reported. */
+  public synchronized Optional<Boolean> isArchived(String groupId) {
+    return led(groupId).map(led -> !led.group().getArchiveBehind());
+  }
+
   /** When the archive of any group was last restarted, after a gap; 0: none was. */
   public synchronized long archiveGapAtMs() {
     return groups.values().stream()

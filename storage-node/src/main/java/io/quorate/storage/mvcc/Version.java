@@ -12,6 +12,7 @@ import io.quorate.proto.op.Entry;
  *
  * @param expiresAtMs the group time at which the key expires, or 0 for never
  * @param leaseId the lease that the key is attached to, or 0 for none
+ * @param originRevision for a version that came from another group, its mod revision there; else 0
  */
 public record Version(
     long modRevision,
@@ -19,9 +20,25 @@ public record Version(
     long version,
     long expiresAtMs,
     long leaseId,
+    long originRevision,
     byte[] value) {
-
   private static final byte[] NOTHING = new byte[0];
+
+  /** A version that is written in this group. */
+  public Version(
+      long modRevision,
+      long createRevision,
+      long version,
+      long expiresAtMs,
+      long leaseId,
+      byte[] value) {
+    this(modRevision, createRevision, version, expiresAtMs, leaseId, 0, value);
+  }
+
+  /** The mod revision that clients see and compare, which a move does not change. */
+  public long visibleRevision() {
+    return originRevision == 0 ? modRevision : originRevision;
+  }
 
   public static Version tombstone(long revision) {
     return new Version(revision, 0, 0, 0, 0, NOTHING);
@@ -34,14 +51,16 @@ public record Version(
 
   /** A copy with another value, for engines that store values out of line. */
   public Version withValue(byte[] other) {
-    return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, other);
+    return new Version(
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, other);
   }
 
   /** A copy that expires that much later, if it has a TTL. */
   public Version expiringLater(long ms) {
     return expiresAtMs == 0
         ? this
-        : new Version(modRevision, createRevision, version, expiresAtMs + ms, leaseId, value);
+        : new Version(
+            modRevision, createRevision, version, expiresAtMs + ms, leaseId, originRevision, value);
   }
 
   /**
@@ -51,7 +70,7 @@ public record Version(
    */
   public Entry entry(byte[] key, long nowMs) {
     Entry.End end = Entry.End.of(expiresAtMs, leaseId, nowMs);
-    return new Entry(key, value, modRevision, createRevision, version, end);
+    return new Entry(key, value, visibleRevision(), createRevision, version, end);
   }
 
   /** Whether the key has a TTL or a lease. */

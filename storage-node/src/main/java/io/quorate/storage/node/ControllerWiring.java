@@ -17,6 +17,7 @@ import io.quorate.storage.controller.NodeReporter;
 import io.quorate.storage.controller.Reconciler;
 import io.quorate.storage.controller.RevisionFloors;
 import io.quorate.storage.controller.autopilot.Autopilot;
+import io.quorate.storage.controller.autopilot.GroupCapacity;
 import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.cut.CutCoordinator;
 import io.quorate.storage.cut.CutParticipant;
@@ -26,6 +27,9 @@ import io.quorate.storage.cut.CutService;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.identity.NodeIdentity;
+import io.quorate.storage.move.MoveCalls;
+import io.quorate.storage.move.MoveJobs;
+import io.quorate.storage.move.MoveService;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.replica.SnapshotSchedule;
@@ -47,6 +51,8 @@ final class ControllerWiring {
   final NodeStates states = new NodeStates();
   final CatalogService catalog;
   final CutService cuts;
+  final MoveService moves;
+  final MoveJobs moveJobs;
   final AutopilotService autopilot;
   final NodeBackups backups;
   final RangeDeletionJournal deletions;
@@ -56,6 +62,7 @@ final class ControllerWiring {
   private final Replicas replicas;
   private final RevisionFloors floors;
   private final Reconciler reconciler;
+
   private final CatalogFollower follower;
 
   ControllerWiring(ProcessWiring process, NetworkWiring network, ReplicaWiring local) {
@@ -89,13 +96,23 @@ final class ControllerWiring {
     this.cuts = new CutService(coordinator, participant);
     this.backups = backups(local, coordinator, peerCalls);
 
+    this.moves = new MoveService(replicas);
+    // Large pages have their own connections, so that they don't delay cuts.
+    PeerCalls moveCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    this.moveJobs =
+        new MoveJobs(
+            new MoveCalls(process.nodeId, moves, moveCalls, feed), feed, catalog, local.throttle);
     MembershipSteps members = new MembershipSteps(process.nodeId);
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
     ClusterObserver observer = new ClusterObserver(peerCalls);
     Autopilot rules =
-        new Autopilot(config.controller().replaceAfterMs(), config.controller().balanceAfterMs());
+        new Autopilot(
+            config.controller().replaceAfterMs(),
+            config.controller().balanceAfterMs(),
+            new GroupCapacity(
+                config.controller().groupBytes(), config.controller().groupOperationsPerSecond()));
     this.autopilot = new AutopilotService(feed, replicas, rules, observer::current);
     this.reconciler =
         new Reconciler(
@@ -104,7 +121,15 @@ final class ControllerWiring {
             replicas,
             feed,
             new MetaLeader(
-                config, recovery, states, observer, rules, network.peers, replicas, catalog),
+                config,
+                recovery,
+                states,
+                observer,
+                rules,
+                moveJobs,
+                network.peers,
+                replicas,
+                catalog),
             floors,
             members,
             spreader,
@@ -234,5 +259,6 @@ final class ControllerWiring {
     follower.stop();
     reconciler.stop();
     backups.stop();
+    moveJobs.stop();
   }
 }

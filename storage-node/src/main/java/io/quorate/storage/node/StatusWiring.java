@@ -10,6 +10,7 @@ import io.quorate.storage.health.ReadProbes;
 import io.quorate.storage.metrics.MetricsServer;
 import io.quorate.storage.metrics.NodeHistory;
 import io.quorate.storage.metrics.NodeMetrics;
+import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.status.NodeReadiness;
 import io.quorate.storage.status.StatusService;
@@ -23,7 +24,7 @@ final class StatusWiring {
   final MetricsServer metricsServer;
   final StatusService service;
 
-  StatusWiring(ProcessWiring process, ReplicaWiring local, NodeBackups backups) {
+  StatusWiring(ProcessWiring process, ReplicaWiring local, NodeBackups backups, MoveJobs moves) {
     NodeConfig config = process.config;
     Replicas replicas = local.replicas;
     this.readiness =
@@ -73,6 +74,7 @@ final class StatusWiring {
             findings,
             probes,
             backups,
+            moves,
             history,
             local.raft.transport()::duplicates);
   }

@@ -64,7 +64,7 @@ public final class StorageNode {
     NetworkWiring network = new NetworkWiring(process);
     this.local = new ReplicaWiring(process, network, log, this::opened);
     this.controller = new ControllerWiring(process, network, local);
-    this.status = new StatusWiring(process, local, controller.backups);
+    this.status = new StatusWiring(process, local, controller.backups, controller.moveJobs);
     this.server =
         new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
     process.everySecond(
@@ -140,6 +140,7 @@ public final class StorageNode {
             feed, replicas, new ClusterUsage(), controller.states, this::refusalAsDuplicate),
         new RatesService(feed, replicas, new RateShares(System::nanoTime)),
         controller.cuts,
+        controller.moves,
         status.service,
         new ReplicaService(replicas, local.archives),
         new ScrubService(replicas, local.scrubber),

@@ -58,6 +58,12 @@ public final class ClusterUsage {
         answer.addUnknownGroups(group.getGroupId());
       }
     }
+    for (String removed : view.getCluster().getRemovedGroupsList()) {
+      Told last = groups.remove(removed);
+      if (last != null) {
+        last.tenants().forEach((tenantId, usage) -> add(tenantId, usage, Usage.NONE));
+      }
+    }
     tenants = tenants.next(view);
     changed.addAll(tenants.changed());
     for (int tenantId : changed) {

@@ -20,9 +20,9 @@ import io.quorate.storage.mvcc.Version;
  *              a key whose versions are larger than 4 MiB has several rows, each the first of its block: older
  *              readers reject them
  *     version := flags:u8 modRevision:varint                     newest first
- *              flags 0: tombstone, nothing more; else 1 for a value, and 2 if it has times
+ *              flags 0: tombstone, nothing more; else 1 for a value, 2 if it has times, and 4 if it was moved
  *              [modRevision - createRevision:varint version:varint [expiresAtMs:varint
- *              leaseId:varint] value]
+ *              leaseId:varint] [originRevision:varint] value]
  *   index   := 2:u8 length:i32 body xxh64(head and body)
  *     body  := blocks:varint (offset:varint firstKey)*
  *   trailer := indexOffset:i64 rows:i64 versions:i64 xxh64(all before it) magic:i64
@@ -71,6 +71,7 @@ final class SnapshotFormat {
   private static final int TOMBSTONE = 0;
   private static final int VALUE = 1;
   private static final int TIMED = 2;
+  private static final int MOVED = 4;
 
   private SnapshotFormat() {}
 
@@ -94,12 +95,15 @@ final class SnapshotFormat {
       return;
     }
     boolean timed = version.expiresAtMs() != 0 || version.leaseId() != 0;
-    out.u8(timed ? VALUE | TIMED : VALUE)
+    out.u8(VALUE | (timed ? TIMED : 0) | (version.originRevision() == 0 ? 0 : MOVED))
         .varint(version.modRevision())
         .varint(version.modRevision() - version.createRevision())
         .varint(version.version());
     if (timed) {
       out.varint(version.expiresAtMs()).varint(version.leaseId());
+    }
+    if (version.originRevision() != 0) {
+      out.varint(version.originRevision());
     }
     out.bytes(version.value());
   }
@@ -110,7 +114,7 @@ final class SnapshotFormat {
     if (flags == TOMBSTONE) {
       return Version.tombstone(modRevision);
     }
-    if (flags != VALUE && flags != (VALUE | TIMED)) {
+    if ((flags & ~(TIMED | MOVED)) != VALUE) {
       throw new SnapshotDamagedException("a version with flags " + flags);
     }
     long createRevision = modRevision - in.varint();
@@ -118,7 +122,9 @@ final class SnapshotFormat {
     boolean timed = (flags & TIMED) != 0;
     long expiresAtMs = timed ? in.varint() : 0;
     long leaseId = timed ? in.varint() : 0;
+    long originRevision = (flags & MOVED) == 0 ? 0 : in.varint();
     byte[] value = in.bytes("value", in.remaining());
-    return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, value);
+    return new Version(
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, value);
   }
 }

@@ -11,11 +11,16 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.ReplicaState;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the status of replicas for operators. Pure, except for reading their status. */
 final class ReplicaStatuses {
+  /** A tenant is reported if it has at least this part of a group's data or operations. */
+  private static final double LEAST_SHARE = 0.02;
+
   private ReplicaStatuses() {}
 
   /**
@@ -61,6 +66,10 @@ final class ReplicaStatuses {
         .setChecksum(position.checksum())
         .setVerifiedRevision(verifiedRevision(group.machine().lastCheckpoint()))
         .setSizeBytes(group.machine().upkeep().sizeBytes());
+    Map<Integer, Double> rates = group.load().rates();
+    if (group.replica().isLeader()) {
+      addLargestTenants(group.machine().usageByTenant(), rates, into);
+    }
     for (RaftReplica.Member member : raft.members()) {
       MemberStatus.Builder status =
           into.addMembersBuilder()
@@ -84,6 +93,26 @@ final class ReplicaStatuses {
     if (group.machine().failure() != null) {
       into.setRole("failed");
     }
+  }
+
+  private static void addLargestTenants(
+      Map<Integer, Usage> usages, Map<Integer, Double> rates, ReplicaStatus.Builder into) {
+    double total = rates.values().stream().mapToDouble(Double::doubleValue).sum();
+    into.setOperationsPerSecond((long) total);
+    Stream.concat(
+            usages.entrySet().stream()
+                .filter(tenant -> tenant.getValue().bytes() >= LEAST_SHARE * into.getDataBytes())
+                .map(Map.Entry::getKey),
+            rates.entrySet().stream()
+                .filter(tenant -> tenant.getValue() >= LEAST_SHARE * total)
+                .map(Map.Entry::getKey))
+        .distinct()
+        .forEach(
+            tenantId ->
+                into.addTenantsBuilder()
+                    .setTenantId(tenantId)
+                    .setDataBytes(usages.getOrDefault(tenantId, Usage.NONE).bytes())
+                    .setOperationsPerSecond(rates.getOrDefault(tenantId, 0.0).longValue()));
   }
 
   private static Finding copyStalled(String groupId) {

@@ -13,6 +13,7 @@ import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.health.NodeFindings;
 import io.quorate.storage.health.ReadProbes;
 import io.quorate.storage.identity.SoftwareVersion;
+import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.rpc.InboundCall;
@@ -31,6 +32,7 @@ public final class StatusService implements Service {
   private final NodeFindings findings;
   private final ReadProbes probes;
   private final NodeBackups backups;
+  private final MoveJobs moves;
   private final MetricsHistory history;
   private final Supplier<List<DuplicateProcess>> duplicates;
 
@@ -41,6 +43,7 @@ public final class StatusService implements Service {
       NodeFindings findings,
       ReadProbes probes,
       NodeBackups backups,
+      MoveJobs moves,
       MetricsHistory history,
       Supplier<List<DuplicateProcess>> duplicates) {
     this.config = config;
@@ -49,6 +52,7 @@ public final class StatusService implements Service {
     this.findings = findings;
     this.probes = probes;
     this.backups = backups;
+    this.moves = moves;
     this.history = history;
     this.duplicates = duplicates;
   }
@@ -85,6 +89,7 @@ public final class StatusService implements Service {
     }
     findings.addTo(status);
     backups.addTo(status);
+    status.addAllCopies(moves.progress());
     return status.build();
   }
 }

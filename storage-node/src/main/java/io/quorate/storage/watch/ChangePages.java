@@ -47,13 +47,16 @@ public final class ChangePages {
     int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
     ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
     try {
-      long oldest = view.compactRevision(request.tenantId());
+      long oldest = view.oldestRevision(request);
       long retained = history.retained(after, oldest);
       if (retained == RevisionHistory.COMPACTED
           && history.record().isTracked()
           && after >= compactedUpTo
           && isUnchangedKey(view, request, after, oldest)) {
         retained = oldest;
+      }
+      if (retained == RevisionHistory.COMPACTED) {
+        return new ReadResult.Compacted(after, oldest);
       }
       ChangePage page = view.changes(ranges(request), Math.max(after, retained), budget);
       List<Change> changes = new ArrayList<>(page.changes().size());
@@ -86,7 +89,7 @@ public final class ChangePages {
       return false;
     }
     Version then = view.get(StoreKeys.of(request.tenantId(), request.shards()[0], key), oldest);
-    return then != null && then.modRevision() <= after;
+    return then != null && then.visibleRevision() <= after;
   }
 
   /** An empty page at the view's revision, for watches that start from now. */
@@ -107,7 +110,7 @@ public final class ChangePages {
 
   private static @Nullable ReadResult refusal(StateView view, ReadOperation.Changes request) {
     for (int shard : request.shards()) {
-      if (!view.ownership().owns(request.tenantId(), shard, request.epoch())) {
+      if (!view.ownership().serves(request, shard)) {
         return new ReadResult.Refused(ErrorCode.STALE_EPOCH, "shard " + shard);
       }
     }

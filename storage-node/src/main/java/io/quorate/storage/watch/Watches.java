@@ -11,6 +11,7 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.reads.ReadTask;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,9 @@ public final class Watches {
 
   /** Keys changed by the batch that is being applied; apply thread only. */
   private List<byte[]> changedKeys = new ArrayList<>();
+
+  /** Tenants whose shards the batch may pause or move; apply thread only. */
+  private final Set<Integer> rerouted = new HashSet<>();
 
   /** The keys of all batches up to this revision were looked up in the index. */
   private volatile long matchedUpTo;
@@ -125,6 +129,11 @@ public final class Watches {
     changedKeys.add(storeKey);
   }
 
+  /** Records that the batch may pause a tenant or move its shards. On the apply thread. */
+  public void rerouted(int tenantId) {
+    rerouted.add(tenantId);
+  }
+
   /** Wakes the polls that match the published batch. On the apply thread. */
   public void published(Position position) {
     long before = matchedUpTo;
@@ -135,7 +144,23 @@ public final class Watches {
         matching(keys).forEach(poll -> poll.wake(before));
       }
     }
+    if (!rerouted.isEmpty()) {
+      endReroutedPolls(before);
+    }
     matchedUpTo = position.revision();
+  }
+
+  /**
+   * A poll of the old shards must not report a later revision: its watch would skip the new ones.
+   */
+  private void endReroutedPolls(long before) {
+    for (LongPoll poll : pending.values()) {
+      if (rerouted.contains(poll.request.tenantId())) {
+        poll.timeOut(before);
+        poll.wake(before);
+      }
+    }
+    rerouted.clear();
   }
 
   private Set<LongPoll> matching(List<byte[]> storeKeys) {

@@ -140,8 +140,8 @@ class PointInTimeTest {
     assertThat(restored(LATEST)).isEqualTo("[a] at 1500");
     assertRefused(START + 2_500, "group g2 ends");
     PointInTime search = new PointInTime(store, backup, ownHistory, () -> false);
-    assertThat(search.isArchived(START + 1_500)).isTrue();
-    assertThat(search.isArchived(START + 1_501)).isFalse();
+    assertThat(search.isArchived(START + 1_500, 0)).isTrue();
+    assertThat(search.isArchived(START + 1_501, 0)).isFalse();
   }
 
   @Test
@@ -168,7 +168,7 @@ class PointInTimeTest {
     cluster.propose("meta", new Command.RaiseRevision(1L << 32, 0));
     cluster.idle(2_000);
     cluster.archive();
-    assertThat(new PointInTime(store, backup, ownHistory, () -> false).isArchived(START + 9_000))
+    assertThat(new PointInTime(store, backup, ownHistory, () -> false).isArchived(START + 9_000, 0))
         .isTrue();
   }
 

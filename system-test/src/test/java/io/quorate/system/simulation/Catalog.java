@@ -2,15 +2,20 @@ package io.quorate.system.simulation;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.system.simulation.ReferenceState.Place;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The true assignment of shards to groups, with their epochs. Gateways hold copies that may be
@@ -24,6 +29,7 @@ final class Catalog {
   record Route(String groupId, long epoch) {}
 
   private final Map<Place, Route> routes = new LinkedHashMap<>();
+  private final Map<Integer, List<ShardRangeRecord>> records = new TreeMap<>();
   private long epoch = 1;
   private RoutingTable table;
 
@@ -32,13 +38,23 @@ final class Catalog {
       for (int shard = 0; shard < SHARDS; shard++) {
         String group = Cluster.GROUPS.get(world.below(Cluster.GROUPS.size()));
         routes.put(new Place(tenant, shard), new Route(group, epoch));
+        records
+            .computeIfAbsent(tenant, first -> new ArrayList<>())
+            .add(
+                ShardRangeRecord.newBuilder()
+                    .setTenantId(tenant)
+                    .setFirstShard(shard)
+                    .setLastShard(shard)
+                    .setGroupId(group)
+                    .setEpoch(epoch)
+                    .build());
       }
     }
     this.table = table();
   }
 
-  long epoch() {
-    return epoch;
+  long nextEpoch() {
+    return ++epoch;
   }
 
   Set<Map.Entry<Place, Route>> routes() {
@@ -58,9 +74,28 @@ final class Catalog {
     return table;
   }
 
-  void move(Place place, String groupId, long newEpoch) {
-    epoch = newEpoch;
-    routes.put(place, new Route(groupId, newEpoch));
+  /** Gives a shard a newer epoch in its group. */
+  void renew(Place place, long newEpoch) {
+    routes.put(place, new Route(route(place).groupId(), newEpoch));
+    records
+        .get(place.tenantId())
+        .replaceAll(
+            route ->
+                route.getFirstShard() <= place.shard() && place.shard() <= route.getLastShard()
+                    ? route.toBuilder().setEpoch(newEpoch).build()
+                    : route);
+    table = table();
+  }
+
+  void commit(ShardMove move, Handover handover) {
+    for (int shard = move.getFirstShard(); shard <= move.getLastShard(); shard++) {
+      routes.put(
+          new Place(move.getTenantId(), shard), new Route(move.getTarget(), handover.getEpoch()));
+    }
+    records.compute(
+        move.getTenantId(),
+        (id, before) ->
+            MoveWorks.rerouted(before, move.getFirstShard(), move.getLastShard(), handover));
     table = table();
   }
 
@@ -76,15 +111,7 @@ final class Catalog {
       view.addTenants(
           TenantRecord.newBuilder().setTenantId(tenant).setName("t" + tenant).setShards(SHARDS));
     }
-    routes.forEach(
-        (place, route) ->
-            view.addRoutes(
-                ShardRangeRecord.newBuilder()
-                    .setTenantId(place.tenantId())
-                    .setFirstShard(place.shard())
-                    .setLastShard(place.shard())
-                    .setGroupId(route.groupId())
-                    .setEpoch(route.epoch())));
+    records.values().forEach(view::addAllRoutes);
     return RoutingTable.of(view.build());
   }
 }

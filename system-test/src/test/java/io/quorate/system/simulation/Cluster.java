@@ -27,11 +27,15 @@ final class Cluster {
   Cluster(World world, Mistake mistake, boolean usesMapDb, Path home) {
     this.world = world;
     this.rates = FaultRates.drawn(world);
-    this.movesShards = world.chance(500);
+    this.movesShards = world.chance(800);
     this.network = new SimulatedNetwork(world, rates);
     this.mistake = mistake;
     this.usesMapDb = usesMapDb;
-    GROUPS.forEach(group -> references.put(group, new ReferenceGroup(world, group)));
+    GROUPS.forEach(
+        group ->
+            references.put(
+                group,
+                new ReferenceGroup(world, group, () -> reference(otherGroup(group)).state())));
     this.catalog = new Catalog(world);
     for (String id : NODES) {
       nodes.put(id, new SimulatedNode(this, id, home));
@@ -52,10 +56,11 @@ final class Cluster {
     return network;
   }
 
-  /**
-   * Whether shards go to other groups in this run. What a group remembers of requests does not go
-   * with them yet, no more than rows do: so writes have no request ids then.
-   */
+  static String otherGroup(String groupId) {
+    return GROUPS.get(1 - GROUPS.indexOf(groupId));
+  }
+
+  /** Whether shards go to other groups in this run. */
   boolean movesShards() {
     return movesShards;
   }

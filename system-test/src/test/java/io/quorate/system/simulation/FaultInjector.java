@@ -4,6 +4,7 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.system.simulation.ReferenceState.Place;
 import java.util.List;
+import java.util.Optional;
 
 /** Injects random faults into the simulated cluster. They may overlap. */
 final class FaultInjector {
@@ -25,6 +26,20 @@ final class FaultInjector {
     this.process = new Actor(world, "fate");
     this.favourite = world.below(KINDS);
     next();
+    if (cluster.movesShards()) {
+      keeper.mover().disturbBy(Optional.of(this::strike));
+      moveSoon();
+    }
+  }
+
+  private void moveSoon() {
+    process.after(
+        world.between(20 * MS, 400 * MS),
+        "moves",
+        () -> {
+          keeper.move(place());
+          moveSoon();
+        });
   }
 
   private void next() {
@@ -43,6 +58,7 @@ final class FaultInjector {
   /** All faults end, and what is down starts again. */
   void relent() {
     process.kill();
+    keeper.mover().disturbBy(Optional.empty());
     cluster.rates().clearUp();
     cluster.network().heal();
     for (SimulatedNode node : cluster.nodes()) {
@@ -64,7 +80,7 @@ final class FaultInjector {
       case 11 -> gateway().crash();
       case 12 -> fillDisk(node);
       case 13 -> jumpClock(node);
-      case 14, 15 -> move();
+      case 14, 15 -> keeper.renew(place());
       case 16, 17 -> pause(node);
       case 18 -> splitVote(node, group);
       default -> crashAll();
@@ -197,13 +213,8 @@ final class FaultInjector {
     world.note(node.id(), "clock jumps", "", byMs);
   }
 
-  private void move() {
+  private Place place() {
     int tenant = Catalog.TENANTS.get(world.below(Catalog.TENANTS.size()));
-    Place place = new Place(tenant, world.below(Catalog.SHARDS));
-    if (cluster.movesShards() && world.chance(600)) {
-      keeper.move(place);
-    } else {
-      keeper.renew(place);
-    }
+    return new Place(tenant, world.below(Catalog.SHARDS));
   }
 }

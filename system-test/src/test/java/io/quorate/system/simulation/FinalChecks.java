@@ -211,7 +211,7 @@ final class FinalChecks {
           new Row(
               ReferenceState.text(StoreKeys.keyOf(row.key())),
               ReferenceState.text(version.value()),
-              version.modRevision(),
+              version.visibleRevision(),
               version.createRevision(),
               version.version()));
     }

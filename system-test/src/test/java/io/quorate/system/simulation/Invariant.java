@@ -26,6 +26,8 @@ enum Invariant {
   STAMPED_TIME_NEVER_GOES_BACK("StampedTimeNeverGoesBack"),
   /** No key and no lease ends before its time, whatever leaders and their clocks do. */
   NOTHING_ENDS_EARLY("NothingEndsEarly"),
+  /** A group that adopts shards has the keys, leases and requests that their frozen source has. */
+  MOVES_KEEP_EVERYTHING("MovesKeepEverything"),
   /** A tenant gets no byte of another's. */
   TENANTS_ARE_SEPARATE("TenantsAreSeparate"),
   /** Every call is answered by its deadline. */

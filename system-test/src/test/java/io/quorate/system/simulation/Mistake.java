@@ -37,6 +37,14 @@ enum Mistake {
   UNPINNED_SCAN,
   /** A gateway loses a change that it was to pass on to watchers now and then. */
   LOST_CHANGE,
+  /** A move is committed without the source's last changes, although the digests differ. */
+  SWITCH_BEFORE_DRAIN,
+  /** A move leaves the leases behind. */
+  MOVE_LOSES_LEASES,
+  /** A move leaves the deduplication records behind. */
+  MOVE_LOSES_REQUESTS,
+  /** Watches change to a move's target before they have read all of its source. */
+  WATCH_SKIPS_THE_SOURCE,
   /** A gateway takes one tenant for another now and then. */
   MISTAKEN_TENANT,
   /** A gateway's timers are lost now and then. */

@@ -5,7 +5,6 @@ import static io.quorate.system.simulation.World.MS;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** A scan whose pages go to random gateways. Its rows are compared with the reference model. */
 final class PagedScan {
   /** A page may take several fetches, one after the other. */
-  private static final int FETCHES = 4;
+  private static final int FETCHES = 5;
 
   private final SimulatedClient client;
   private final World world;
@@ -50,9 +49,7 @@ final class PagedScan {
     SimulatedGateway gateway = client.gateway();
     long timeout = client.timeoutNanos();
     Scanner scanner;
-    List<GroupShards> groups;
     try {
-      groups = gateway.table().tenant(client.tenantId()).groups();
       String from = token;
       scanner =
           from == null
@@ -82,12 +79,12 @@ final class PagedScan {
                         ClientResults.of(world, it.cause());
                         client.next();
                       } else {
-                        took(scanner, groups, it.result());
+                        took(scanner, it.result());
                       }
                     }));
   }
 
-  private void took(Scanner scanner, List<GroupShards> groups, Scanner.Chunk chunk) {
+  private void took(Scanner scanner, Scanner.Chunk chunk) {
     for (Entry entry : chunk.rows()) {
       String value = ReferenceState.text(entry.value());
       client.requireOwn(value);
@@ -99,7 +96,7 @@ final class PagedScan {
               entry.createRevision(),
               entry.version()));
     }
-    judge(scanner.revisions(), groups, chunk.more());
+    judge(scanner.revisions(), chunk.more());
     world.note(client.process().id(), "page", "", rows.size());
     if (chunk.more() && !chunk.rows().isEmpty()) {
       token = scanner.pageToken();
@@ -109,16 +106,20 @@ final class PagedScan {
     }
   }
 
-  private void judge(Map<String, Long> pageRevisions, List<GroupShards> groups, boolean more) {
+  private void judge(Map<String, Long> pageRevisions, boolean more) {
     Map<String, Long> first = revisions == null ? pageRevisions : revisions;
     boolean isFirst = revisions == null;
     revisions = first;
     List<Row> expected = new ArrayList<>();
-    for (GroupShards part : groups) {
-      String group = part.group().groupId();
-      long revision = first.getOrDefault(group, -1L);
-      for (int shard : part.shards()) {
+    int owned = 0;
+    for (String group : first.keySet()) {
+      long revision = first.get(group);
+      for (int shard = 0; shard < Catalog.SHARDS; shard++) {
         Place place = new Place(client.tenantId(), shard);
+        if (!client.cluster().reference(group).state().ownedAt(place, revision)) {
+          continue;
+        }
+        owned++;
         if (isFirst) {
           client.floors().told(place, floors.getOrDefault(place, 0L), revision);
         }
@@ -137,7 +138,8 @@ final class PagedScan {
     Comparator<Row> order = Comparator.comparing(Row::key);
     expected.sort(range.reverse() ? order.reversed() : order);
     boolean fits =
-        first.equals(pageRevisions)
+        owned == Catalog.SHARDS
+            && first.equals(pageRevisions)
             && rows.size() <= expected.size()
             && rows.equals(expected.subList(0, rows.size()))
             && (more || rows.size() == expected.size());

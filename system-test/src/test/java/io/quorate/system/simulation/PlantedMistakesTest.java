@@ -99,6 +99,10 @@ final class PlantedMistakesTest {
             Invariant.SCAN_IS_ONE_REVISION,
             Invariant.REVISIONS_ARE_MONOTONIC),
         found(Mistake.LOST_CHANGE, 50, Invariant.WATCHES_TELL_THE_LOG),
+        found(Mistake.SWITCH_BEFORE_DRAIN, 100, Invariant.MOVES_KEEP_EVERYTHING),
+        found(Mistake.MOVE_LOSES_LEASES, 100, Invariant.MOVES_KEEP_EVERYTHING),
+        found(Mistake.MOVE_LOSES_REQUESTS, 100, Invariant.MOVES_KEEP_EVERYTHING),
+        found(Mistake.WATCH_SKIPS_THE_SOURCE, 200, Invariant.WATCHES_TELL_THE_LOG),
         found(Mistake.LOST_TIMER, 20, Invariant.EVERY_CALL_ENDS),
         found(Mistake.UNBOUNDED_QUEUE, 400, Invariant.QUEUES_ARE_BOUNDED));
   }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ReferenceGroup {
   private final World world;
   private final String groupId;
-  private final ReferenceState state = new ReferenceState();
+  private final ReferenceState state;
   private final List<ReplicaDisk.LogRecord> log = new ArrayList<>();
   private final List<List<@Nullable Outcome>> outcomes = new ArrayList<>();
   private final Map<Long, Position> positions = new HashMap<>();
@@ -35,7 +36,8 @@ final class ReferenceGroup {
   /** When an entry was made; the same bytes may be made more than once. */
   private record Proposed(long firstNanos, long lastNanos) {}
 
-  ReferenceGroup(World world, String groupId) {
+  ReferenceGroup(World world, String groupId, Supplier<ReferenceState> other) {
+    this.state = new ReferenceState(world, other);
     this.world = world;
     this.groupId = groupId;
   }
@@ -114,6 +116,9 @@ final class ReferenceGroup {
   }
 
   private static String nameOf(Command command) {
+    if (command instanceof Command.Move move) {
+      return move.step().getStepCase().name();
+    }
     return command instanceof Command.Data data
         ? data.operation().getClass().getSimpleName()
         : command.getClass().getSimpleName();

@@ -13,11 +13,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +42,14 @@ final class ReferenceState {
    */
   record End(long expiresAtMs, long leaseId, long ttlMs, long bornNanos) {}
 
-  private record LeaseName(int tenantId, long leaseId) {}
+  record LeaseName(int tenantId, long leaseId) {}
 
-  private record Lease(long ttlMs, long expiresAtMs, long bornNanos) {}
+  /** A lease; one that only waits for the deletion of its keys has no TTL. */
+  record Lease(long ttlMs, long expiresAtMs, long bornNanos) {
+    static final Lease ENDING = new Lease(0, 0, 0);
+  }
+
+  private record Parked(Place place, String key) {}
 
   private record Due(Place place, String key, End end) {}
 
@@ -48,14 +57,22 @@ final class ReferenceState {
   private final Map<Place, Long> owned = new HashMap<>();
   private final Map<String, Long> written = new HashMap<>();
   private final Map<String, Integer> deletions = new HashMap<>();
-  private final Map<RequestId, Outcome> answers = new HashMap<>();
+  final Map<RequestId, Outcome> answers = new HashMap<>();
+  final Map<RequestId, Integer> tenantsOfRequests = new HashMap<>();
+  private final Map<Place, TreeMap<Long, Boolean>> ownerships = new HashMap<>();
+
+  /** The revisions at which moves have staged or dropped rows. */
+  private final IdentityHashMap<Row, Long> movedAt = new IdentityHashMap<>();
+
+  private final Set<Parked> parked = new HashSet<>();
+  final ReferenceMoves moves;
   private final Map<Place, Map<String, End>> ends = new HashMap<>();
-  private final Map<LeaseName, Lease> leases = new HashMap<>();
+  final Map<LeaseName, Lease> leases = new HashMap<>();
   private final Map<Long, Long> compactByKeyspace = new HashMap<>();
   private @Nullable String early;
   private long firstMadeNanos;
   private long lastMadeNanos;
-  private boolean remembers;
+  boolean remembers;
   private @Nullable String twice;
   private long revision;
   private long revisionBeforeEntry;
@@ -67,6 +84,47 @@ final class ReferenceState {
   private long compactRevision;
   private long stampMs;
   private long keys;
+
+  ReferenceState(World world, Supplier<ReferenceState> other) {
+    this.moves = new ReferenceMoves(world, this, other);
+  }
+
+  boolean isByMove(Row row) {
+    return movedAt.containsKey(row);
+  }
+
+  boolean ownedAt(Place place, long asOf) {
+    Map.Entry<Long, Boolean> then =
+        ownerships.getOrDefault(place, new TreeMap<>()).floorEntry(asOf);
+    return then != null && then.getValue();
+  }
+
+  /** Takes a revision that is also above another group's. */
+  long advanceBeyond(long other) {
+    revision = Math.max(revision, other) + 1;
+    return revision;
+  }
+
+  void own(Place place, long signedEpoch, long atRevision) {
+    owned.put(place, signedEpoch);
+    ownerships.computeIfAbsent(place, first -> new TreeMap<>()).put(atRevision, signedEpoch > 0);
+  }
+
+  /** Writes or deletes a key for a move. */
+  void stage(Place place, Row row, End end) {
+    Map<String, List<Row>> shard = rows.computeIfAbsent(place, first -> new TreeMap<>());
+    keys += (row.value() == null ? 0 : 1) - (present(shard, row.key()) == null ? 0 : 1);
+    shard.computeIfAbsent(row.key(), first -> new ArrayList<>()).add(row);
+    movedAt.put(row, revision);
+    if (endOf(place, row.key()).expiresAtMs() != end.expiresAtMs()) {
+      parked.remove(new Parked(place, row.key()));
+    }
+    ends.computeIfAbsent(place, first -> new HashMap<>()).put(row.key(), end);
+  }
+
+  void resumeExpiry() {
+    parked.removeIf(key -> moves.mayExpire(key.place()));
+  }
 
   static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);
@@ -123,7 +181,7 @@ final class ReferenceState {
     for (List<Row> versions : range.values()) {
       Row visible = null;
       for (Row row : versions) {
-        visible = row.mod() <= asOf ? row : visible;
+        visible = movedAt.getOrDefault(row, row.mod()) <= asOf ? row : visible;
       }
       if (visible != null && visible.value() != null) {
         found.add(visible);
@@ -161,10 +219,18 @@ final class ReferenceState {
       return apply(data.operation());
     } else if (command instanceof Command.AssignShards assign) {
       assign(assign);
+    } else if (command instanceof Command.Move move) {
+      moves.apply(move.step(), stampMs);
     } else if (command instanceof Command.Compact compact) {
-      compactRevision = Math.max(compactRevision, Math.min(compact.revision(), revision));
+      compactRevision =
+          Math.max(
+              compactRevision, moves.held(any -> true, Math.min(compact.revision(), revision)));
     } else if (command instanceof Command.CompactKeyspace compact) {
-      compact(compact.keyspace(), Math.min(compact.revision(), revision));
+      compact(
+          compact.keyspace(),
+          moves.held(
+              tenantId -> Keyspaces.ofTenant(tenantId) == compact.keyspace(),
+              Math.min(compact.revision(), revision)));
     } else if (command instanceof Command.CatalogUpdate update) {
       revision += update.mutations().isEmpty() ? 0 : 1;
     } else if (command instanceof Command.Expire expire) {
@@ -187,7 +253,9 @@ final class ReferenceState {
         (place, keysOfPlace) ->
             keysOfPlace.forEach(
                 (key, end) -> {
-                  if (end.expiresAtMs() > 0 && end.expiresAtMs() <= upToMs) {
+                  if (end.expiresAtMs() > 0
+                      && end.expiresAtMs() <= upToMs
+                      && !parked.contains(new Parked(place, key))) {
                     due.add(new Due(place, key, end));
                   }
                 }));
@@ -198,7 +266,10 @@ final class ReferenceState {
             .thenComparing(Due::key));
     List<LeaseName> over =
         leases.entrySet().stream()
-            .filter(entry -> entry.getValue().expiresAtMs() <= upToMs)
+            .filter(
+                entry ->
+                    entry.getValue().expiresAtMs() <= upToMs
+                        && !moves.isPaused(entry.getKey().tenantId()))
             .map(Map.Entry::getKey)
             .toList();
     if (due.isEmpty() && over.isEmpty()) {
@@ -209,6 +280,10 @@ final class ReferenceState {
     }
     revision++;
     for (Due each : due) {
+      if (!moves.mayExpire(each.place())) {
+        parked.add(new Parked(each.place(), each.key()));
+        continue;
+      }
       requireOver(each.key(), each.end().ttlMs(), each.end().bornNanos());
       remove(each.place(), rows.get(each.place()), each.key());
     }
@@ -230,7 +305,9 @@ final class ReferenceState {
     int count = 0;
     for (Place place : List.copyOf(ends.keySet())) {
       for (Map.Entry<String, End> entry : List.copyOf(ends.get(place).entrySet())) {
-        if (place.tenantId() == name.tenantId() && entry.getValue().leaseId() == name.leaseId()) {
+        if (place.tenantId() == name.tenantId()
+            && !moves.hides(place)
+            && entry.getValue().leaseId() == name.leaseId()) {
           remove(place, rows.get(place), entry.getKey());
           count++;
         }
@@ -247,7 +324,7 @@ final class ReferenceState {
         return new Outcome.Refused(ErrorCode.LEASE_EXISTS);
       }
       lease = new Lease(grant.ttlMs(), 0, 0);
-    } else if (lease == null) {
+    } else if (lease == null || lease.equals(Lease.ENDING)) {
       return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
     }
     revision++;
@@ -263,8 +340,8 @@ final class ReferenceState {
     boolean changes = false;
     for (int shard = assign.firstShard(); shard <= assign.lastShard(); shard++) {
       Place place = new Place(assign.tenantId(), shard);
-      if (assign.epoch() > Math.abs(ownedSince(place))) {
-        owned.put(place, assign.owned() ? assign.epoch() : -assign.epoch());
+      if (assign.epoch() > Math.abs(ownedSince(place)) && !moves.hides(place)) {
+        own(place, assign.owned() ? assign.epoch() : -assign.epoch(), revision + 1);
         changes = true;
       }
     }
@@ -280,6 +357,7 @@ final class ReferenceState {
     Outcome outcome = apply(idempotent.operation());
     if (!(outcome instanceof Outcome.Refused)) {
       answers.put(idempotent.requestId(), outcome);
+      tenantsOfRequests.put(idempotent.requestId(), idempotent.tenantId());
       remembers = true;
     }
     return outcome;
@@ -307,7 +385,7 @@ final class ReferenceState {
   private Outcome apply(Operation operation) {
     Place place = new Place(operation.tenantId(), operation.shard());
     long since = ownedSince(place);
-    if (since <= 0 || operation.epoch() < since) {
+    if (since <= 0 || operation.epoch() < since || moves.rejects(operation)) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
     if (operation instanceof Operation.Idempotent idempotent) {
@@ -342,7 +420,10 @@ final class ReferenceState {
     long leaseId = put.lifetime().leaseId();
     boolean isOfOtherShard = leaseId >= 1L << 62 && leaseId % (1 << 14) != place.shard();
     if (leaseId != 0
-        && (isOfOtherShard || !leases.containsKey(new LeaseName(place.tenantId(), leaseId)))) {
+        && (isOfOtherShard
+            || leases
+                .getOrDefault(new LeaseName(place.tenantId(), leaseId), Lease.ENDING)
+                .equals(Lease.ENDING))) {
       return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
     }
     revision++;

@@ -1,5 +1,7 @@
 package io.quorate.system.simulation;
 
+import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveReply;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.command.Command;
@@ -40,6 +42,22 @@ final class Sabotage {
               : command);
     }
     return new LogEntry(entry.stampMs(), entry.wallMs(), commands);
+  }
+
+  /** A group's reply to a move, with something left out. */
+  static MoveReply reply(Mistake mistake, MoveReply reply) {
+    MoveReply.Builder changed = reply.toBuilder();
+    if (reply.hasPage() && mistake == Mistake.MOVE_LOSES_LEASES) {
+      changed.getPageBuilder().clearLeases();
+    } else if (reply.hasPage() && mistake == Mistake.MOVE_LOSES_REQUESTS) {
+      changed.getPageBuilder().clearRequests();
+    } else if (reply.getPage().getLast() && mistake == Mistake.SWITCH_BEFORE_DRAIN) {
+      changed.getPageBuilder().clearKeys();
+    } else if (reply.getStatus().getPhase() == MovePhase.MOVE_PHASE_MISMATCHED
+        && mistake == Mistake.SWITCH_BEFORE_DRAIN) {
+      changed.getStatusBuilder().setPhase(MovePhase.MOVE_PHASE_SEALED);
+    }
+    return changed.build();
   }
 
   private static boolean changes(Mistake mistake) {

@@ -40,7 +40,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
 
   private final Cluster cluster;
   private final World world;
-  private final ShardKeeper keeper;
+
   private final Actor process;
   private final int tenantId;
   private final String prefix;
@@ -78,14 +78,16 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
       for (int part = 0; part < at.count(); part++) {
         revisions.put(at.group(part), at.at(part));
       }
+      // A tenant in one group was in the other only at lower revisions, and will be at higher ones.
+      revisions.putIfAbsent(Cluster.otherGroup(at.group(0)), at.at(0));
       return revisions;
     }
   }
 
-  SimulatedWatcher(Cluster cluster, ShardKeeper keeper, int id, int tenantId) {
+  SimulatedWatcher(Cluster cluster, int id, int tenantId) {
     this.cluster = cluster;
     this.world = cluster.world();
-    this.keeper = keeper;
+
     this.process = new Actor(world, "w" + id);
     this.tenantId = tenantId;
     this.prefix = List.of("", "a", "b").get(world.below(3));
@@ -167,11 +169,10 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
     }
   }
 
-  /** Only history that is gone, or groups that are others, may end a span. */
+  /** Only history that is gone may end a span. */
   private void judge(QuorateException why) {
     world.note(process.id(), "refused", why.code().code(), 0);
-    if (why.code() == ErrorCode.REVISION_COMPACTED
-        || why.code() == ErrorCode.RESUME_TOKEN_INVALID) {
+    if (why.code() == ErrorCode.REVISION_COMPACTED) {
       span = null;
     } else {
       world.require(
@@ -258,6 +259,6 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
   /** Whether the watcher has received all events so far. */
   boolean isAtEnd() {
     Span present = span;
-    return present != null && stream != null && WatchChecks.isWhole(cluster, keeper, this, present);
+    return present != null && stream != null && WatchChecks.isWhole(cluster, this, present);
   }
 }

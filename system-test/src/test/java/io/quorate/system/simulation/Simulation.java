@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ final class Simulation {
       int steps,
       List<Operation> history,
       long virtualNanos,
-      boolean hasCompactedATenant) {}
+      boolean hasCompactedATenant,
+      Map<String, Integer> moves) {}
 
   private Simulation(long seed, Mistake mistake, Path home, @Nullable Consumer<String> listener) {
     this.seed = seed;
@@ -54,11 +56,11 @@ final class Simulation {
     this.world = new World(seed, trace);
     boolean usesMapDb = mistake == Mistake.NONE && Math.floorMod(seed, MAP_DB_EVERY) == 17;
     this.cluster = new Cluster(world, mistake, usesMapDb, home);
-    this.keeper = new ShardKeeper(cluster, history);
+    this.keeper = new ShardKeeper(cluster);
     this.faults = new FaultInjector(cluster, keeper);
     for (int i = 0; i < WATCHERS; i++) {
       int tenantId = Catalog.TENANTS.get(i % Catalog.TENANTS.size());
-      watchers.add(new SimulatedWatcher(cluster, keeper, i, tenantId));
+      watchers.add(new SimulatedWatcher(cluster, i, tenantId));
     }
     RevisionFloors floors = new RevisionFloors(world);
     for (int i = 0; i < CLIENTS; i++) {
@@ -96,7 +98,7 @@ final class Simulation {
         isCalm(), Invariant.REPLICAS_CONVERGE, () -> "not calm after " + CALM_NANOS / MS + " ms");
     if (world.breach() == null) {
       FinalChecks.of(world, cluster, history.all());
-      watchers.forEach(watcher -> WatchChecks.of(world, cluster, keeper, watcher));
+      watchers.forEach(watcher -> WatchChecks.of(world, cluster, watcher));
     }
     World.Breach breach = world.breach();
     cluster.nodes().forEach(node -> node.crash(false));
@@ -106,7 +108,12 @@ final class Simulation {
     boolean hasCompactedATenant =
         Cluster.GROUPS.stream().anyMatch(id -> cluster.reference(id).state().hasCompactedATenant());
     return new Report(
-        trace.hash(), trace.steps(), history.all(), world.nowNanos(), hasCompactedATenant);
+        trace.hash(),
+        trace.steps(),
+        history.all(),
+        world.nowNanos(),
+        hasCompactedATenant,
+        keeper.mover().counts());
   }
 
   private interface Condition {

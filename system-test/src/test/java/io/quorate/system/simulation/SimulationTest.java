@@ -6,6 +6,8 @@ import io.quorate.system.workload.history.Result;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,9 +42,13 @@ final class SimulationTest {
     long operations = 0;
     long unknown = 0;
     long compacting = 0;
+    Map<String, Integer> moves = new TreeMap<>();
+    long moving = 0;
     for (long seed = from; seed < from + count; seed++) {
       Simulation.Report report = Simulation.run(seed, Mistake.NONE, home, null);
       steps += report.steps();
+      report.moves().forEach((what, times) -> moves.merge(what, times, Integer::sum));
+      moving += report.moves().isEmpty() ? 0 : 1;
       compacting += report.hasCompactedATenant() ? 1 : 0;
       operations += report.history().size();
       unknown +=
@@ -51,6 +57,17 @@ final class SimulationTest {
     System.out.printf(
         "%d seeds: %d operations, %d of them of unknown outcome, %d steps, %d ms%n",
         count, operations, unknown, steps, (System.nanoTime() - started) / 1_000_000);
+    System.out.printf(
+        "%d seeds with moves; their outcomes, and faults by phase: %s%n", moving, moves);
+    assertThat(moves)
+        .containsKeys(
+            "COMMIT",
+            "ABORT",
+            "MOVE_PHASE_EXPORTING",
+            "MOVE_PHASE_IMPORTING",
+            "MOVE_PHASE_FROZEN",
+            "MOVE_PHASE_SEALED",
+            "MOVE_PHASE_DROPPING");
     // A run in which nobody got an answer proves nothing.
     assertThat(operations).isGreaterThan(100 * count);
     assertThat(unknown).isLessThan(operations / 2);

@@ -6,6 +6,7 @@ import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares a watcher's events with the reference model. Between its start and its last position,
  * the watcher must receive each revision that changed its keys once, complete and in order, and
- * nothing else. Moved shards are excluded, because their rows do not move yet.
+ * nothing else. Each key's changes must also be in order across moves.
  */
 final class WatchChecks {
   private WatchChecks() {}
@@ -23,17 +24,28 @@ final class WatchChecks {
   /** A key's change according to the log, with its previous value. */
   private record Fact(Row row, @Nullable Row before) {}
 
-  static void of(World world, Cluster cluster, ShardKeeper keeper, SimulatedWatcher watcher) {
+  static void of(World world, Cluster cluster, SimulatedWatcher watcher) {
     for (SimulatedWatcher.Span span : watcher.spans()) {
+      Map<String, Long> last = new HashMap<>();
+      span.told().stream()
+          .flatMap(transaction -> transaction.changes().stream())
+          .forEach(
+              change -> {
+                Long before = last.put(ReferenceState.text(change.key()), change.revision());
+                world.require(
+                    before == null || before < change.revision(),
+                    Invariant.WATCHES_TELL_THE_LOG,
+                    () -> watcher + " got revision " + change.revision() + " after " + before);
+              });
       for (Map.Entry<String, Long> end : span.end().entrySet()) {
         String group = end.getKey();
         long start = span.start().getOrDefault(group, Long.MAX_VALUE);
-        NavigableMap<Long, List<Fact>> facts = facts(cluster, keeper, watcher, group);
+        NavigableMap<Long, List<Fact>> facts = facts(cluster, watcher, group);
         List<String> wanted =
             start >= end.getValue()
                 ? List.of()
                 : shown(facts.subMap(start, false, end.getValue(), true), watcher.hasPrevious());
-        List<String> told = told(span, group, keeper, watcher);
+        List<String> told = told(span, group, watcher);
         world.require(
             wanted.equals(told),
             Invariant.WATCHES_TELL_THE_LOG,
@@ -45,28 +57,22 @@ final class WatchChecks {
   }
 
   /** Whether the logs have no change after the last delivered one. */
-  static boolean isWhole(
-      Cluster cluster, ShardKeeper keeper, SimulatedWatcher watcher, SimulatedWatcher.Span span) {
+  static boolean isWhole(Cluster cluster, SimulatedWatcher watcher, SimulatedWatcher.Span span) {
     return span.end().entrySet().stream()
         .allMatch(
-            end ->
-                facts(cluster, keeper, watcher, end.getKey())
-                    .tailMap(end.getValue(), false)
-                    .isEmpty());
+            end -> facts(cluster, watcher, end.getKey()).tailMap(end.getValue(), false).isEmpty());
   }
 
   private static NavigableMap<Long, List<Fact>> facts(
-      Cluster cluster, ShardKeeper keeper, SimulatedWatcher watcher, String group) {
+      Cluster cluster, SimulatedWatcher watcher, String group) {
     NavigableMap<Long, List<Fact>> facts = new TreeMap<>();
     for (int shard = 0; shard < Catalog.SHARDS; shard++) {
       Place place = new Place(watcher.tenantId(), shard);
-      if (keeper.wasMoved(place)) {
-        continue;
-      }
+
       for (List<Row> versions : cluster.reference(group).state().versions(place)) {
         Row before = null;
         for (Row row : versions) {
-          if (watcher.covers(row.key())) {
+          if (watcher.covers(row.key()) && !cluster.reference(group).state().isByMove(row)) {
             facts
                 .computeIfAbsent(row.mod(), revision -> new ArrayList<>())
                 .add(new Fact(row, before));
@@ -99,15 +105,13 @@ final class WatchChecks {
   }
 
   private static List<String> told(
-      SimulatedWatcher.Span span, String group, ShardKeeper keeper, SimulatedWatcher watcher) {
+      SimulatedWatcher.Span span, String group, SimulatedWatcher watcher) {
     List<String> shown = new ArrayList<>();
     for (RevisionChanges transaction : span.told()) {
       List<String> changes = new ArrayList<>();
       for (Change change : transaction.changes()) {
         String key = ReferenceState.text(change.key());
-        if (!keeper.wasMoved(SimulatedKeys.placeOf(watcher.tenantId(), key))) {
-          changes.add(shown(key, row(change.put()), watcher.hasPrevious(), row(change.previous())));
-        }
+        changes.add(shown(key, row(change.put()), watcher.hasPrevious(), row(change.previous())));
       }
       if (transaction.group().equals(group) && !changes.isEmpty()) {
         changes.sort(null);

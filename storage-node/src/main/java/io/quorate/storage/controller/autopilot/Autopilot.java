@@ -25,9 +25,12 @@ import java.util.stream.Stream;
  * up a lost quorum.
  *
  * @param replaceAfterMs how long a node must be silent before its replicas are replaced
- * @param balanceAfterMs how long the cluster must be stable before other replicas move
+ * @param balanceAfterMs how long the cluster must be stable before other replicas or shards move
  */
-public record Autopilot(long replaceAfterMs, long balanceAfterMs) {
+public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity capacity) {
+  /** How many waiting times a tenant is left alone after a move that was not planned here. */
+  private static final int HOLD_WAITS = 12;
+
   /** A move to a silent node would wait forever, so it is cancelled after at most this time. */
   private static final long GIVE_UP_MS = 60_000;
 
@@ -64,12 +67,16 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs) {
           "several nodes are silent, among them %s and %s; start them, or replace them yourself",
           silent.get(0).id(), silent.get(1).id());
     }
+    Optional<JobRecord> moving = view.getJobsList().stream().filter(JobRecord::hasMove).findFirst();
+    if (silent.isEmpty() && moving.isPresent()) {
+      return waiting("job %s is moving shards", moving.get().getJobId());
+    }
     for (JobRecord job : own) {
       if (silent.isEmpty() || job.getKind().equals(REPLACEMENT)) {
         return waiting("job %s is running: %s", job.getJobId(), job.getDescription());
       }
     }
-    return silent.isEmpty() ? balance(observed, layout) : replace(silent.get(0), layout);
+    return silent.isEmpty() ? balance(view, observed, layout) : replace(silent.get(0), layout);
   }
 
   /** Gives up a move that can't end, because its group could never be changed again. */
@@ -141,7 +148,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs) {
         REPLACEMENT, "node/" + dead.id(), moves.stream().limit(MOVES_PER_JOB).toList(), silence);
   }
 
-  private Verdict balance(ObservedCluster observed, ReplicaLayout layout) {
+  private Verdict balance(CatalogView view, ObservedCluster observed, ReplicaLayout layout) {
     for (PlacedGroup group : layout.groups) {
       if (group.observed().getWithoutQuorum()) {
         return waiting("%s has no quorum; see quorate cluster health", group.id());
@@ -152,7 +159,16 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs) {
     }
     ReplicaBalance.Proposal proposal = new ReplicaBalance(layout).next().orElse(null);
     if (proposal == null) {
-      return waiting("no move would spread the replicas better%s", obstacles(layout));
+      return ShardBalance.next(view, observed, layout, capacity, HOLD_WAITS * balanceAfterMs)
+          .map(
+              verdict ->
+                  observed.getStableMs() >= balanceAfterMs
+                      ? verdict
+                      : waiting(
+                          "%s; shards move when the cluster has been stable for another %s",
+                          verdict.reason(), rounded(balanceAfterMs - observed.getStableMs())))
+          .orElseGet(
+              () -> waiting("no move would spread the replicas better%s", obstacles(layout)));
     }
     if (observed.getStableMs() < balanceAfterMs) {
       return waiting(

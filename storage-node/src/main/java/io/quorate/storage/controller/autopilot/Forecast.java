@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedNode;
@@ -25,21 +26,35 @@ public final class Forecast {
     this.observed = observed.toBuilder();
   }
 
-  public static AutopilotPlan of(CatalogView view, ObservedCluster observed, int maxSteps) {
+  public static AutopilotPlan of(
+      CatalogView view, ObservedCluster observed, GroupCapacity capacity, int maxSteps) {
     Forecast forecast = new Forecast(view, observed);
     for (int step = 0; step < maxSteps; step++) {
       Autopilot.Verdict verdict =
-          new Autopilot(0, 0).next(forecast.view.build(), forecast.observed.build());
+          new Autopilot(0, 0, capacity).next(forecast.view.build(), forecast.observed.build());
       ChangeMembersRequest job =
           verdict.change().orElse(CatalogChange.getDefaultInstance()).getChangeMembers();
       if (job.getStepsCount() == 0) {
-        return new AutopilotPlan(forecast.moves, verdict.reason());
+        return new AutopilotPlan(
+            forecast.moves, verdict.change().map(Forecast::text).orElse("") + verdict.reason());
       }
       for (int i = 0; i < job.getStepsCount(); i++) {
         forecast.apply(job.getPlannedFor(i), job.getSteps(i), verdict.reason());
       }
     }
     return new AutopilotPlan(forecast.moves, "further moves may follow");
+  }
+
+  /**
+   * The plan ends with a step that concerns shards, since its effect on the load must be measured.
+   */
+  private static String text(CatalogChange change) {
+    MoveTenantRequest move = change.getMoveTenant();
+    if (change.hasMoveTenant()) {
+      return "shards %s-%s of %s would move to %s, because "
+          .formatted(move.getFirstShard(), move.getLastShard(), move.getTenant(), move.getTarget());
+    }
+    return change.hasCreateGroup() ? "a group would be added, because " : "";
   }
 
   private void apply(GroupRecord group, WantedMembers wanted, String reason) {

@@ -2,6 +2,7 @@ package io.quorate.storage.controller.autopilot;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
@@ -20,12 +21,14 @@ import java.util.Set;
 public final class ObservationHistory {
   private static final long MAX_GAP_MS = 30_000;
   private static final long AVOIDED_MS = 3_600_000;
+  private static final long HELD_MS = 7 * 86_400_000L;
   private static final double LOAD_WINDOW_MS = 60_000;
 
   private final Map<String, Long> silentSinceMs = new HashMap<>();
   private final Map<String, Long> cancelledAtMs = new HashMap<>();
   private ObservedCluster last = ObservedCluster.getDefaultInstance();
   private Map<String, Long> lastStarts = Map.of();
+  private final Map<Integer, Long> heldSinceMs = new HashMap<>();
   private long lastAtMs;
   private long stableSinceMs;
 
@@ -34,6 +37,7 @@ public final class ObservationHistory {
    * change.
    */
   public void noteJobs(CatalogView view, long nowMs) {
+    noteMoves(view, nowMs);
     view.getJobsList().stream()
         .filter(job -> job.getCancelledAtMs() > 0 && !job.getAutopilotReason().isEmpty())
         .flatMap(job -> job.getChangingList().stream())
@@ -50,6 +54,18 @@ public final class ObservationHistory {
                 job.getChangingCount() > 0
                     && (job.getAutopilotReason().isEmpty() || job.getCancelledAtMs() > 0))) {
       stableSinceMs = nowMs;
+    }
+  }
+
+  /** Any move of shards starts the time of stability again, which limits their rate. */
+  private void noteMoves(CatalogView view, long nowMs) {
+    for (JobRecord job : view.getJobsList()) {
+      if (job.hasMove()) {
+        stableSinceMs = nowMs;
+        if (job.getAutopilotReason().isEmpty() || !job.getResult().isEmpty()) {
+          heldSinceMs.put(job.getMove().getCurrent().getTenantId(), nowMs);
+        }
+      }
     }
   }
 
@@ -99,6 +115,8 @@ public final class ObservationHistory {
                     group.getGroupId(),
                     withTrends(
                         group, seen.getGroupsOrThrow(group.getGroupId()), nowMs - lastAtMs)));
+    heldSinceMs.values().removeIf(sinceMs -> nowMs - sinceMs > HELD_MS);
+    heldSinceMs.forEach((tenantId, sinceMs) -> next.putHeldTenants(tenantId, nowMs - sinceMs));
     lastStarts = starts;
     lastAtMs = nowMs;
     last = next.setStableMs(nowMs - stableSinceMs).build();

@@ -117,6 +117,7 @@ public final class NodeBackups {
     report
         .addAllBackupSteps(steps.results(report.getGroupId()))
         .addAllRevertSteps(reverts.results(report.getGroupId()))
+        .setArchiveBehind(archiver.isBehind(report.getGroupId()))
         .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
   }
 

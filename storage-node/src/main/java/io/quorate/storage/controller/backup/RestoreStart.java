@@ -8,13 +8,17 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.RestoreCatalogRequest;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.backup.BackupContents;
@@ -25,6 +29,7 @@ import io.quorate.storage.backup.PointInTime;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.throttle.BackgroundThrottle;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -79,7 +84,7 @@ final class RestoreStart {
       return false;
     }
     recordCutSoon.run();
-    return !pointInTime(work, backup, () -> false).isArchived(untilMs);
+    return !pointInTime(work, backup, () -> false).isArchived(untilMs, tenantId(work, backup));
   }
 
   /**
@@ -101,6 +106,7 @@ final class RestoreStart {
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
+    requireNoNewShards(backup, view);
     PointInTime.Target target = target(work, backup, view, cancelled);
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     target
@@ -135,6 +141,20 @@ final class RestoreStart {
               }
             });
     write(meta, job, batch);
+  }
+
+  /** A restore in place would delete the keys of shards that a group's backup does not cover. */
+  private static void requireNoNewShards(BackupInfo backup, CatalogView view) {
+    for (ShardRangeRecord route : view.getRoutesList()) {
+      Handover arrival = MoveWorks.lastHandover(route);
+      if (route.getGroupId().equals(backup.group())
+          && (arrival.getTargetRevision() > backup.parts().get(0).revision()
+              || arrival.getAtMs() > Instant.parse(backup.createdAt()).toEpochMilli())) {
+        throw ErrorCode.CONFLICT.error(
+            "shards have moved to group %s since this backup of it: restore a later one, or a backup of the cluster or of a tenant"
+                .formatted(backup.group()));
+      }
+    }
   }
 
   /** What the groups will read. For one tenant of a cluster backup, that is an upper bound. */

@@ -76,35 +76,32 @@ public final class Placement {
   }
 
   /**
-   * Places a new tenant's shards in the allowed groups that have the fewest shards. A tenant
-   * without allowed groups avoids those reserved for other tenants.
+   * Places a new tenant's shards in the allowed groups that have the fewest shards.
    *
-   * @param groups all data groups
-   * @param reserved the groups that other tenants name as their own
+   * @param groups the data groups that may get them
    * @throws QuorateException if an allowed group does not exist, or no group is available
    */
   public static List<ShardRangeRecord> place(
       TenantRecord tenant,
       List<String> groups,
-      Set<String> reserved,
+      int maxGroups,
       Map<String, Integer> shardsByGroup,
       long epoch) {
     Map<String, Integer> shardsOf = new HashMap<>();
-    for (String group : allowed(tenant, groups, reserved)) {
+    for (String group : allowed(tenant, groups)) {
       shardsOf.put(group, shardsByGroup.getOrDefault(group, 0));
     }
     List<String> chosen =
         shardsOf.entrySet().stream()
             .sorted(Map.Entry.<String, Integer>comparingByValue().thenComparing(BY_NAME))
-            .limit(tenant.getShards())
+            .limit(maxGroups)
             .map(Map.Entry::getKey)
             .sorted()
             .toList();
     return routes(tenant.getTenantId(), tenant.getShards(), chosen, epoch);
   }
 
-  private static Collection<String> allowed(
-      TenantRecord tenant, List<String> groups, Set<String> reserved) {
+  private static Collection<String> allowed(TenantRecord tenant, List<String> groups) {
     List<String> own = tenant.getAllowedGroupsList();
     for (String group : own) {
       if (!groups.contains(group)) {
@@ -112,9 +109,7 @@ public final class Placement {
       }
     }
     Set<String> free = new TreeSet<>(own.isEmpty() ? groups : own);
-    if (own.isEmpty()) {
-      free.removeAll(reserved);
-    }
+
     if (free.isEmpty()) {
       throw ErrorCode.CONFLICT.error(
           "all groups are reserved for other tenants; name this tenant's groups in allowed_groups");

@@ -11,16 +11,18 @@ import java.util.Arrays;
  * <pre>
  *   u8 flags | varint modRevision | varint modRevision - createRevision | varint version
  *   with TIMED: varint expiresAtMs, varint leaseId
+ *   with MOVED: varint originRevision
  *   the value to the end; with EXTERNAL instead the ids of its records, i64 each
  * </pre>
  */
 final class VersionCodec {
   private static final int TIMED = 1;
   private static final int EXTERNAL = 2;
+  private static final int MOVED = 4;
   private static final byte[] NOTHING = new byte[0];
 
   /** The maximum size of an encoded version without its value. */
-  static final int MAX_HEAD_BYTES = 51;
+  static final int MAX_HEAD_BYTES = 61;
 
   private VersionCodec() {}
 
@@ -37,14 +39,14 @@ final class VersionCodec {
 
   static ByteWriter head(ByteWriter out, Version version, int flags) {
     boolean timed = version.expiresAtMs() != 0 || version.leaseId() != 0;
-    out.u8(flags | (timed ? TIMED : 0))
+    out.u8(flags | (timed ? TIMED : 0) | (version.originRevision() == 0 ? 0 : MOVED))
         .varint(version.modRevision())
         .varint(version.modRevision() - version.createRevision())
         .varint(version.version());
     if (timed) {
       out.varint(version.expiresAtMs()).varint(version.leaseId());
     }
-    return out;
+    return version.originRevision() == 0 ? out : out.varint(version.originRevision());
   }
 
   static long modRevision(byte[] bytes) {
@@ -80,7 +82,9 @@ final class VersionCodec {
       expiresAtMs = in.varint();
       leaseId = in.varint();
     }
+    long originRevision = (flags & MOVED) == 0 ? 0 : in.varint();
     byte[] value = withoutValue ? NOTHING : in.rest();
-    return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, value);
+    return new Version(
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, value);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.storage.rpc.api;
 
 import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
@@ -64,6 +65,10 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
 
   private void respond(long leaseId, String groupId, Reply<Outcome> reply) {
     Outcome outcome = session.leaders().result(groupId, reply);
+    if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.STALE_EPOCH) {
+      retryRerouted(() -> start(LeaseKeepAliveRequest.newBuilder().setId(leaseId).build()));
+      return;
+    }
     LeaseKeepAliveResponse.Builder message = LeaseKeepAliveResponse.newBuilder().setId(leaseId);
     try {
       message.setTtlMs(Refusals.expect(Outcome.Leased.class, outcome).ttlMs());

@@ -9,8 +9,9 @@ import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.GroupRoute;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.rpc.ScanMessages;
+import io.quorate.proto.scan.Folders;
 import io.quorate.proto.scan.GroupCursor;
 import io.quorate.proto.scan.MergedScan;
 import io.quorate.proto.scan.ScanRange;
@@ -93,8 +94,9 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
       range = range(request);
       stale = request.getStale();
       rowsLeft = ScanMessages.limit(request);
-      List<GroupShards> groups = groups(range.start(), range.end(), stale);
-      merge = new MergedScan(session.tenantId(), session.epoch(), groups, range);
+      ShardLayout layout = layout(range.start(), range.end());
+      requireGroups(layout, stale);
+      merge = new MergedScan(session.tenantId(), layout, range, Folders.NONE);
     }
 
     void takeCut() {

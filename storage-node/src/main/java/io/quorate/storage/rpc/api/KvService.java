@@ -16,9 +16,11 @@ import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadRoutes;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -175,6 +177,13 @@ public final class KvService implements Service {
       if (!permission.grantedTo(caller)) {
         throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
       }
+      MemoryAccount tenant =
+          tenantMemory.computeIfAbsent(
+              caller.tenantId(), id -> memory.account(MemoryUse.RESPONSES));
+      return session(caller, callerNow, new CallMemory(tenant));
+    }
+
+    private KvSession session(Principal caller, Supplier<Principal> callerNow, CallMemory charged) {
       CatalogView view = feed.require();
       RoutingTable table = routing;
       if (table == null || routedRevision != view.getRevision()) {
@@ -182,11 +191,13 @@ public final class KvService implements Service {
         routing = table;
         routedRevision = view.getRevision();
       }
-      MemoryAccount tenant =
-          tenantMemory.computeIfAbsent(
-              caller.tenantId(), id -> memory.account(MemoryUse.RESPONSES));
       return new KvSession(
-          caller, table, new Leaders(view, groups), callerNow, new CallMemory(tenant));
+          caller,
+          table,
+          new Leaders(view, groups),
+          callerNow,
+          charged,
+          () -> session(caller, callerNow, charged));
     }
   }
 
@@ -198,6 +209,19 @@ public final class KvService implements Service {
   private static void get(
       KvSession session, InboundCall<GetRequest, GetResponse> call, GetRequest request) {
     ReadOperation.Get get = session.route(Keys.check(request.getKey().toByteArray()), request);
+    if (get.revision() != 0) {
+      ShardLayout then = session.tenant().layout(get.shard()).atRevision(get.revision());
+      if (!then.isCurrent()) {
+        String owner = then.groupIds().get(0);
+        session.read(
+            owner,
+            ReadRoutes.atFormerOwner(get, then.clamp(owner, get.revision())),
+            request.getStale(),
+            call,
+            KeyMessages::get);
+        return;
+      }
+    }
     session.read(session.groupOf(get.shard()), get, request.getStale(), call, KeyMessages::get);
   }
 

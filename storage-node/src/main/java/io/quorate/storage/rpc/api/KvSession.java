@@ -32,13 +32,15 @@ import org.jspecify.annotations.Nullable;
  * @param callerNow for streams: returns the caller with its current permissions; throws when the
  *     token is no longer valid
  * @param memory is charged for the results of the call's reads
+ * @param rerouted returns this session with the current catalog, for a stream that outlives a move
  */
 record KvSession(
     Principal caller,
     RoutingTable routing,
     Leaders leaders,
     Supplier<Principal> callerNow,
-    CallMemory memory) {
+    CallMemory memory,
+    Supplier<KvSession> rerouted) {
 
   int tenantId() {
     return caller.tenantId();

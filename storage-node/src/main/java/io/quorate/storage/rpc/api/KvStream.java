@@ -5,7 +5,7 @@ import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.storage.rpc.ServedCall;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.HashMap;
@@ -23,7 +23,9 @@ import java.util.function.Consumer;
  * @param <R> the response's type
  */
 abstract class KvStream<Q, R> extends ServedCall<Q, R> {
-  final KvSession session;
+  private static final int REROUTE_MS = 25;
+
+  KvSession session;
 
   /** The memory of each group's last page, which is sent before the next one is read. */
   private final Map<String, Long> pageBytes = new HashMap<>();
@@ -36,13 +38,30 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
 
   /**
    * Returns the groups and shards that may hold keys of a range. Fails if the caller may not read
-   * the range, or a group can't be served here.
+   * the range.
    */
-  List<GroupShards> groups(byte[] start, byte[] end, boolean anyReplica) {
+  ShardLayout layout(byte[] start, byte[] end) {
     Authorizer.requireRead(session.caller(), start, end);
-    List<GroupShards> groups = session.tenant().groups(start, end);
-    groups.forEach(group -> session.leaders().require(group.groupId(), anyReplica));
-    return groups;
+    return session.tenant().layout(start, end);
+  }
+
+  /** Fails, with the leader's address, if one of the groups can't be served here. */
+  void requireGroups(ShardLayout layout, boolean anyReplica) {
+    layout.groupIds().forEach(groupId -> session.leaders().require(groupId, anyReplica));
+  }
+
+  /** Repeats a step that a move has rejected, after a short delay and with the current routes. */
+  void retryRerouted(Runnable step) {
+    context
+        .owner()
+        .setTimer(
+            REROUTE_MS,
+            due ->
+                attempt(
+                    () -> {
+                      session = session.rerouted().get();
+                      step.run();
+                    }));
   }
 
   /** Reads from a group, and handles the reply on this stream's event loop. */

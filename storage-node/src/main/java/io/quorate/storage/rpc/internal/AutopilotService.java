@@ -43,7 +43,9 @@ public record AutopilotService(
                         "the controller has not observed the nodes yet; retry in a few seconds"));
     return AutopilotReply.newBuilder()
         .setState(autopilot.next(view, observed).reason())
-        .setPlan(ApiJson.encode(Forecast.of(view, observed, request.getMaxSteps())))
+        .setPlan(
+            ApiJson.encode(
+                Forecast.of(view, observed, autopilot.capacity(), request.getMaxSteps())))
         .build();
   }
 }

@@ -29,7 +29,7 @@ final class AutopilotTest {
 
   @Test
   void aNewNodeGetsItsShareAsForecastOnceTheClusterIsStable() {
-    assertThat(Forecast.of(cluster.view(), cluster.observe(), 50).moves())
+    assertThat(Forecast.of(cluster.view(), cluster.observe(), ModelCluster.CAPACITY, 50).moves())
         .extracting(PlannedMove::to)
         .containsExactly("n4", "n4", "n4");
     assertThat(cluster.settle(4)).isZero();

@@ -28,7 +28,8 @@ import java.util.Set;
 final class ModelCluster {
   static final long MINUTE_MS = 60_000;
   static final long GIB = 1L << 30;
-  private static final Autopilot AUTOPILOT = new Autopilot(15 * MINUTE_MS, 5 * MINUTE_MS);
+  static final GroupCapacity CAPACITY = new GroupCapacity(512 << 20, 10_000);
+  private static final Autopilot AUTOPILOT = new Autopilot(15 * MINUTE_MS, 5 * MINUTE_MS, CAPACITY);
 
   final Map<String, NodeRecord.Builder> nodes = new LinkedHashMap<>();
   final Map<String, GroupRecord.Builder> groups = new LinkedHashMap<>();

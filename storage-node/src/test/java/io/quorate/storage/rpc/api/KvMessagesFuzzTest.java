@@ -55,7 +55,8 @@ class KvMessagesFuzzTest {
           RoutingTable.of(CATALOG),
           null,
           null,
-          new CallMemory(MemoryBudget.ofHeap().account(MemoryUse.RESPONSES)));
+          new CallMemory(MemoryBudget.ofHeap().account(MemoryUse.RESPONSES)),
+          null);
 
   /** The first byte: even for a batch, odd for a scan. */
   @FuzzTest

@@ -1,0 +1,88 @@
+package io.quorate.gateway.batch;
+
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.ReadRoutes;
+import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.ShardLayout;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * Completes reads of one shard from the history of the groups that had it earlier. The current
+ * owner is always read first, since only it knows the tenant's revision and compaction. On its
+ * event loop only.
+ */
+record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>> send) {
+  /** Whether a read can reach back before a move. */
+  static boolean concern(ReadOperation read) {
+    return read.revision() != 0 || read instanceof ReadOperation.Versions;
+  }
+
+  /** Returns the owner's result, or a better one from a former owner. */
+  Future<ReadResult> complete(ShardLayout layout, ReadOperation read, ReadResult result) {
+    if (result.plain() instanceof ReadResult.Compacted
+        && read.revision() < layout.begunBy().getTargetRevision()) {
+      return readAt(layout.atRevision(read.revision()), read.plain(), read.revision())
+          .map(
+              former ->
+                  result instanceof ReadResult.AtRevision now && !isRejection(former)
+                      ? new ReadResult.AtRevision(now.tenantRevision(), former)
+                      : former);
+    } else if (result instanceof ReadResult.VersionPage page) {
+      return withEarlierVersions(layout, (ReadOperation.Versions) read, page);
+    }
+    return Future.succeededFuture(isRejection(result.plain()) ? result.plain() : result);
+  }
+
+  private static boolean isRejection(ReadResult result) {
+    return result instanceof ReadResult.Refused || result instanceof ReadResult.Compacted;
+  }
+
+  private Future<ReadResult> readAt(ShardLayout then, ReadOperation read, long revision) {
+    GroupRoute owner = then.groups().get(0).group();
+    return send.apply(owner, ReadRoutes.atFormerOwner(read, then.clamp(owner.groupId(), revision)))
+        .compose(
+            result ->
+                result instanceof ReadResult.VersionPage page
+                    ? withEarlierVersions(then, (ReadOperation.Versions) read, page)
+                    : Future.succeededFuture(result));
+  }
+
+  /**
+   * Replaces the versions that a move has copied by the former owner's, while it still has them.
+   */
+  private Future<ReadResult> withEarlierVersions(
+      ShardLayout layout, ReadOperation.Versions read, ReadResult.VersionPage page) {
+    long adoptedAt = layout.begunBy().getTargetRevision();
+    List<ReadResult.TimedVersion> all = page.versions();
+    List<ReadResult.TimedVersion> own =
+        all.stream().takeWhile(version -> version.entry().modRevision() > adoptedAt).toList();
+    boolean hasCopy = own.size() < all.size();
+    if (!hasCopy && page.more()) {
+      return Future.succeededFuture(page);
+    }
+    ReadResult alone =
+        new ReadResult.VersionPage(
+            false,
+            hasCopy && !all.get(own.size()).isDeletion() ? all.subList(0, own.size() + 1) : own);
+    if (!layout.hasPrevious()) {
+      return Future.succeededFuture(alone);
+    }
+    return readAt(layout.previous(), read, adoptedAt)
+        .map(
+            result ->
+                result instanceof ReadResult.VersionPage earlier
+                    ? joined(own, earlier, read.limit())
+                    : alone);
+  }
+
+  private static ReadResult joined(
+      List<ReadResult.TimedVersion> newer, ReadResult.VersionPage earlier, int limit) {
+    return new ReadResult.VersionPage(
+        earlier.more() || newer.size() + earlier.versions().size() > limit,
+        Stream.concat(newer.stream(), earlier.versions().stream()).limit(limit).toList());
+  }
+}

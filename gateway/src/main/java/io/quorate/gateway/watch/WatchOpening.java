@@ -1,0 +1,109 @@
+package io.quorate.gateway.watch;
+
+import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.ShardLayout;
+import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchCursor;
+import io.quorate.proto.watch.WatchStart;
+import io.quorate.proto.watch.WatchedKeys;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The first reads of a watch, which find its groups and show whether it can start. On its event
+ * loop only.
+ */
+record WatchOpening(
+    WatchedKeys keys, Dispatcher dispatcher, HistoryReads history, long timeoutNanos) {
+  /** A watch's start, and each group's first changes. */
+  record Opened(WatchCursor cursor, List<HistoryReads.Response> first) {}
+
+  Future<Opened> open(WatchStart start) {
+    return dispatcher.retryStale(
+        deadline(), () -> attempt(keys.layout(dispatcher.routing().table()), start));
+  }
+
+  private long deadline() {
+    return dispatcher.timer().nanoTime() + timeoutNanos;
+  }
+
+  private Future<Opened> attempt(ShardLayout layout, WatchStart start) {
+    if (start instanceof WatchStart.Now) {
+      return fromNow(layout);
+    } else if (start instanceof WatchStart.FromRevision from
+        && layout.groups().size() == 1
+        && from.revision() <= layout.begunBy().getTargetRevision()) {
+      return beforeMove(layout, from);
+    }
+    try {
+      return from(WatchCursor.of(layout, start));
+    } catch (QuorateException unfit) {
+      // The start may fit routes that this gateway does not have yet. The groups know that.
+      return fromNow(layout).compose(current -> Future.failedFuture(unfit));
+    }
+  }
+
+  /** Tries the owner first: it may know that nothing changed before the move, even long ago. */
+  private Future<Opened> beforeMove(ShardLayout layout, WatchStart.FromRevision from) {
+    long adoptedAt = layout.begunBy().getTargetRevision();
+    Positions at = Positions.before(from.revision(), layout.groupIds());
+    return history
+        .read(keys, new WatchCursor(layout, at), 0)
+        .compose(
+            response ->
+                response.result() instanceof ReadResult.Compacted compacted
+                        && compacted.compactRevision() == adoptedAt
+                    ? from(WatchCursor.of(layout, from))
+                    : Future.succeededFuture(
+                        checked(
+                            new WatchCursor(layout, at.with(0, adoptedAt)), List.of(response))));
+  }
+
+  private Future<Opened> from(WatchCursor cursor) {
+    return Future.all(
+            IntStream.range(0, cursor.at().count())
+                .mapToObj(part -> history.read(keys, cursor, part))
+                .toList())
+        .map(all -> checked(cursor, all.list()));
+  }
+
+  private Future<Opened> fromNow(ShardLayout layout) {
+    return Future.all(
+            layout.groups().stream()
+                .map(
+                    route ->
+                        dispatcher.changes(
+                            route.group(),
+                            keys.fromNow(route.shards(), layout.epoch()),
+                            deadline()))
+                .toList())
+        .map(
+            all -> {
+              List<ReadResult> results = all.list();
+              Positions at =
+                  new Positions(
+                      layout.groupIds(), results.stream().mapToLong(WatchOpening::upTo).toArray());
+              return checked(
+                  new WatchCursor(layout, at),
+                  results.stream()
+                      .map(result -> new HistoryReads.Response(upTo(result), result))
+                      .toList());
+            });
+  }
+
+  private static long upTo(ReadResult result) {
+    return result instanceof ReadResult.Changed changed ? changed.upTo() : 0;
+  }
+
+  private static Opened checked(WatchCursor cursor, List<HistoryReads.Response> first) {
+    for (int part = 0; part < first.size(); part++) {
+      if (!(first.get(part).result() instanceof ReadResult.Changed)) {
+        throw WatchErrors.of(cursor.at().group(part), first.get(part).result());
+      }
+    }
+    return new Opened(cursor, first);
+  }
+}

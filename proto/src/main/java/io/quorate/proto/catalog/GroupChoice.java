@@ -1,0 +1,94 @@
+package io.quorate.proto.catalog;
+
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Which groups may get shards: those of a new tenant, or those of a group that is being removed.
+ * Pure.
+ */
+public record GroupChoice(
+    TenantDirectory tenants, List<GroupRecord> groups, List<JobRecord> running) {
+  /** The data groups that are not being removed. */
+  public List<String> staying() {
+    return groups.stream()
+        .map(GroupRecord::getGroupId)
+        .filter(
+            id ->
+                !id.equals(CatalogKeys.GROUP)
+                    && running.stream()
+                        .noneMatch(job -> job.getMove().getRemovedGroup().equals(id)))
+        .toList();
+  }
+
+  /**
+   * Of these, the groups that no tenant has reserved. A hot tenant's group counts only if there is
+   * no other.
+   */
+  public List<String> shared() {
+    List<String> free =
+        staying().stream().filter(id -> !tenants.reservedGroups().contains(id)).toList();
+    Set<String> hot =
+        groups.stream()
+            .filter(group -> tenants.groups(group.getHotTenantId()).contains(group.getGroupId()))
+            .map(GroupRecord::getGroupId)
+            .collect(Collectors.toSet());
+    List<String> quiet = free.stream().filter(id -> !hot.contains(id)).toList();
+    return quiet.isEmpty() ? free : quiet;
+  }
+
+  /**
+   * The next moves that empty the group of a removal. A tenant's shards join its others if
+   * possible, in the group that has the fewest shards.
+   *
+   * @throws QuorateException CONFLICT if no group may take a tenant
+   */
+  public List<ShardMove> evacuation(String groupId, String target, int limit) {
+    Map<String, Integer> shards = new HashMap<>(tenants.shardsByGroup());
+    List<String> shared = target.isEmpty() ? shared() : List.of(target);
+    List<ShardMove> moves = new ArrayList<>();
+    for (ShardRangeRecord route : tenants.view().getRoutesList()) {
+      TenantRecord tenant = tenants.find(route.getTenantId()).orElse(null);
+      if (tenant == null || !route.getGroupId().equals(groupId) || moves.size() == limit) {
+        continue;
+      }
+      List<String> own = tenants.groups(tenant.getTenantId());
+      String chosen =
+          (target.isEmpty() && tenant.getAllowedGroupsCount() > 0
+                  ? tenant.getAllowedGroupsList()
+                  : shared)
+              .stream()
+                  .filter(id -> !id.equals(groupId))
+                  .min(
+                      Comparator.<String, Boolean>comparing(id -> !own.contains(id))
+                          .thenComparing(id -> shards.getOrDefault(id, 0)))
+                  .orElseThrow(
+                      () ->
+                          ErrorCode.CONFLICT.error(
+                              "no other group may take tenant %s; add a group, or move the tenant first with quorate tenant move"
+                                  .formatted(tenant.getName())));
+      ShardMove move =
+          ShardMove.newBuilder()
+              .setTenantId(tenant.getTenantId())
+              .setFirstShard(route.getFirstShard())
+              .setLastShard(route.getLastShard())
+              .setSource(groupId)
+              .setTarget(chosen)
+              .build();
+      shards.merge(chosen, MoveWorks.shards(move), Integer::sum);
+      moves.add(move);
+    }
+    return moves;
+  }
+}

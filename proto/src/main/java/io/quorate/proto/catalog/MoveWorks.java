@@ -1,0 +1,117 @@
+package io.quorate.proto.catalog;
+
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveWorkOrBuilder;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.key.Shards;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** Queries on the jobs that move shards, and the effect of a move on routes. Pure. */
+public final class MoveWorks {
+  /** How many handovers of a shard a reader can follow back. */
+  public static final int KEPT_HANDOVERS = 16;
+
+  private MoveWorks() {}
+
+  /** A running backup, restore or revert, until whose end a tenant's routes must not change. */
+  public static Optional<JobRecord> blocker(List<JobRecord> running, int tenantId) {
+    TenantRecord tenant = TenantRecord.newBuilder().setTenantId(tenantId).build();
+    return running.stream()
+        .filter(
+            job ->
+                BackupWorks.copies(job, tenant)
+                    || job.getRevert().getScope().getTenantId() == tenantId)
+        .findFirst();
+  }
+
+  /**
+   * The moves, without ids, that bring the shards of a job to its target. The tenant's routes are
+   * in the order of their shards.
+   */
+  public static List<ShardMove> remaining(MoveWorkOrBuilder work, List<ShardRangeRecord> routes) {
+    Deque<ShardMove.Builder> moves = new ArrayDeque<>();
+    for (ShardRangeRecord route : routes) {
+      int first = Math.max(route.getFirstShard(), work.getFirstShard());
+      int last = Math.min(route.getLastShard(), work.getLastShard());
+      if (first > last || route.getGroupId().equals(work.getTarget())) {
+        continue;
+      }
+      ShardMove.Builder previous = moves.peekLast();
+      if (previous != null
+          && previous.getSource().equals(route.getGroupId())
+          && previous.getLastShard() + 1 == first) {
+        previous.setLastShard(last);
+      } else {
+        moves.add(
+            ShardMove.newBuilder()
+                .setTenantId(route.getTenantId())
+                .setFirstShard(first)
+                .setLastShard(last)
+                .setSource(route.getGroupId())
+                .setTarget(work.getTarget()));
+      }
+    }
+    return moves.stream().map(ShardMove.Builder::build).toList();
+  }
+
+  /** The move that brought a route's shards to their group; the default instance if none did. */
+  public static Handover lastHandover(ShardRangeRecord route) {
+    return route.getHandoversCount() == 0
+        ? Handover.getDefaultInstance()
+        : route.getHandovers(route.getHandoversCount() - 1);
+  }
+
+  public static int shards(ShardMove move) {
+    return move.getLastShard() - move.getFirstShard() + 1;
+  }
+
+  /** A tenant's routes after some of its shards were handed over. */
+  public static List<ShardRangeRecord> rerouted(
+      List<ShardRangeRecord> routes, int firstShard, int lastShard, Handover handover) {
+    List<ShardRangeRecord> result = new ArrayList<>();
+    for (ShardRangeRecord route : routes) {
+      append(result, route, 0, firstShard - 1);
+      append(result, handedOver(route, handover), firstShard, lastShard);
+      append(result, route, lastShard + 1, Shards.MAX_SHARDS);
+    }
+    return result;
+  }
+
+  private static ShardRangeRecord handedOver(ShardRangeRecord route, Handover handover) {
+    ShardRangeRecord.Builder next =
+        route.toBuilder()
+            .setGroupId(handover.getTarget())
+            .setEpoch(handover.getEpoch())
+            .addHandovers(handover);
+    if (next.getHandoversCount() > KEPT_HANDOVERS + 1) {
+      // The oldest one that is left marks where the readable history begins.
+      next.removeHandovers(0).getHandoversBuilder(0).clearSource();
+    }
+    return next.build();
+  }
+
+  /** Appends the part of a route that is within bounds, and joins it to an equal neighbour. */
+  private static void append(
+      List<ShardRangeRecord> routes, ShardRangeRecord route, int firstShard, int lastShard) {
+    int first = Math.max(firstShard, route.getFirstShard());
+    int last = Math.min(lastShard, route.getLastShard());
+    if (first > last) {
+      return;
+    }
+    ShardRangeRecord previous = routes.isEmpty() ? null : routes.get(routes.size() - 1);
+    if (previous != null
+        && previous.getGroupId().equals(route.getGroupId())
+        && previous.getEpoch() == route.getEpoch()
+        && previous.getHandoversList().equals(route.getHandoversList())) {
+      first = routes.remove(routes.size() - 1).getFirstShard();
+    }
+    routes.add(route.toBuilder().setFirstShard(first).setLastShard(last).build());
+  }
+}

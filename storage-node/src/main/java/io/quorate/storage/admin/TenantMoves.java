@@ -1,0 +1,319 @@
+package io.quorate.storage.admin;
+
+import static io.quorate.storage.admin.AdminErrors.checkArgument;
+import static io.quorate.storage.admin.AdminErrors.conflict;
+
+import io.quorate.internal.v1.ArchivedMove;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MoveTenantRequest;
+import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.error.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The catalog's side of the jobs that move shards. It decides each move once, in the transaction
+ * that changes the route. Pure.
+ */
+final class TenantMoves {
+  /** All copies pass through the leader of {@code meta}. */
+  static final int MAX_RUNNING = 4;
+
+  private static final int MAX_ATTEMPTS = 5;
+
+  /** A transaction must be able to rewrite all routes of a tenant. */
+  private static final int MAX_ROUTES = 2_000;
+
+  private TenantMoves() {}
+
+  static JobRecord begin(MoveTenantRequest request, CatalogTransaction catalog) {
+    catalog.describe("tenant.move", "tenant/" + request.getTenant()).setTenant(request.getTenant());
+    catalog.detail("to", request.getTarget());
+    requireLevel(catalog);
+    AutopilotRules.requireOn(request.getAutopilotReason(), catalog);
+    TenantRecord tenant = catalog.tenant(request.getTenant());
+    checkArgument(tenant.getShards() > 0, "this tenant has no keys to move");
+    int first = request.getFirstShard();
+    int last = request.hasLastShard() ? request.getLastShard() : tenant.getShards() - 1;
+    checkArgument(
+        first >= 0 && first <= last && last < tenant.getShards(),
+        "invalid shards: the tenant has the shards 0 to " + (tenant.getShards() - 1));
+    catalog.detail("shards", first + "-" + last);
+    requireTarget(List.of(tenant), request.getTarget(), catalog);
+    requireNoMove(
+        other ->
+            other.getCurrent().getTenantId() == tenant.getTenantId()
+                || !other.getRemovedGroup().isEmpty(),
+        catalog);
+    List<ShardRangeRecord> routes = routes(tenant.getTenantId(), catalog);
+    if (routes.size() >= MAX_ROUTES && last - first + 1 < tenant.getShards()) {
+      throw conflict(
+          "the tenant has reached its limit of "
+              + MAX_ROUTES
+              + " shard ranges; move all its shards together");
+    }
+
+    JobRecord.Builder job =
+        Jobs.create(request.getPriority(), catalog)
+            .setAutopilotReason(request.getAutopilotReason())
+            .setCopyBytes(request.getCopyBytes());
+    if (request.getIsolates()) {
+      String key = CatalogKeys.group(request.getTarget());
+      catalog.put(
+          key,
+          catalog.require(key, GroupRecord.parser(), "group").toBuilder()
+              .setHotTenantId(tenant.getTenantId())
+              .build());
+    }
+    MoveWork.Builder work =
+        job.getMoveBuilder()
+            .setTenant(tenant.getName())
+            .setFirstShard(first)
+            .setLastShard(last)
+            .setTarget(request.getTarget());
+    work.setTotalShards(
+        MoveWorks.remaining(work, routes).stream().mapToInt(MoveWorks::shards).sum());
+    beginNext(tenant.getTenantId(), work, catalog);
+    return Jobs.save(job, catalog);
+  }
+
+  static void requireLevel(CatalogTransaction catalog) {
+    FormatLevel.MOVES.require(
+        CatalogView.newBuilder().setCluster(catalog.cluster()).build(), "moving shards");
+  }
+
+  static void requireTarget(
+      List<TenantRecord> tenants, String groupId, CatalogTransaction catalog) {
+    checkArgument(catalog.dataGroupIds().contains(groupId), "there is no data group " + groupId);
+    if (tenants.stream().anyMatch(tenant -> tenant.getAllowedGroupsCount() == 0)
+        && catalog.placement().reservedGroups().contains(groupId)) {
+      throw conflict("group " + groupId + " is reserved for other tenants; choose another group");
+    }
+  }
+
+  static void requireNoMove(Predicate<MoveWork> conflicts, CatalogTransaction catalog) {
+    List<JobRecord> moving = Jobs.running(catalog).stream().filter(JobRecord::hasMove).toList();
+    for (JobRecord job : moving) {
+      if (conflicts.test(job.getMove())) {
+        throw ErrorCode.CHANGE_IN_PROGRESS.error(
+            "job "
+                + job.getJobId()
+                + " is moving the shards of "
+                + job.getTarget().replace('/', ' ')
+                + "; wait for it, or cancel it");
+      }
+    }
+    if (moving.size() >= MAX_RUNNING) {
+      throw ErrorCode.CHANGE_IN_PROGRESS.error(
+          MAX_RUNNING + " jobs are moving shards; retry when one has ended");
+    }
+  }
+
+  private static void beginNext(int tenantId, MoveWork.Builder work, CatalogTransaction catalog) {
+    MoveWorks.remaining(work, routes(tenantId, catalog)).stream()
+        .findFirst()
+        .ifPresent(move -> start(move, work, catalog));
+  }
+
+  static void start(ShardMove move, MoveWork.Builder work, CatalogTransaction catalog) {
+    work.setCurrent(move.toBuilder().setMoveId(CatalogNumbers.nextEpoch(catalog)));
+  }
+
+  /** Applies an event of the current move. A late or repeated one changes nothing. */
+  static void advance(MoveEvent event, JobRecord.Builder job, CatalogTransaction catalog) {
+    if (event.getMoveId() != job.getMove().getCurrent().getMoveId()
+        || event.hasCleaned() != job.getMove().hasDecision()) {
+      return;
+    }
+    switch (event.getEventCase()) {
+      case COMMIT -> commit(event.getCommit(), job, catalog);
+      case ABORT -> abort(event.getAbort(), job, catalog);
+      case CLEANED -> {
+        MoveWork.Builder work = job.getMoveBuilder();
+        int tenantId = work.getCurrent().getTenantId();
+        work.clearCurrent()
+            .clearDecision()
+            .setLongestPauseMs(Math.max(work.getLongestPauseMs(), event.getPauseMs()));
+        if (job.getResult().isEmpty() && work.getRemovedGroup().isEmpty()) {
+          beginNext(tenantId, work, catalog);
+        } else if (job.getResult().isEmpty()) {
+          GroupRemoval.proceed(job, catalog);
+        }
+      }
+      case REMOVE_GROUP -> GroupRemoval.finish(job, catalog);
+      case EVENT_NOT_SET -> throw Administration.unknownChange();
+    }
+  }
+
+  private static void commit(
+      MoveDecision sealed, JobRecord.Builder job, CatalogTransaction catalog) {
+    MoveWork.Builder work = job.getMoveBuilder();
+    ShardMove move = work.getCurrent();
+    Optional<TenantRecord> tenant = tenantOf(move, catalog);
+    Optional<JobRecord> blocker = MoveWorks.blocker(Jobs.running(catalog), move.getTenantId());
+    if (tenant.isEmpty() || blocker.isPresent()) {
+      abort(
+          blocker
+              .map(other -> "job " + other.getJobId() + " began during the handover")
+              .orElse("the tenant was deleted"),
+          job,
+          catalog);
+      return;
+    }
+    long epoch = CatalogNumbers.nextEpoch(catalog);
+    reroute(
+        tenant.get(),
+        move.getFirstShard(),
+        move.getLastShard(),
+        Handover.newBuilder()
+            .setEpoch(epoch)
+            .setSource(move.getSource())
+            .setTarget(move.getTarget())
+            .setSourceRevision(sealed.getSourceRevision())
+            .setTargetRevision(sealed.getTargetRevision())
+            .setAtMs(catalog.nowMs())
+            .build(),
+        catalog);
+    work.setDecision(sealed.toBuilder().setEpoch(epoch))
+        .setMovedShards(work.getMovedShards() + MoveWorks.shards(move))
+        .setMovedKeys(work.getMovedKeys() + sealed.getKeys())
+        .setMovedBytes(work.getMovedBytes() + sealed.getBytes())
+        .clearAborted()
+        .clearAbortReason();
+    catalog.put(
+        CatalogKeys.LAST_MOVE,
+        ArchivedMove.newBuilder()
+            .setMove(move)
+            .setDecision(sealed)
+            .setAtMs(catalog.nowMs())
+            .setEmptiesSource(
+                routes(move.getTenantId(), catalog).stream()
+                    .noneMatch(route -> route.getGroupId().equals(move.getSource())))
+            .build());
+    catalog.detail(
+        "moved",
+        "shards %s-%s of %s from %s to %s"
+            .formatted(
+                move.getFirstShard(),
+                move.getLastShard(),
+                tenant.get().getName(),
+                move.getSource(),
+                move.getTarget()));
+  }
+
+  private static Optional<TenantRecord> tenantOf(ShardMove move, CatalogTransaction catalog) {
+    return tenant(move.getTenantId(), catalog);
+  }
+
+  private static Optional<TenantRecord> tenant(int tenantId, CatalogTransaction catalog) {
+    return catalog
+        .placement()
+        .find(tenantId)
+        .flatMap(known -> catalog.findTenant(known.getName()))
+        .filter(tenant -> tenant.getTenantId() == tenantId);
+  }
+
+  /** Writes the new routes. A tenant with groups of its own takes its reservation along. */
+  private static void reroute(
+      TenantRecord tenant,
+      int firstShard,
+      int lastShard,
+      Handover handover,
+      CatalogTransaction catalog) {
+    int tenantId = tenant.getTenantId();
+    List<ShardRangeRecord> before = routes(tenantId, catalog);
+    List<ShardRangeRecord> after = MoveWorks.rerouted(before, firstShard, lastShard, handover);
+    before.stream()
+        .filter(Predicate.not(Set.copyOf(after)::contains))
+        .forEach(route -> catalog.delete(CatalogKeys.route(tenantId, route.getFirstShard())));
+    after.stream()
+        .filter(Predicate.not(Set.copyOf(before)::contains))
+        .forEach(route -> catalog.put(CatalogKeys.route(tenantId, route.getFirstShard()), route));
+    if (tenant.getAllowedGroupsCount() > 0
+        && !tenant.getAllowedGroupsList().contains(handover.getTarget())) {
+      Set<String> allowed = new TreeSet<>(tenant.getAllowedGroupsList());
+      allowed.remove(handover.getSource());
+      after.forEach(route -> allowed.add(route.getGroupId()));
+      catalog.put(tenant.toBuilder().clearAllowedGroups().addAllAllowedGroups(allowed).build());
+    }
+  }
+
+  private static void abort(String reason, JobRecord.Builder job, CatalogTransaction catalog) {
+    MoveWork.Builder work = job.getMoveBuilder();
+    work.setDecision(MoveDecision.getDefaultInstance())
+        .setAborted(work.getAborted() + 1)
+        .setAbortReason(reason);
+    catalog.detail("aborted", reason);
+    if (work.getRemovedGroup().isEmpty() && tenantOf(work.getCurrent(), catalog).isEmpty()) {
+      job.setResult(ErrorCode.NOT_FOUND.code()).setError("the tenant was deleted");
+    } else if (work.getAborted() >= MAX_ATTEMPTS) {
+      job.setResult(ErrorCode.UNAVAILABLE.code())
+          .setError(
+              "the move failed %s times, and the shards stay in group %s: %s"
+                  .formatted(MAX_ATTEMPTS, work.getCurrent().getSource(), reason));
+    }
+  }
+
+  /**
+   * Aborts the move of a cancelled job, unless it is committed. The job ends after the clean-up.
+   */
+  static void abandon(JobRecord.Builder job) {
+    if (job.hasMove()) {
+      job.getMoveBuilder().clearEmptiedAtMs();
+    }
+    if (job.getMove().hasCurrent() && !job.getMove().hasDecision()) {
+      job.getMoveBuilder().setDecision(MoveDecision.getDefaultInstance());
+    }
+  }
+
+  /** Ends all moves of a catalog that has gone back, since it may have lost their decisions. */
+  static void catalogWentBack(CatalogTransaction catalog) {
+    for (JobRecord running : Jobs.running(catalog)) {
+      if (running.hasMove()) {
+        JobRecord.Builder job =
+            running.toBuilder()
+                .setResult(ErrorCode.OUTCOME_UNKNOWN.code())
+                .setError(
+                    "the catalog was recovered; check where the shards are, and start the job again");
+        job.getMoveBuilder().clearCurrent().clearDecision().clearEmptiedAtMs();
+        var unused = Jobs.save(job, catalog);
+      }
+    }
+  }
+
+  /** Records a route that a group has applied and the catalog has lost. Newer routes stay. */
+  static void claim(ShardRangeRecord claim, CatalogTransaction catalog) {
+    catalog.describe("tenant.recover_route", "group/" + claim.getGroupId());
+    for (ShardRangeRecord route : routes(claim.getTenantId(), catalog)) {
+      int first = Math.max(route.getFirstShard(), claim.getFirstShard());
+      int last = Math.min(route.getLastShard(), claim.getLastShard());
+      if (first <= last && route.getEpoch() < claim.getEpoch()) {
+        tenant(claim.getTenantId(), catalog)
+            .ifPresent(
+                tenant -> {
+                  catalog.audit().setTenant(tenant.getName());
+                  reroute(tenant, first, last, claim.getHandovers(0), catalog);
+                });
+      }
+    }
+    var unused = CatalogNumbers.nextEpoch(catalog);
+  }
+
+  private static List<ShardRangeRecord> routes(int tenantId, CatalogTransaction catalog) {
+    return catalog.listWritten(CatalogKeys.routes(tenantId), ShardRangeRecord.parser());
+  }
+}

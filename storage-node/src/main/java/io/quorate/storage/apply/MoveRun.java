@@ -1,0 +1,275 @@
+package io.quorate.storage.apply;
+
+import io.quorate.internal.v1.MoveCommand;
+import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.MovePage;
+import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveStatus;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.RequestId;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.mvcc.MvccStore;
+import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.Version;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * Applies one step of a move, at one revision. A step that does not fit the phase changes nothing,
+ * so steps may be late or repeated. On the apply thread.
+ *
+ * <pre>
+ * source: EXPORTING -> FROZEN -> DROPPING -> DONE    (KEEPING if the move is aborted)
+ * target: IMPORTING -> SEALED -> KEEPING  -> DONE    (DROPPING if the move is aborted)
+ * </pre>
+ */
+final class MoveRun {
+  /** Smaller raises just count as revisions that wait for the archive. */
+  private static final long LARGE_RAISE = 10_000;
+
+  private final MvccStore store;
+  private final KeyWriter writer;
+  private final MoveTable moves;
+  private final LeaseHandover leases;
+  private final DeduplicationTable requests;
+  private final TenantRevisions tenants;
+  private final long stampMs;
+  private Ownership ownership;
+  private long revision;
+
+  MoveRun(
+      LeaseHandover leases,
+      DeduplicationTable requests,
+      TenantRevisions tenants,
+      Ownership ownership,
+      Position position) {
+    this.store = leases.store();
+    this.writer = leases.writer();
+    this.moves = writer.moves();
+    this.leases = leases;
+    this.requests = requests;
+    this.tenants = tenants;
+    this.ownership = ownership;
+    this.revision = position.revision();
+    this.stampMs = position.stampMs();
+  }
+
+  Ownership ownership() {
+    return ownership;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /** Returns the status of the tenant's last move. Any move of a removed tenant is done. */
+  MoveStatus apply(MoveCommand command) {
+    ShardMove move = command.getMove();
+    if (ownership.removal(move.getTenantId()) != Ownership.Removal.NONE) {
+      return MoveState.NONE.next(move).status();
+    }
+    MoveState state = moves.of(move.getTenantId());
+    if (move.getMoveId() == state.move().getMoveId()) {
+      proceed(state, command);
+    } else if (move.getMoveId() > state.move().getMoveId() && state.isDone()) {
+      begin(state.next(move), command);
+    }
+    return moves.of(move.getTenantId()).status();
+  }
+
+  private void begin(MoveState state, MoveCommand command) {
+    long owned = ownership.shards(state.tenantId()).filter(state::covers).count();
+    if (command.hasBeginExport()
+        && owned == state.move().getLastShard() - state.move().getFirstShard() + 1) {
+      moves.set(state.in(MovePhase.MOVE_PHASE_EXPORTING, ++revision, stampMs));
+    } else if (command.hasBeginImport() && owned == 0) {
+      moves.set(state.in(MovePhase.MOVE_PHASE_IMPORTING, ++revision, stampMs));
+    } else if (isDecision(command)) {
+      // The move was aborted before it began here, or a recovery has lost its beginning.
+      resolve(state, command);
+    }
+  }
+
+  private static boolean isDecision(MoveCommand command) {
+    return command.hasResolveSource() || command.hasResolveTarget();
+  }
+
+  private void proceed(MoveState state, MoveCommand command) {
+    if (command.hasStage()
+        && state.phase() == MovePhase.MOVE_PHASE_IMPORTING
+        && command.getStage().getCursor().equals(state.cursor())) {
+      stage(state, command.getStage());
+    } else if (command.hasFreeze() && state.phase() == MovePhase.MOVE_PHASE_EXPORTING) {
+      moves.set(state.in(MovePhase.MOVE_PHASE_FROZEN, ++revision, stampMs));
+      leases.leases().pause(state.tenantId());
+    } else if (isDecision(command) && state.isUndecided()) {
+      resolve(state, command);
+    } else if (command.hasClean() && !state.isUndecided() && !state.isDone()) {
+      clean(state);
+    }
+  }
+
+  private void stage(MoveState state, MovePage page) {
+    int tenantId = state.tenantId();
+    if (page.getSourceRevision() - revision > LARGE_RAISE) {
+      tenants.noteRaise(page.getSourceRevision());
+    }
+    // Revisions of keys and fencing tokens must continue to rise in this group.
+    revision = Math.max(revision, page.getSourceRevision()) + 1;
+    moves.set(state.after(page));
+    stageKeys(tenantId, page);
+    for (MovePage.Request request : page.getRequestsList()) {
+      requests.addImported(
+          tenantId,
+          new RequestRow.AppliedRequest(
+              new RequestId(request.getIdHigh(), request.getIdLow()),
+              request.getFingerprint(),
+              request.getOutcome().toByteArray()));
+    }
+    leases.stage(tenantId, page.getLeasesList(), stampMs, revision);
+    if (page.getLast()) {
+      seal(moves.of(tenantId), page);
+    }
+  }
+
+  private void stageKeys(int tenantId, MovePage page) {
+    List<byte[]> storeKeys =
+        page.getKeysList().stream()
+            .map(key -> StoreKeys.of(tenantId, key.getShard(), key.getKey().toByteArray()))
+            .toList();
+    Iterator<MovePage.Key> keys = page.getKeysList().iterator();
+    if (page.getInitial() && keys.hasNext()) {
+      writer.writeSorted(storeKeys, (storeKey, previous) -> version(keys.next()));
+      return;
+    }
+    for (byte[] storeKey : storeKeys) {
+      MovePage.Key key = keys.next();
+      Version previous = writer.present(storeKey);
+      if (key.getVersion() != 0) {
+        writer.write(storeKey, previous, version(key));
+      } else if (previous != null) {
+        writer.delete(storeKey, previous, revision);
+      }
+    }
+  }
+
+  private Version version(MovePage.Key key) {
+    return new Version(
+        revision,
+        key.getCreateRevision(),
+        key.getVersion(),
+        key.getRemainingMs() == 0 ? 0 : stampMs + key.getRemainingMs(),
+        key.getLeaseId(),
+        key.getModRevision(),
+        key.getValue().toByteArray());
+  }
+
+  private void seal(MoveState state, MovePage last) {
+    if (!state.digest().equals(state.expected())) {
+      moves.set(state.in(MovePhase.MOVE_PHASE_MISMATCHED, revision, stampMs));
+      return;
+    }
+    moves.set(state.in(MovePhase.MOVE_PHASE_SEALED, revision, stampMs));
+    leases.leases().pause(state.tenantId());
+    if (!hasOtherShards(state)) {
+      tenants.adopt(
+          writer,
+          state.tenantId(),
+          TenantRevision.read(last.getTenantRevision().toByteArray()),
+          revision);
+    }
+  }
+
+  private boolean hasOtherShards(MoveState state) {
+    return !ownership.shards(state.tenantId()).allMatch(state::covers);
+  }
+
+  private void resolve(MoveState state, MoveCommand command) {
+    MoveDecision decision =
+        command.hasResolveSource() ? command.getResolveSource() : command.getResolveTarget();
+    revision++;
+    SortedMap<Long, LeaseRow> kept;
+    if (decision.getEpoch() == 0) {
+      kept = abort(state);
+    } else if (command.hasResolveSource()) {
+      kept = release(state, decision);
+    } else {
+      kept = adopt(state, decision);
+    }
+    leases.resume(
+        state.tenantId(),
+        kept,
+        state.isPaused() ? stampMs - state.stampMs() : 0,
+        stampMs,
+        revision);
+    var unusedCount =
+        writer.expirations().unpark(state.tenantId(), Limits.MAX_DELETE_STEP, revision);
+  }
+
+  private SortedMap<Long, LeaseRow> abort(MoveState state) {
+    if (state.isTarget()) {
+      drop(state);
+    } else {
+      moves.set(state.in(MovePhase.MOVE_PHASE_KEEPING, revision, stampMs).with(ShardDigest.EMPTY));
+    }
+    return leases.unchanged(state.tenantId(), revision);
+  }
+
+  private SortedMap<Long, LeaseRow> release(MoveState state, MoveDecision decision) {
+    assign(state.move(), decision.getEpoch(), false);
+    drop(
+        state
+            .with(state.fence().after(state.move(), decision.getEpoch(), 0))
+            .with(new ShardDigest(decision.getKeys(), decision.getBytes(), 0)));
+    return leases.released(state, hasOtherShards(state), revision);
+  }
+
+  private void drop(MoveState state) {
+    moves.set(state.in(MovePhase.MOVE_PHASE_DROPPING, revision, stampMs));
+    if (!hasOtherShards(state)) {
+      tenants.release(writer, state.tenantId(), revision);
+    }
+  }
+
+  /** A target that is not sealed was recovered from a lagging replica, and serves what it has. */
+  private SortedMap<Long, LeaseRow> adopt(MoveState state, MoveDecision decision) {
+    revision = Math.max(revision, decision.getTargetRevision());
+    assign(state.move(), decision.getEpoch(), true);
+    long adoptedAt = state.phase() == MovePhase.MOVE_PHASE_SEALED ? state.revision() : revision;
+    moves.set(
+        state
+            .in(MovePhase.MOVE_PHASE_KEEPING, revision, stampMs)
+            .with(state.fence().after(state.move(), decision.getEpoch(), adoptedAt)));
+    return leases.adopted(state.tenantId(), hasOtherShards(state), revision);
+  }
+
+  private void assign(ShardMove move, long epoch, boolean isOwned) {
+    Command.AssignShards assign =
+        new Command.AssignShards(
+            move.getTenantId(), move.getFirstShard(), move.getLastShard(), epoch, isOwned);
+    ownership = OwnershipRecords.write(writer, ownership, assign, revision).orElse(ownership);
+  }
+
+  private void clean(MoveState state) {
+    revision++;
+    int left =
+        Limits.MAX_DELETE_STEP
+            - writer.expirations().unpark(state.tenantId(), Limits.MAX_DELETE_STEP, revision);
+    if (state.phase() == MovePhase.MOVE_PHASE_DROPPING) {
+      List<byte[]> keys = store.latestKeys(state.keys().start(), state.keys().end(), left);
+      for (byte[] storeKey : keys) {
+        writer.delete(storeKey, revision);
+        if (state.digest().bytes() - moves.of(state.tenantId()).digest().bytes()
+            >= Limits.MAX_REQUEST_BYTES) {
+          return;
+        }
+      }
+      left -= keys.size();
+    }
+    if (left > 0) {
+      moves.set(state.next(state.move()));
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.quorate.storage.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.ArchivedMove;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.mvcc.MvccStores.Row;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Follows a backup's keys through the moves in the archive of {@code meta}. Each cut names the last
+ * move before it, and each move the previous one, so only segments with moves are read. Blocks; not
+ * thread-safe.
+ */
+final class ArchivedMoves {
+  /** The moves of a restore are part of its job's record. */
+  private static final int MAX_MOVES = 5_000;
+
+  private final ChangeArchive archive;
+  private final SegmentChain chain;
+  private final BackupInfo backup;
+  private final int tenantId;
+  private final long savedRevision;
+  private final Map<Segment, Map<Long, Row>> rows = new HashMap<>();
+
+  /**
+   * @param tenantId whose keys are restored; 0 for all
+   */
+  ArchivedMoves(ChangeArchive archive, SegmentChain chain, BackupInfo backup, int tenantId) {
+    this.archive = archive;
+    this.chain = chain;
+    this.backup = backup;
+    this.tenantId = tenantId;
+    this.savedRevision =
+        BackupCuts.of(backup)
+            .map(cut -> cut.getGroupsOrThrow(CatalogKeys.GROUP).getRevision())
+            .orElse(0L);
+  }
+
+  /**
+   * A recorded cut with only the groups that have the keys, and with the moves that lead there. It
+   * is empty if it lacks such a group, or is older than the backup.
+   */
+  Optional<Cut> narrow(CutRecord record, Segment segment) throws IOException {
+    Cut all = record.getCut();
+    Cut.Builder cut = Cut.newBuilder().setAtMs(all.getAtMs());
+    // By group, the lowest revision at which it has its keys.
+    Map<String, Long> owners = new TreeMap<>();
+    BackupCuts.dataParts(backup).forEach(part -> owners.put(part.groupId(), part.revision()));
+    for (ArchivedMove archived : upTo(record.getLastMoveRevision(), segment)) {
+      ShardMove move = archived.getMove();
+      if (move.getTarget().isEmpty()) {
+        owners.remove(move.getSource());
+      } else if (owners.containsKey(move.getSource()) && !precedes(all, archived)) {
+        cut.addMoves(archived);
+        owners.merge(move.getTarget(), archived.getDecision().getTargetRevision(), Math::max);
+        if (tenantId != 0 && archived.getEmptiesSource()) {
+          owners.remove(move.getSource());
+        }
+      }
+    }
+    for (Map.Entry<String, Long> owner : owners.entrySet()) {
+      HistoryPoint point = all.getGroupsMap().get(owner.getKey());
+      if (point == null || point.getRevision() < owner.getValue()) {
+        return Optional.empty();
+      }
+      cut.putGroups(owner.getKey(), point);
+    }
+    return Optional.of(cut.build());
+  }
+
+  /** A move can be committed between a cut's instant and its record. */
+  private static boolean precedes(Cut cut, ArchivedMove move) {
+    HistoryPoint target = cut.getGroupsMap().get(move.getMove().getTarget());
+    return target != null && target.getRevision() < move.getDecision().getTargetRevision();
+  }
+
+  /** The moves of the restored keys since the backup, in order. */
+  private Deque<ArchivedMove> upTo(long lastRevision, Segment last) throws IOException {
+    Deque<ArchivedMove> moves = new ArrayDeque<>();
+    List<Segment> path = lastRevision > savedRevision ? chain.pathTo(last) : List.of();
+    long revision = lastRevision;
+    for (int i = path.size() - 1; i >= 0; i--) {
+      while (revision > savedRevision && path.get(i).spans(revision)) {
+        Row row = rowsOf(path.get(i)).get(revision);
+        if (row == null) {
+          throw ErrorCode.BACKUP_DAMAGED.error("the archive can't be used: a move is missing");
+        }
+        ArchivedMove move = ArchivedMove.parseFrom(row.versions().get(0).value());
+        if (tenantId == 0 || move.getMove().getTenantId() == tenantId) {
+          moves.addFirst(move);
+        }
+        revision = row.versions().size() > 1 ? row.versions().get(1).modRevision() : 0;
+      }
+    }
+    if (moves.size() > MAX_MOVES) {
+      throw ErrorCode.ARCHIVE_INCOMPLETE.error(
+          "shards were moved more than "
+              + MAX_MOVES
+              + " times since this backup: choose a later backup");
+    }
+    return moves;
+  }
+
+  private Map<Long, Row> rowsOf(Segment segment) throws IOException {
+    Map<Long, Row> known = rows.get(segment);
+    if (known != null) {
+      return known;
+    }
+    Map<Long, Row> found = new HashMap<>();
+    archive.read(
+        segment,
+        (revision, row) -> {
+          if (Arrays.equals(row.key(), ChangeArchive.moveKey())) {
+            found.put(revision, row);
+          }
+        });
+    rows.put(segment, found);
+    return found;
+  }
+}

@@ -1,0 +1,320 @@
+package io.quorate.storage.move;
+
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveCommand;
+import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MovePage;
+import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveStatus;
+import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.rpc.GrpcFailure;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one move through its phases. It only caches what the groups and the catalog have stored, so
+ * a new driver can take over at any time, even while an old one still runs. It has no threads, and
+ * takes one step at a time.
+ */
+public final class MoveDriver {
+  private static final long CALL_MS = 10_000;
+
+  /** If a group does not respond for this long during the pause, the move is aborted. */
+  private static final long PAUSED_CALL_MS = 3_000;
+
+  /**
+   * A move that neither copies nor catches up for this long is aborted, because it holds the
+   * source's history.
+   */
+  private static final long STALLED_MS = 120_000;
+
+  /** The cluster, as a driver uses it. */
+  public interface Ports {
+    /** Calls a group's leader; completes or fails within the timeout. */
+    CompletionStage<MoveReply> call(MoveCall call, long timeoutMs);
+
+    /** Passes an event to the catalog, and returns the job's work after it. */
+    CompletionStage<MoveWork> record(MoveEvent event);
+
+    long monotonicMs();
+  }
+
+  /** When the caller is to take the next step. */
+  public enum Pace {
+    AT_ONCE,
+    /** The step was bulk work, which may give way to requests. */
+    THROTTLED,
+    /** The move waits until it may pause the tenant. */
+    LATER,
+    /**
+     * The target counts the shards for quotas from the next step on, so the source must first
+     * report without them.
+     */
+    AFTER_USAGE_REPORT,
+    /** The move has ended. */
+    NEVER
+  }
+
+  private final Ports ports;
+  private final ShardMove move;
+  private @Nullable MoveDecision decision;
+  private @Nullable String abortReason;
+
+  // The last replies; null if a call has failed since.
+  private @Nullable MoveStatus source;
+  private @Nullable MoveStatus target;
+  private boolean isCaughtUp;
+  private long progressMs;
+
+  /** When the source may have frozen. */
+  private OptionalLong pausedMs = OptionalLong.empty();
+
+  private long pauseMs;
+
+  public MoveDriver(Ports ports, ShardMove move) {
+    this.ports = ports;
+    this.move = move;
+    this.progressMs = ports.monotonicMs();
+  }
+
+  /**
+   * Takes the next step. After a failure, the caller waits briefly and continues.
+   *
+   * @param work from the caller's newest catalog, which may be stale
+   * @param mayPause false while another job depends on the tenant's routes
+   */
+  public CompletionStage<Pace> step(MoveWork work, boolean mayPause) {
+    learn(work);
+    return (decision == null ? prepare(mayPause) : complete(decision))
+        .whenComplete(
+            (pace, error) -> {
+              if (error != null) {
+                failed(GrpcFailure.unwrap(error));
+              }
+            });
+  }
+
+  private void learn(MoveWork work) {
+    if (decision == null && work.hasDecision() && work.getCurrent().equals(move)) {
+      decision = work.getDecision();
+      source = null;
+      target = null;
+    }
+  }
+
+  private void failed(Throwable error) {
+    source = null;
+    target = null;
+    isCaughtUp = false;
+    boolean isFinal = error instanceof QuorateException known && known.code() == ErrorCode.CONFLICT;
+    if (abortReason == null && (isFinal || pausedMs.isPresent() || isStalled())) {
+      abortReason = error instanceof QuorateException known ? known.detail() : error.toString();
+    }
+  }
+
+  private boolean isStalled() {
+    return ports.monotonicMs() - progressMs > STALLED_MS;
+  }
+
+  private CompletionStage<Pace> prepare(boolean mayPause) {
+    if (abortReason != null) {
+      return record(MoveEvent.newBuilder().setAbort(abortReason));
+    } else if (source == null) {
+      return prepareSource(MoveCommand.newBuilder().setBeginExport(true));
+    } else if (target == null) {
+      return prepareTarget(MoveCommand.newBuilder().setBeginImport(true));
+    }
+    boolean isFrozen = source.getPhase() == MovePhase.MOVE_PHASE_FROZEN;
+    if (target.getPhase() == MovePhase.MOVE_PHASE_SEALED) {
+      return isFrozen && source.getRevision() < target.getRevision()
+          ? commit(source, target)
+          : record(MoveEvent.newBuilder().setAbort("the source group is not frozen"));
+    } else if (isCaughtUp && mayPause && !isFrozen) {
+      pausedMs = OptionalLong.of(ports.monotonicMs());
+      return prepareSource(MoveCommand.newBuilder().setFreeze(true));
+    }
+    return copy(target.getCursor(), mayPause || isFrozen);
+  }
+
+  private CompletionStage<Pace> prepareSource(MoveCommand.Builder command) {
+    return send(move.getSource(), command)
+        .thenApply(
+            status -> {
+              source =
+                  require(
+                      status,
+                      move.getSource(),
+                      MovePhase.MOVE_PHASE_EXPORTING,
+                      MovePhase.MOVE_PHASE_FROZEN);
+              if (status.getPhase() == MovePhase.MOVE_PHASE_FROZEN && pausedMs.isEmpty()) {
+                pausedMs = OptionalLong.of(ports.monotonicMs());
+              }
+              return Pace.AT_ONCE;
+            });
+  }
+
+  private CompletionStage<Pace> prepareTarget(MoveCommand.Builder command) {
+    return send(move.getTarget(), command)
+        .thenApply(
+            status -> {
+              target =
+                  require(
+                      status,
+                      move.getTarget(),
+                      MovePhase.MOVE_PHASE_IMPORTING,
+                      MovePhase.MOVE_PHASE_SEALED);
+              return Pace.AT_ONCE;
+            });
+  }
+
+  private MoveStatus require(MoveStatus status, String groupId, MovePhase... phases) {
+    if (status.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED) {
+      throw ErrorCode.CONFLICT.error("the copy in group " + groupId + " differs from the source");
+    } else if (status.getMove().getMoveId() != move.getMoveId()
+        || !List.of(phases).contains(status.getPhase())) {
+      throw ErrorCode.CONFLICT.error("group " + groupId + " has ended the move");
+    }
+    return status;
+  }
+
+  private CompletionStage<Pace> copy(ByteString cursor, boolean mayPause) {
+    MoveCall.Builder export =
+        MoveCall.newBuilder()
+            .setExport(MoveCall.Export.newBuilder().setMove(move).setCursor(cursor));
+    return call(move.getSource(), export)
+        .thenApply(MoveReply::getPage)
+        .thenCompose(
+            page ->
+                prepareTarget(MoveCommand.newBuilder().setStage(page))
+                    .thenApply(staged -> copied(page, mayPause)));
+  }
+
+  private Pace copied(MovePage page, boolean mayPause) {
+    isCaughtUp = page.getCaughtUp();
+    if (page.getInitial() || isCaughtUp) {
+      progressMs = ports.monotonicMs();
+    } else if (isStalled()) {
+      abortReason =
+          "the shards change faster than they are copied; move fewer at a time, or lower the tenant's rate limit";
+    }
+    if (page.getInitial()) {
+      return Pace.THROTTLED;
+    }
+    return isCaughtUp && !mayPause ? Pace.LATER : Pace.AT_ONCE;
+  }
+
+  private CompletionStage<Pace> commit(MoveStatus frozen, MoveStatus sealed) {
+    return record(
+        MoveEvent.newBuilder()
+            .setCommit(
+                MoveDecision.newBuilder()
+                    .setSourceRevision(frozen.getRevision())
+                    .setTargetRevision(sealed.getRevision())
+                    .setSourceHistoryId(frozen.getHistoryId())
+                    .setTargetHistoryId(sealed.getHistoryId())
+                    .setKeys(sealed.getKeys())
+                    .setBytes(sealed.getBytes())));
+  }
+
+  private CompletionStage<Pace> complete(MoveDecision decided) {
+    if (source == null || target == null) {
+      return resolve(decided);
+    }
+    MoveCommand.Builder clean = MoveCommand.newBuilder().setClean(true);
+    if (!isDone(target)) {
+      return send(move.getTarget(), clean)
+          .thenApply(
+              status -> {
+                target = requireResolved(status);
+                return Pace.THROTTLED;
+              });
+    } else if (!isDone(source)) {
+      return send(move.getSource(), clean)
+          .thenApply(
+              status -> {
+                source = requireResolved(status);
+                return Pace.THROTTLED;
+              });
+    }
+    return record(
+        MoveEvent.newBuilder()
+            .setCleaned(true)
+            .setPauseMs((int) Math.min(Integer.MAX_VALUE, pauseMs)));
+  }
+
+  private MoveStatus requireResolved(MoveStatus status) {
+    if (!isDone(status) && !isCleaning(status)) {
+      throw ErrorCode.UNAVAILABLE.error("a recovery has lost the decision of the move");
+    }
+    return status;
+  }
+
+  static boolean isCleaning(MoveStatus status) {
+    return status.getPhase() == MovePhase.MOVE_PHASE_KEEPING
+        || status.getPhase() == MovePhase.MOVE_PHASE_DROPPING;
+  }
+
+  private boolean isDone(MoveStatus status) {
+    return status.getPhase() == MovePhase.MOVE_PHASE_DONE
+        || status.getMove().getMoveId() > move.getMoveId();
+  }
+
+  /**
+   * The source gives its rows up only after the target owns them, so they survive a loss of the
+   * catalog. After an abort, neither group waits for the other, which may be down.
+   */
+  private CompletionStage<Pace> resolve(MoveDecision decided) {
+    boolean isCommitted = decided.getEpoch() != 0;
+    MoveCommand.Builder release = MoveCommand.newBuilder().setResolveSource(decided);
+    CompletionStage<MoveStatus> atTarget =
+        send(move.getTarget(), MoveCommand.newBuilder().setResolveTarget(decided));
+    CompletionStage<MoveStatus> atSource =
+        isCommitted
+            ? atTarget.thenCompose(adopted -> send(move.getSource(), release))
+            : send(move.getSource(), release);
+    return atSource.thenCombine(
+        atTarget,
+        (ofSource, ofTarget) -> {
+          source = ofSource;
+          target = ofTarget;
+          pausedMs.ifPresent(since -> pauseMs = ports.monotonicMs() - since);
+          pausedMs = OptionalLong.empty();
+          return isCommitted ? Pace.AFTER_USAGE_REPORT : Pace.AT_ONCE;
+        });
+  }
+
+  private CompletionStage<Pace> record(MoveEvent.Builder event) {
+    return ports
+        .record(event.setMoveId(move.getMoveId()).build())
+        .thenApply(
+            work -> {
+              learn(work);
+              return work.getCurrent().equals(move) ? Pace.AT_ONCE : Pace.NEVER;
+            });
+  }
+
+  private CompletionStage<MoveStatus> send(String groupId, MoveCommand.Builder command) {
+    return call(groupId, MoveCall.newBuilder().setCommand(command.setMove(move)))
+        .thenApply(
+            reply -> {
+              if (reply.getStatus().getMove().getMoveId() < move.getMoveId()) {
+                throw ErrorCode.UNAVAILABLE.error(
+                    "group " + groupId + " has not applied the tenant's current routes");
+              }
+              return reply.getStatus();
+            });
+  }
+
+  private CompletionStage<MoveReply> call(String groupId, MoveCall.Builder call) {
+    return ports.call(
+        call.setGroupId(groupId).build(), pausedMs.isPresent() ? PAUSED_CALL_MS : CALL_MS);
+  }
+}

@@ -1,0 +1,207 @@
+package io.quorate.storage.move;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CopyProgress;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveStatus;
+import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.rpc.GrpcFailure;
+import io.quorate.storage.rpc.internal.CatalogService;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the current move of each job on a thread of its own, while this node leads {@code meta}. The
+ * catalog limits the number of such jobs. {@link #tick} is for the reconciler thread.
+ */
+public final class MoveJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(MoveJobs.class);
+  private static final long RETRY_MS = 100;
+  private static final long WAIT_MS = 500;
+  private static final long CATALOG_TIMEOUT_MS = 5_000;
+
+  /** Nodes report their usage, and learn the totals, once a second. */
+  private static final long USAGE_REPORT_MS = 2_500;
+
+  private final MoveCalls calls;
+  private final CatalogFeed feed;
+  private final CatalogService catalog;
+  private final BackgroundThrottle throttle;
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("moves", true));
+  private final Map<Long, Run> running = new ConcurrentHashMap<>();
+  private final MoveRepairs repairs;
+
+  public MoveJobs(
+      MoveCalls calls, CatalogFeed feed, CatalogService catalog, BackgroundThrottle throttle) {
+    this.calls = calls;
+    this.feed = feed;
+    this.catalog = catalog;
+    this.throttle = throttle;
+    this.repairs = new MoveRepairs(calls, feed, catalog, threads);
+  }
+
+  /** Starts a driver for each move that has none. */
+  public void tick(Group meta) {
+    for (JobRecord job : view().getJobsList()) {
+      ShardMove move = job.getMove().getCurrent();
+      if (job.getMove().hasCurrent() && !running.containsKey(move.getMoveId())) {
+        Run run = new Run(meta, job.getJobId(), move);
+        running.put(move.getMoveId(), run);
+        threads.execute(run);
+      }
+    }
+    repairs.tick(meta, view());
+  }
+
+  /** What the current moves have staged. Thread-safe. */
+  public List<CopyProgress> progress() {
+    return running.values().stream()
+        .map(
+            run ->
+                CopyProgress.newBuilder()
+                    .setJobId(run.jobId)
+                    .setGroupId(run.move.getTarget())
+                    .setKeys(run.staged.getKeys())
+                    .setBytesDone(run.staged.getBytes())
+                    .build())
+        .toList();
+  }
+
+  /** Ends the drivers after their current steps. */
+  public void stop() {
+    threads.shutdown();
+  }
+
+  private CatalogView view() {
+    return feed.current().orElse(CatalogView.getDefaultInstance());
+  }
+
+  private final class Run implements Runnable, MoveDriver.Ports {
+    private final Group meta;
+    private final long jobId;
+    private final ShardMove move;
+    private String lastError = "";
+    private volatile MoveStatus staged = MoveStatus.getDefaultInstance();
+
+    Run(Group meta, long jobId, ShardMove move) {
+      this.meta = meta;
+      this.jobId = jobId;
+      this.move = move;
+    }
+
+    /** Empty when this node is no longer to drive the move. */
+    private Optional<JobRecord> job() {
+      return view().getJobsList().stream()
+          .filter(job -> job.getMove().getCurrent().equals(move))
+          .findFirst()
+          .filter(job -> meta.replica().isLeader() && !threads.isShutdown());
+    }
+
+    @Override
+    public void run() {
+      LOG.info(
+          "moving shards job={} tenant={} shards={}-{} source={} target={}",
+          jobId,
+          move.getTenantId(),
+          move.getFirstShard(),
+          move.getLastShard(),
+          move.getSource(),
+          move.getTarget());
+      try {
+        MoveDriver driver = new MoveDriver(this, move);
+        for (Optional<JobRecord> job = job(); job.isPresent(); job = job()) {
+          TimeUnit.MILLISECONDS.sleep(step(driver, job.get()));
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        running.remove(move.getMoveId());
+      }
+    }
+
+    /** Returns how long to wait before the next step. */
+    private long step(MoveDriver driver, JobRecord job) {
+      try {
+        boolean mayPause = MoveWorks.blocker(view().getJobsList(), move.getTenantId()).isEmpty();
+        return switch (driver.step(job.getMove(), mayPause).toCompletableFuture().join()) {
+          case AT_ONCE -> 0;
+          case THROTTLED -> {
+            throttle.withPriority(job::getPriority).passReplicated(0, () -> false);
+            yield 0;
+          }
+          case AFTER_USAGE_REPORT -> hasQuota() ? USAGE_REPORT_MS : 0;
+          case LATER, NEVER -> WAIT_MS;
+        };
+      } catch (RuntimeException e) {
+        Throwable cause = GrpcFailure.unwrap(e);
+        if (!cause.toString().equals(lastError)) {
+          lastError = cause.toString();
+          LOG.warn(
+              "a step of a move failed job={} error={} cause={}",
+              jobId,
+              lastError,
+              String.valueOf(cause.getCause()));
+        }
+        return RETRY_MS;
+      }
+    }
+
+    private boolean hasQuota() {
+      return view().getTenantsList().stream()
+          .filter(tenant -> tenant.getTenantId() == move.getTenantId())
+          .map(TenantRecord::getStorageQuota)
+          .anyMatch(quota -> quota.getMaxBytes() != 0 || quota.getMaxKeys() != 0);
+    }
+
+    @Override
+    public CompletionStage<MoveReply> call(MoveCall call, long timeoutMs) {
+      return calls
+          .call(call, timeoutMs)
+          .thenApply(
+              reply -> {
+                if (call.getCommand().hasStage()) {
+                  staged = reply.getStatus();
+                }
+                return reply;
+              });
+    }
+
+    @Override
+    public CompletionStage<MoveWork> record(MoveEvent event) {
+      return catalog
+          .change(
+              meta,
+              CatalogChange.newBuilder()
+                  .setAdvanceJob(AdvanceJobRequest.newBuilder().setJobId(jobId).setMove(event)))
+          .thenApply(changed -> changed.getJob().getMove())
+          .toCompletableFuture()
+          .orTimeout(CATALOG_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public long monotonicMs() {
+      return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+  }
+}

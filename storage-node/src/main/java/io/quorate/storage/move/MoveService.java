@@ -1,0 +1,90 @@
+package io.quorate.storage.move;
+
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveStatus;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.apply.ShardExport;
+import io.quorate.storage.apply.StateView;
+import io.quorate.storage.apply.TimeMark;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.command.CommandResult;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.group.Groups;
+import io.quorate.storage.mvcc.RevisionException;
+import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Service;
+import io.vertx.grpc.server.GrpcServer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** {@code quorate.internal.v1.Moves}: a data group's side of moves, at its leader. Thread-safe. */
+public record MoveService(Groups groups) implements Service {
+  private static final int PAGE_ROWS = 2_000;
+
+  @Override
+  public void bind(GrpcServer server) {
+    InboundCall.serveAsync(server, Methods.MOVES_CALL, ErrorCode.DEADLINE_EXCEEDED, this::call);
+  }
+
+  CompletionStage<MoveReply> call(MoveCall call) {
+    return groups
+        .led(call.getGroupId())
+        .map(group -> call(group, call, PAGE_ROWS))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedStage(
+                    ErrorCode.NOT_LEADER.error(
+                        "this node does not lead group " + call.getGroupId())));
+  }
+
+  /** Serves a call. It fails with CONFLICT if the move must be aborted. */
+  public static CompletionStage<MoveReply> call(Group group, MoveCall call, int pageRows) {
+    if (call.getCommand().hasStage() && group.isDiskFull()) {
+      return CompletableFuture.failedStage(
+          ErrorCode.CONFLICT.error(
+              "the disk of the leader of group " + group.groupId() + " is full"));
+    }
+    MoveReply.Builder reply = MoveReply.newBuilder();
+    return switch (call.getCallCase()) {
+      case COMMAND ->
+          group
+              .propose(new Command.Move(call.getCommand()))
+              .thenApply(
+                  result ->
+                      reply
+                          .setStatus(withHistoryId(group, ((CommandResult.Moved) result).status()))
+                          .build());
+      case EXPORT ->
+          group.readState(
+              view ->
+                  reply
+                      .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
+                      .build());
+      case INVENTORY ->
+          group.readState(view -> reply.setInventory(view.ownership().inventory()).build());
+      case CALL_NOT_SET ->
+          CompletableFuture.failedStage(
+              QuorateException.invalid("unknown call of a move; upgrade this node"));
+    };
+  }
+
+  /** A restore needs the points at which the groups' archives join. */
+  private static MoveStatus withHistoryId(Group group, MoveStatus status) {
+    if (status.getPhase() != MovePhase.MOVE_PHASE_FROZEN
+        && status.getPhase() != MovePhase.MOVE_PHASE_SEALED) {
+      return status;
+    }
+    try (StateView view = group.machine().view()) {
+      return status.toBuilder()
+          .setHistoryId(TimeMark.historyIdAt(view, status.getRevision()))
+          .build();
+    } catch (RevisionException e) {
+      throw ErrorCode.CONFLICT.error(
+          "group " + group.groupId() + " was recovered during the handover", e);
+    }
+  }
+}
