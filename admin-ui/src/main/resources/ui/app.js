@@ -258,7 +258,7 @@ class App extends LitElement {
       const node = this.named('nodes');
       if (node) return this.later('q-node', html`<q-node .overview=${overview} .session=${session} .nodeId=${node}></q-node>`);
       const tenant = this.named('tenants');
-      if (tenant) return this.later('q-tenant', html`<q-tenant .session=${session} .name=${tenant}></q-tenant>`);
+      if (tenant) return this.later('q-tenant', html`<q-tenant .overview=${overview} .session=${session} .name=${tenant}></q-tenant>`);
       if (this.path === BASE) return html`<q-overview .overview=${overview} .session=${session} .status=${status}></q-overview>`;
     }
     if (isOpen) {

@@ -41,7 +41,7 @@ class Autopilot extends Page {
   toggle(isOn) {
     const [word, verb, effect] = isOn
       ? ['off', 'disable', 'Dead nodes then wait for an operator, and new nodes stay empty. A job that has begun continues.']
-      : ['on', 'enable', 'It replaces a node that stays silent, and moves replicas to spread them over nodes and zones.'];
+      : ['on', 'enable', 'It replaces a node that stays silent, spreads replicas over nodes and zones, and moves shards out of large or busy groups.'];
     return html`<button @click=${() => this.open(plainAction(`Turn the autopilot ${word}`, effect, 'POST', `/admin/v1/autopilot:${verb}`,
       `cluster autopilot ${word}`))}>Turn ${word}…</button>`;
   }

@@ -23,8 +23,8 @@ import { asApiError } from './session.js';
  *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path; `send` replaces the request
  * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number,
  *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
- * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null}} Preview the request for the
- *   plan of what the form says now; null while the form lacks something
+ * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null, show?: (plan: any) => unknown}} Preview the request for the
+ *   plan of what the form says now; null while the form lacks something; without `show`, it is the plan of a restore
  * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants',
  *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
  *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
@@ -38,7 +38,7 @@ class ChangeDialog extends LitElement {
   static properties = {
     action: { attribute: false },
     plan: { state: true },
-    restore: { state: true },
+    foreseen: { state: true },
     previewing: { state: true },
     typed: { state: true },
     members: { state: true },
@@ -53,7 +53,7 @@ class ChangeDialog extends LitElement {
     /** @type {GroupPlan[] | null} */
     this.plan = null;
     /** Of an action with a preview. @type {RestorePlan | null} */
-    this.restore = null;
+    this.foreseen = null;
     /** Whether the plan of the form's current values is still to come. */
     this.previewing = false;
     /** The body of the last request for a plan, as JSON. */
@@ -93,15 +93,15 @@ class ChangeDialog extends LitElement {
     const json = JSON.stringify(body);
     if (!preview || json === this.previewed) return;
     this.previewed = json;
-    this.restore = null;
+    this.foreseen = null;
     this.problem = null;
     this.previewing = body !== null;
     clearTimeout(this.previewTimer);
     if (!body) return;
     this.previewTimer = setTimeout(async () => {
       const outcome = await request('POST', preview.path, body).then(
-        (restore) => ({ restore, problem: null }),
-        (failure) => ({ restore: null, problem: asApiError(failure) }),
+        (foreseen) => ({ foreseen, problem: null }),
+        (failure) => ({ foreseen: null, problem: asApiError(failure) }),
       );
       if (json === this.previewed) Object.assign(this, outcome, { previewing: false });
     }, PREVIEW_DELAY_MS);
@@ -133,7 +133,7 @@ class ChangeDialog extends LitElement {
     const member = input?.member;
     this.readFields();
     // An age would mean a later time now than in the plan.
-    const planned = this.restore?.at ? { ...this.members, at: this.restore.at } : this.members;
+    const planned = this.foreseen?.at ? { ...this.members, at: this.foreseen.at } : this.members;
     const members = (this.action.shape ?? ((all) => all))(planned, this.typed);
     try {
       const answer = this.action.send ? await this.action.send() : await request(
@@ -164,7 +164,7 @@ class ChangeDialog extends LitElement {
       @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
       <form @submit=${this.submit} @input=${this.readFields}>
         <h2 id="change-title">${title}</h2>
-        <div role="status">${effect ? html`<div class="plan">${effect}${this.restore ? foreseen(this.restore) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
+        <div role="status">${effect ? html`<div class="plan">${effect}${this.foreseen ? (this.action.preview?.show ?? restorePlan)(this.foreseen) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
         ${this.problem ? refusal(this.problem) : nothing}
         ${word || input ? html`<label>${input ? input.label : `Type ${word} to confirm`}
           <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
@@ -197,7 +197,7 @@ class ChangeDialog extends LitElement {
 }
 
 /** @param {RestorePlan} plan */
-function foreseen(plan) {
+function restorePlan(plan) {
   const matching = plan.prefix ? html` that begin with <code>${plan.prefix}</code>` : nothing;
   return html`<ul>
     <li>The backup is of ${dateTime(plan.created_at)} and has ${count(plan.keys)} keys, ${bytes(plan.size_bytes)}.</li>

@@ -10,7 +10,7 @@ export function quoted(text) {
 }
 
 /** The members of a body as the CLI's options of the same names. @param {Record<string, string>} members */
-function options(members) {
+export function options(members) {
   return Object.entries(members).map(([name, value]) => ` --${name}=${quoted(value)}`).join('');
 }
 
@@ -46,7 +46,7 @@ export function membersOf(fields, text) {
  * @param {boolean} owned whether a tenant's owner acts, who can't choose high @param {string} [present]
  * @returns {import('./change.js').Field}
  */
-function priorityField(owned, present = 'normal') {
+export function priorityField(owned, present = 'normal') {
   const choices = [['low', 'Low: spares requests, takes longer'], ['', 'Normal'], ['high', 'High: never pauses for requests']];
   return {
     label: 'Priority',
@@ -173,7 +173,7 @@ export function cancelAction(job) {
     method: 'POST',
     path: `/admin/v1/jobs/${job}:cancel`,
     body: {},
-    effect: 'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place has written stay.',
+    effect: 'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place has written stay, and so do shards that have moved.',
     commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
   };
 }

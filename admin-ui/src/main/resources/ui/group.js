@@ -9,6 +9,7 @@ import { memberTable } from './lanes.js';
 import { badge, crumbs, face, findingList, tiles } from './parts.js';
 import { progressBar } from './progress.js';
 import './members.js';
+import './moves.js';
 import './scrubs.js';
 import './snapshots.js';
 import './transfer.js';
@@ -101,6 +102,7 @@ class GroupPage extends LitElement {
       <section aria-labelledby="scrubs">
         <q-scrubs .groupId=${group.group_id} .session=${this.session}></q-scrubs>
       </section>
+      <q-group-removal .group=${group.group_id} .overview=${this.overview} .session=${this.session}></q-group-removal>
       ${this.transferring ? html`<q-transfer .group=${group} @closed=${this.closed}
         @done=${(/** @type {CustomEvent<string>} */ event) => this.transferred(event.detail)}></q-transfer>` : nothing}`;
   }

@@ -14,7 +14,7 @@ import { progressBar } from './progress.js';
 const PAGE_ROWS = 100;
 
 /** The kinds of jobs that copy data, and so have a priority. */
-const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain)/;
+const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain|tenant\.move|group\.remove)/;
 
 /** @param {Job} job */
 function progress(job) {

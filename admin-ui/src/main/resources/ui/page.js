@@ -105,7 +105,7 @@ export class Page extends LitElement {
   /** An action was done; what takes long is followed to its end. @param {CustomEvent} event */
   async done(event) {
     const title = this.action?.title;
-    let answer = event.detail ?? {};
+    let answer = (event.detail?.moves ? event.detail.job : event.detail) ?? {};
     const text = answer.one_time_password ?? answer.api_key ?? answer.token;
     if (text) this.session.showSecret({ what: title ?? '', text });
     while (answer.job_id && !answer.ended_at && this.isConnected) {

@@ -10,6 +10,7 @@ import { Page } from './page.js';
 import { crumbs, face, skeleton, tiles } from './parts.js';
 import { readReport, tenantState, usageSections } from './usage.js';
 import './access.js';
+import './moves.js';
 
 /** @typedef {import('./tenants.js').Tenant} Tenant */
 
@@ -106,7 +107,8 @@ class TenantPage extends Page {
       <div class="title"><h1>${tenant.name}</h1>${tenantState(tenant, report.usage?.quota_state)}</div>
       ${this.notices()}
       ${tenant.shards > 0 ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing}
-        ${usageSections(report)}${this.figures(tenant)}` : html`<p>The tenant of the cluster's staff. It has no keys.</p>`}
+        ${usageSections(report)}${this.figures(tenant)}
+        <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>` : html`<p>The tenant of the cluster's staff. It has no keys.</p>`}
       ${this.session.has(['admin']) ? html`<q-access .session=${this.session} .tenant=${tenant.name}></q-access>` : nothing}
       ${this.dialog()}`;
   }

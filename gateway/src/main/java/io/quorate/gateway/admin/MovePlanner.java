@@ -9,6 +9,7 @@ import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
@@ -74,6 +75,13 @@ record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotal
           "%s becomes one of the dedicated groups of %s, so new tenants will avoid it"
               .formatted(move.getTarget(), tenant.getName()));
     }
+    if (MoveWorks.lengthensRevisions(
+        Memberships.group(tenants.view(), move.getSource()).orElseThrow(),
+        Memberships.group(tenants.view(), move.getTarget()).orElseThrow())) {
+      warnings.add(
+          "all tenants of %s will get revisions of more than 14 digits, as in %s; some clients of etcd round them"
+              .formatted(move.getTarget(), move.getSource()));
+    }
     MoveWorks.blocker(tenants.view().getJobsList(), tenant.getTenantId())
         .ifPresent(job -> warnings.add("the handover waits for the end of job " + job.getJobId()));
   }
@@ -93,7 +101,7 @@ record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotal
       if (node != null && node.getDiskFreeBytes() < COPIES_ON_DISK * bytes) {
         throw ErrorCode.CONFLICT.error(
             "node %s of group %s needs about %s MiB of free disk space for the move; free some, or move fewer shards"
-                .formatted(member.getNodeId(), groupId, COPIES_ON_DISK * bytes >> 20));
+                .formatted(member.getNodeId(), groupId, (COPIES_ON_DISK * bytes) >> 20));
       }
     }
   }

@@ -19,6 +19,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.watch.Positions;
@@ -28,6 +29,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -170,7 +172,7 @@ public final class PrefixDeletion {
       }
       deleted += step.count();
       revisionsBefore.merge(
-          tenant.groupOf(shard).groupId(),
+          groupAt(shard, step.revision()),
           step.count() == 0 ? step.revision() : step.revision() - 1,
           Math::min);
       if (!step.more() || failure != null) {
@@ -182,6 +184,18 @@ public final class PrefixDeletion {
             ErrorCode.DEADLINE_EXCEEDED.error(
                 "the client disconnected before all keys were deleted"));
       }
+    }
+
+    /** The group that has applied a step. The shard may have moved since the request began. */
+    private String groupAt(int shard, long revision) {
+      ShardLayout layout =
+          Objects.requireNonNullElse(
+                  plane.dispatcher().routing().table().find(requestKey.tenantId()), tenant)
+              .layout(shard);
+      while (layout.hasPrevious() && revision < layout.begunBy().getTargetRevision()) {
+        layout = layout.previous();
+      }
+      return layout.groupIds().get(0);
     }
 
     /** Records that a shard has finished or failed. The response waits for the others in flight. */

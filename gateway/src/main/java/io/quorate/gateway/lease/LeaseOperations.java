@@ -100,12 +100,13 @@ public final class LeaseOperations {
         .compose(
             replies -> {
               requireAll(replies);
-              // A move may have copied this grant to a group before the request for that group
-              // arrived.
+              // A move may have copied this grant, or its first attempt, to a further group.
               boolean mayBeCopied =
                   isRepeated
                       || (replies.size() > 1
-                          && route(requestKey.tenantId()).epoch() != epoch
+                          && route(requestKey.tenantId()).hasMoved()
+                          && (requestKey.key() != null
+                              || route(requestKey.tenantId()).epoch() != epoch)
                           && replies.stream()
                               .anyMatch(reply -> reply.result() instanceof Outcome.Leased));
               replies.stream()

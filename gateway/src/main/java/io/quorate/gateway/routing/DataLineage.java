@@ -5,9 +5,8 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.XxHash64;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.Set;
+import java.util.List;
 import java.util.stream.LongStream;
 
 /** What the catalog records about the events in which a tenant's data can have gone back. Pure. */
@@ -23,13 +22,14 @@ public record DataLineage(TenantDirectory tenants, int tenantId) {
     facts
         .i64(lastInPlaceJob(tenantId))
         .i64(lastInPlaceJob(Principal.SYSTEM_TENANT_ID))
-        .i64(floors().sum());
+        .i64(floors().sum() + tenants.find(tenantId).map(TenantRecord::getMovedFloors).orElse(0L));
     return HexFormat.of().toHexDigits(XxHash64.hash(facts.toByteArray()));
   }
 
   /** The highest revision to which a recovery has raised one of the tenant's groups; 0 if none. */
   public long revisionFloor() {
-    return floors().max().orElse(0);
+    return floors()
+        .reduce(tenants.find(tenantId).map(TenantRecord::getFormerFloor).orElse(0L), Math::max);
   }
 
   private long lastInPlaceJob(int id) {
@@ -37,11 +37,7 @@ public record DataLineage(TenantDirectory tenants, int tenantId) {
   }
 
   private LongStream floors() {
-    Set<String> groupIds = new HashSet<>(tenants.groups(tenantId));
-    // A move away from a recovered group must not bring back the id from before the recovery.
-    tenants
-        .routes(tenantId)
-        .forEach(route -> route.getHandoversList().forEach(move -> groupIds.add(move.getSource())));
+    List<String> groupIds = tenants.groups(tenantId);
     return tenants.view().getGroupsList().stream()
         .filter(group -> groupIds.contains(group.getGroupId()))
         .mapToLong(

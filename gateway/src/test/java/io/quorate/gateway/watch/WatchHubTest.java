@@ -15,10 +15,12 @@ import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.CallFrames;
@@ -144,6 +146,17 @@ final class WatchHubTest {
 
     /** The group of each shard. */
     static RoutingTable of(String... shards) {
+      return RoutingTable.of(view(shards).build());
+    }
+
+    /** The second of two shards has moved. */
+    static RoutingTable afterMove(Handover move) {
+      CatalogView.Builder view = view("g1", "g1").setEpoch(move.getEpoch());
+      List<ShardRangeRecord> routes = MoveWorks.rerouted(view.getRoutesList(), 1, 1, move);
+      return RoutingTable.of(view.clearRoutes().addAllRoutes(routes).build());
+    }
+
+    private static CatalogView.Builder view(String... shards) {
       CatalogView.Builder view =
           CatalogView.newBuilder()
               .setRevision(1)
@@ -163,7 +176,7 @@ final class WatchHubTest {
                 .setGroupId(shards[shard])
                 .setEpoch(1));
       }
-      return RoutingTable.of(view.build());
+      return view;
     }
   }
 
@@ -380,14 +393,24 @@ final class WatchHubTest {
   }
 
   @Test
-  void aFeedFromBeforeShardsMovedIsNotShared() {
+  void aWatchFromBeforeAMoveJoinsTheBroadcastOfTheNewGroups() {
     Sink before = watch();
-    routing.table = Table.of("g1", "g2");
+    routing.table =
+        Table.afterMove(
+            Handover.newBuilder()
+                .setEpoch(2)
+                .setSource("g1")
+                .setTarget("g2")
+                .setSourceRevision(5)
+                .setTargetRevision(5)
+                .build());
     Sink after = watch();
-    assertThat(before.ended).isEqualTo(ErrorCode.STALE_EPOCH);
+    groups.answer();
+    loop.run();
+    assertThat(before.ended).isNull();
     change("g1", 6);
     change("g2", 7);
-    assertThat(before.told).isEmpty();
+    assertThat(before.told).containsExactly(6L, 7L);
     assertThat(after.told).containsExactly(6L, 7L);
     assertThat(after.ended).isNull();
     assertThat(hub.broadcasts()).isEqualTo(1);

@@ -18,7 +18,7 @@ public record TenantDefinition(
     @Schema(value = "A power of two, 16 by default; can't be changed", minimum = 1)
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable Integer shards,
-    @Schema("Groups dedicated to the tenant; can't be changed")
+    @Schema("Groups dedicated to the tenant; only a move changes them")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable List<String> allowedGroups,
     @Schema("Whether etcd's API serves it") @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -1,5 +1,6 @@
 package io.quorate.proto.catalog;
 
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveWorkOrBuilder;
@@ -7,6 +8,7 @@ import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.RevisionLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -66,6 +68,14 @@ public final class MoveWorks {
     return route.getHandoversCount() == 0
         ? Handover.getDefaultInstance()
         : route.getHandovers(route.getHandoversCount() - 1);
+  }
+
+  /**
+   * Whether a move gives the tenants of its target revisions that are too long for some clients.
+   */
+  public static boolean lengthensRevisions(GroupRecord source, GroupRecord target) {
+    return source.getRevisionFloor() >= RevisionLimits.SHORT
+        && target.getRevisionFloor() < RevisionLimits.SHORT;
   }
 
   public static int shards(ShardMove move) {

@@ -1,6 +1,5 @@
 package io.quorate.proto.watch;
 
-
 /** Where a watch begins. */
 public sealed interface WatchStart {
 

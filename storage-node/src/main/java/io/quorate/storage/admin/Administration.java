@@ -141,7 +141,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case APPLY_TENANT -> answer.setApplied(new TenantReconciliation(change, catalog, this).run());
       case MOVE_TENANT -> answer.setJob(TenantMoves.begin(change.getMoveTenant(), catalog));
       case REMOVE_GROUP -> answer.setJob(GroupRemoval.begin(change.getRemoveGroup(), catalog));
-      case CLAIM_SHARDS -> TenantMoves.claim(change.getClaimShards(), catalog);
+      case CLAIM_SHARDS -> Rerouting.claim(change.getClaimShards(), catalog);
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();

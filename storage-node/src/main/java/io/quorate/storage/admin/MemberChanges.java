@@ -239,6 +239,7 @@ final class MemberChanges {
         .addAllLearners(members.getLearnersList())
         .putAllJoined(joined)
         .setRevisionFloor(LostHistory.floor(group))
+        .setHotTenantId(group.getHotTenantId())
         .build();
   }
 

@@ -2,6 +2,7 @@ package io.quorate.storage.admin;
 
 import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
+import static io.quorate.storage.admin.Rerouting.routes;
 
 import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.CatalogView;
@@ -21,8 +22,6 @@ import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -135,13 +134,20 @@ final class TenantMoves {
 
   /** Applies an event of the current move. A late or repeated one changes nothing. */
   static void advance(MoveEvent event, JobRecord.Builder job, CatalogTransaction catalog) {
-    if (event.getMoveId() != job.getMove().getCurrent().getMoveId()
-        || event.hasCleaned() != job.getMove().hasDecision()) {
+    if (!isExpected(event, job.getMove())) {
       return;
     }
     switch (event.getEventCase()) {
       case COMMIT -> commit(event.getCommit(), job, catalog);
       case ABORT -> abort(event.getAbort(), job, catalog);
+      case TAKE_BACK -> takeBack(job, catalog);
+      case LOSE_COPY -> {
+        job.getMoveBuilder().getDecisionBuilder().clearTargetRevision();
+        job.setResult(ErrorCode.OUTCOME_UNKNOWN.code())
+            .setError(
+                "the recovery of group %s has lost keys that had moved there; restore the tenant from a backup"
+                    .formatted(job.getMove().getCurrent().getTarget()));
+      }
       case CLEANED -> {
         MoveWork.Builder work = job.getMoveBuilder();
         int tenantId = work.getCurrent().getTenantId();
@@ -157,6 +163,36 @@ final class TenantMoves {
       case REMOVE_GROUP -> GroupRemoval.finish(job, catalog);
       case EVENT_NOT_SET -> throw Administration.unknownChange();
     }
+  }
+
+  private static boolean isExpected(MoveEvent event, MoveWork work) {
+    return event.getMoveId() == work.getCurrent().getMoveId()
+        && ((event.hasTakeBack() || event.hasLoseCopy())
+            ? work.getDecision().getTargetRevision() != 0
+            : event.hasCleaned() == work.hasDecision());
+  }
+
+  /** Turns a commit into an abort. The target has not kept any write to the shards. */
+  private static void takeBack(JobRecord.Builder job, CatalogTransaction catalog) {
+    MoveWork.Builder work = job.getMoveBuilder();
+    ShardMove move = work.getCurrent();
+    MoveDecision undone = work.getDecision();
+    Handover back =
+        Handover.newBuilder()
+            .setEpoch(CatalogNumbers.nextEpoch(catalog))
+            .setTarget(move.getSource())
+            .setTargetRevision(undone.getSourceRevision())
+            .setAtMs(catalog.nowMs())
+            .build();
+    tenantOf(move, catalog)
+        .ifPresent(
+            tenant ->
+                Rerouting.correct(
+                    tenant, move.getFirstShard(), move.getLastShard(), back, catalog));
+    work.setMovedShards(work.getMovedShards() - MoveWorks.shards(move))
+        .setMovedKeys(work.getMovedKeys() - undone.getKeys())
+        .setMovedBytes(work.getMovedBytes() - undone.getBytes());
+    abort("the recovery of group " + move.getTarget() + " has lost the copy", job, catalog);
   }
 
   private static void commit(
@@ -175,7 +211,8 @@ final class TenantMoves {
       return;
     }
     long epoch = CatalogNumbers.nextEpoch(catalog);
-    reroute(
+    Rerouting.carryLongFloor(move, catalog);
+    Rerouting.apply(
         tenant.get(),
         move.getFirstShard(),
         move.getLastShard(),
@@ -188,6 +225,7 @@ final class TenantMoves {
             .setAtMs(catalog.nowMs())
             .build(),
         catalog);
+
     work.setDecision(sealed.toBuilder().setEpoch(epoch))
         .setMovedShards(work.getMovedShards() + MoveWorks.shards(move))
         .setMovedKeys(work.getMovedKeys() + sealed.getKeys())
@@ -216,40 +254,7 @@ final class TenantMoves {
   }
 
   private static Optional<TenantRecord> tenantOf(ShardMove move, CatalogTransaction catalog) {
-    return tenant(move.getTenantId(), catalog);
-  }
-
-  private static Optional<TenantRecord> tenant(int tenantId, CatalogTransaction catalog) {
-    return catalog
-        .placement()
-        .find(tenantId)
-        .flatMap(known -> catalog.findTenant(known.getName()))
-        .filter(tenant -> tenant.getTenantId() == tenantId);
-  }
-
-  /** Writes the new routes. A tenant with groups of its own takes its reservation along. */
-  private static void reroute(
-      TenantRecord tenant,
-      int firstShard,
-      int lastShard,
-      Handover handover,
-      CatalogTransaction catalog) {
-    int tenantId = tenant.getTenantId();
-    List<ShardRangeRecord> before = routes(tenantId, catalog);
-    List<ShardRangeRecord> after = MoveWorks.rerouted(before, firstShard, lastShard, handover);
-    before.stream()
-        .filter(Predicate.not(Set.copyOf(after)::contains))
-        .forEach(route -> catalog.delete(CatalogKeys.route(tenantId, route.getFirstShard())));
-    after.stream()
-        .filter(Predicate.not(Set.copyOf(before)::contains))
-        .forEach(route -> catalog.put(CatalogKeys.route(tenantId, route.getFirstShard()), route));
-    if (tenant.getAllowedGroupsCount() > 0
-        && !tenant.getAllowedGroupsList().contains(handover.getTarget())) {
-      Set<String> allowed = new TreeSet<>(tenant.getAllowedGroupsList());
-      allowed.remove(handover.getSource());
-      after.forEach(route -> allowed.add(route.getGroupId()));
-      catalog.put(tenant.toBuilder().clearAllowedGroups().addAllAllowedGroups(allowed).build());
-    }
+    return Rerouting.tenant(move.getTenantId(), catalog);
   }
 
   private static void abort(String reason, JobRecord.Builder job, CatalogTransaction catalog) {
@@ -293,27 +298,5 @@ final class TenantMoves {
         var unused = Jobs.save(job, catalog);
       }
     }
-  }
-
-  /** Records a route that a group has applied and the catalog has lost. Newer routes stay. */
-  static void claim(ShardRangeRecord claim, CatalogTransaction catalog) {
-    catalog.describe("tenant.recover_route", "group/" + claim.getGroupId());
-    for (ShardRangeRecord route : routes(claim.getTenantId(), catalog)) {
-      int first = Math.max(route.getFirstShard(), claim.getFirstShard());
-      int last = Math.min(route.getLastShard(), claim.getLastShard());
-      if (first <= last && route.getEpoch() < claim.getEpoch()) {
-        tenant(claim.getTenantId(), catalog)
-            .ifPresent(
-                tenant -> {
-                  catalog.audit().setTenant(tenant.getName());
-                  reroute(tenant, first, last, claim.getHandovers(0), catalog);
-                });
-      }
-    }
-    var unused = CatalogNumbers.nextEpoch(catalog);
-  }
-
-  private static List<ShardRangeRecord> routes(int tenantId, CatalogTransaction catalog) {
-    return catalog.listWritten(CatalogKeys.routes(tenantId), ShardRangeRecord.parser());
   }
 }

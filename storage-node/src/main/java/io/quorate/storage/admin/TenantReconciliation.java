@@ -121,7 +121,7 @@ final class TenantReconciliation {
         && !Set.copyOf(tenant.getAllowedGroupsList())
             .equals(Set.copyOf(current.getAllowedGroupsList()))) {
       throw conflict(
-          "allowed_groups: the tenant has %s, which can't be changed"
+          "allowed_groups: the tenant has %s; only quorate tenant move changes them"
               .formatted(current.getAllowedGroupsList()));
     }
     includeIfChanged("", plan().setUpdateTenant(tenant.getSettings().toBuilder().setName(name)));

@@ -71,12 +71,22 @@ final class MoveRun {
       return MoveState.NONE.next(move).status();
     }
     MoveState state = moves.of(move.getTenantId());
-    if (move.getMoveId() == state.move().getMoveId()) {
+    if (command.getResolveTarget().getTargetRevision() != 0 && lacksVerifiedCopy(state, move)) {
+      return state.next(move).in(MovePhase.MOVE_PHASE_MISMATCHED, 0, 0).status();
+    } else if (move.getMoveId() == state.move().getMoveId()) {
       proceed(state, command);
     } else if (move.getMoveId() > state.move().getMoveId() && state.isDone()) {
       begin(state.next(move), command);
     }
     return moves.of(move.getTenantId()).status();
+  }
+
+  /** After a commit, this holds only for a target that was recovered from a lagging replica. */
+  private static boolean lacksVerifiedCopy(MoveState state, ShardMove move) {
+    return move.getMoveId() == state.move().getMoveId()
+        ? state.phase() != MovePhase.MOVE_PHASE_SEALED
+            && state.fence().adoptedAt(move.getFirstShard()) == 0
+        : move.getMoveId() > state.move().getMoveId();
   }
 
   private void begin(MoveState state, MoveCommand command) {
@@ -233,7 +243,7 @@ final class MoveRun {
     }
   }
 
-  /** A target that is not sealed was recovered from a lagging replica, and serves what it has. */
+  /** A target that is not sealed serves what it has, because no other copy is left. */
   private SortedMap<Long, LeaseRow> adopt(MoveState state, MoveDecision decision) {
     revision = Math.max(revision, decision.getTargetRevision());
     assign(state.move(), decision.getEpoch(), true);

@@ -1,6 +1,7 @@
 package io.quorate.storage.apply;
 
 import io.quorate.internal.v1.ShardInventory;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.SharedMap;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
@@ -73,6 +74,16 @@ public final class Ownership {
     return isOfHistory
         ? epochOf(write.tenantId(), write.shard()) != 0
         : owns(write.tenantId(), write.shard(), write.epoch());
+  }
+
+  /** Whether the group has given a route's shards away since, or has only a part of their rows. */
+  public boolean contradicts(ShardRangeRecord route) {
+    MoveState move = move(route.getTenantId());
+    return IntStream.rangeClosed(route.getFirstShard(), route.getLastShard())
+        .anyMatch(
+            shard ->
+                -epochOf(route.getTenantId(), shard) > route.getEpoch()
+                    || (move.hides(shard) && !move.isPaused()));
   }
 
   /** Whether any move of the tenant has begun in this group. */

@@ -74,12 +74,27 @@ public record BackupWriter(
     var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     try (StateView view = group.machine().view()) {
       long revision = revision(work, group.groupId(), view);
+      requireShards(work.getTenant(), group.groupId(), view, catalog);
       group.keepHistoryFrom(work.getBackupId(), revision);
       // A cancellation before the history was pinned has not released it.
       BackupStore.throwIfCancelled(cancelled);
       return store.access(() -> write(work, group, view, revision, catalog));
     } finally {
       group.releaseHistory(work.getBackupId());
+    }
+  }
+
+  /** After a recovery, routes can be wrong until they are repaired. */
+  private static void requireShards(
+      TenantRecord tenant, String groupId, StateView view, CatalogView catalog) {
+    if (catalog.getRoutesList().stream()
+        .filter(
+            route ->
+                route.getGroupId().equals(groupId)
+                    && (tenant.getShards() == 0 || route.getTenantId() == tenant.getTenantId()))
+        .anyMatch(view.ownership()::contradicts)) {
+      throw ErrorCode.CONFLICT.error(
+          "the group lacks shards that are routed to it: back up again when the recovery has ended");
     }
   }
 

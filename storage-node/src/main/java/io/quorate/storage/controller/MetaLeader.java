@@ -116,7 +116,8 @@ public final class MetaLeader {
             .or(() -> JobSteps.next(catalog.view(), states, observed))
             .or(
                 () ->
-                    JobSteps.nextRemoval(catalog.view(), states, config.raft().historyMs(), nowMs))
+                    JobSteps.nextRemoval(catalog.view(), states, config.raft().historyMs(), nowMs)
+                        .filter(removal -> !moves.isRepairPending(catalog.view())))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
             .or(() -> AutomaticRepair.next(catalog.view(), states, observed, monotonicMs))
             .or(() -> nextOfAutopilot(catalog.view()))

@@ -60,6 +60,20 @@ public final class ShardAssigner {
       owned.put(group.groupId(), wanted);
       return;
     }
+    // The driver of a committed move first checks that its target has the rows.
+    missing =
+        missing.stream()
+            .filter(
+                assign ->
+                    view.getJobsList().stream()
+                        .noneMatch(job -> job.getMove().getDecision().getEpoch() == assign.epoch()))
+            .toList();
+    if (!missing.isEmpty()) {
+      assign(group, missing);
+    }
+  }
+
+  private void assign(Group group, List<AssignShards> missing) {
     boolean first = group.machine().position().revision() == 0;
     CompletableFuture<?>[] proposals =
         missing.stream()

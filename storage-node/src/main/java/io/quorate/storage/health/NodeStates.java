@@ -137,6 +137,13 @@ public final class NodeStates {
     return recent(groupId, nowMs).isPresent();
   }
 
+  /** The groups whose leaders have reported recently. */
+  public synchronized Set<String> ledGroups(long nowMs) {
+    return groups.keySet().stream()
+        .filter(groupId -> isLed(groupId, nowMs))
+        .collect(Collectors.toSet());
+  }
+
   /** A group's Raft configuration, if its leader has reported it recently. */
   public synchronized Optional<WantedMembers> members(String groupId, long nowMs) {
     return recent(groupId, nowMs)

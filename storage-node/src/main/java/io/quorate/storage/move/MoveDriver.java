@@ -16,6 +16,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.rpc.GrpcFailure;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +104,11 @@ public final class MoveDriver {
   }
 
   private void learn(MoveWork work) {
-    if (decision == null && work.hasDecision() && work.getCurrent().equals(move)) {
+    // A decision changes only once, and only if the target has lost its copy.
+    boolean isNewer =
+        decision == null
+            || (decision.getTargetRevision() != 0 && work.getDecision().getTargetRevision() == 0);
+    if (isNewer && work.hasDecision() && work.getCurrent().equals(move)) {
       decision = work.getDecision();
       source = null;
       target = null;
@@ -244,10 +249,16 @@ public final class MoveDriver {
                 return Pace.THROTTLED;
               });
     }
-    return record(
-        MoveEvent.newBuilder()
-            .setCleaned(true)
-            .setPauseMs((int) Math.min(Integer.MAX_VALUE, pauseMs)));
+    // A recovery may have set the target back while the source deleted its rows.
+    return resolve(decided)
+        .thenCompose(
+            checked ->
+                source != null && target != null && isDone(source) && isDone(target)
+                    ? record(
+                        MoveEvent.newBuilder()
+                            .setCleaned(true)
+                            .setPauseMs((int) Math.min(Integer.MAX_VALUE, pauseMs)))
+                    : CompletableFuture.completedStage(Pace.AT_ONCE));
   }
 
   private MoveStatus requireResolved(MoveStatus status) {
@@ -272,23 +283,38 @@ public final class MoveDriver {
    * catalog. After an abort, neither group waits for the other, which may be down.
    */
   private CompletionStage<Pace> resolve(MoveDecision decided) {
-    boolean isCommitted = decided.getEpoch() != 0;
     MoveCommand.Builder release = MoveCommand.newBuilder().setResolveSource(decided);
     CompletionStage<MoveStatus> atTarget =
         send(move.getTarget(), MoveCommand.newBuilder().setResolveTarget(decided));
-    CompletionStage<MoveStatus> atSource =
-        isCommitted
-            ? atTarget.thenCompose(adopted -> send(move.getSource(), release))
-            : send(move.getSource(), release);
-    return atSource.thenCombine(
-        atTarget,
-        (ofSource, ofTarget) -> {
-          source = ofSource;
-          target = ofTarget;
-          pausedMs.ifPresent(since -> pauseMs = ports.monotonicMs() - since);
-          pausedMs = OptionalLong.empty();
-          return isCommitted ? Pace.AFTER_USAGE_REPORT : Pace.AT_ONCE;
-        });
+    if (decided.getEpoch() == 0) {
+      return send(move.getSource(), release)
+          .thenCombine(
+              atTarget, (ofSource, ofTarget) -> resolved(ofSource, ofTarget, Pace.AT_ONCE));
+    }
+    return atTarget.thenCompose(
+        ofTarget ->
+            ofTarget.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED
+                ? reportLostCopy()
+                : send(move.getSource(), release)
+                    .thenApply(ofSource -> resolved(ofSource, ofTarget, Pace.AFTER_USAGE_REPORT)));
+  }
+
+  private Pace resolved(MoveStatus ofSource, MoveStatus ofTarget, Pace pace) {
+    source = ofSource;
+    target = ofTarget;
+    pausedMs.ifPresent(since -> pauseMs = ports.monotonicMs() - since);
+    pausedMs = OptionalLong.empty();
+    return pace;
+  }
+
+  private CompletionStage<Pace> reportLostCopy() {
+    return send(move.getSource(), MoveCommand.newBuilder().setBeginExport(true))
+        .thenCompose(
+            ofSource ->
+                record(
+                    isDone(ofSource) || isCleaning(ofSource)
+                        ? MoveEvent.newBuilder().setLoseCopy(true)
+                        : MoveEvent.newBuilder().setTakeBack(true)));
   }
 
   private CompletionStage<Pace> record(MoveEvent.Builder event) {

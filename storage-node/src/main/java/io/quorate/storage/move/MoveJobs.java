@@ -8,6 +8,7 @@ import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.MoveWork;
@@ -16,6 +17,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -53,12 +55,16 @@ public final class MoveJobs {
   private final MoveRepairs repairs;
 
   public MoveJobs(
-      MoveCalls calls, CatalogFeed feed, CatalogService catalog, BackgroundThrottle throttle) {
+      MoveCalls calls,
+      CatalogFeed feed,
+      CatalogService catalog,
+      NodeStates states,
+      BackgroundThrottle throttle) {
     this.calls = calls;
     this.feed = feed;
     this.catalog = catalog;
     this.throttle = throttle;
-    this.repairs = new MoveRepairs(calls, feed, catalog, threads);
+    this.repairs = new MoveRepairs(calls, feed, catalog, states, threads);
   }
 
   /** Starts a driver for each move that has none. */
@@ -72,6 +78,11 @@ public final class MoveJobs {
       }
     }
     repairs.tick(meta, view());
+  }
+
+  /** Whether a group may own shards that the catalog has lost in a recovery. */
+  public boolean isRepairPending(CatalogView view) {
+    return repairs.isPending(view);
   }
 
   /** What the current moves have staged. Thread-safe. */
@@ -101,6 +112,7 @@ public final class MoveJobs {
     private final Group meta;
     private final long jobId;
     private final ShardMove move;
+    private final Map<String, MovePhase> phases = new ConcurrentHashMap<>();
     private String lastError = "";
     private volatile MoveStatus staged = MoveStatus.getDefaultInstance();
 
@@ -180,6 +192,14 @@ public final class MoveJobs {
           .call(call, timeoutMs)
           .thenApply(
               reply -> {
+                MovePhase phase = reply.getStatus().getPhase();
+                if (reply.hasStatus() && phases.put(call.getGroupId(), phase) != phase) {
+                  LOG.info(
+                      "move phase reached job={} phase={} group={}",
+                      jobId,
+                      phase,
+                      call.getGroupId());
+                }
                 if (call.getCommand().hasStage()) {
                   staged = reply.getStatus();
                 }

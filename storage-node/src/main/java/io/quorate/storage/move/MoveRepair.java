@@ -9,19 +9,25 @@ import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.TenantDirectory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
  * Makes routes and groups agree again after a recovery, in which the catalog or a group may have
  * lost steps of moves. For each shard, the highest epoch wins. Pure.
+ *
+ * @param ledGroups whose leaders report to {@code meta}, even if the catalog has lost them
  */
-record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventories) {
+record MoveRepair(
+    TenantDirectory tenants, Map<String, ShardInventory> inventories, Set<String> ledGroups) {
   /** Shards that a group has listed, within one of the catalog's routes. */
   private record Overlap(String groupId, ShardInventory.Owned listed, ShardRangeRecord route) {
     int first() {
@@ -56,9 +62,19 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
     }
   }
 
-  /** Whether all data groups have responded. */
-  boolean isComplete() {
-    return inventories.size() == tenants.view().getGroupsCount() - 1;
+  /** The data groups that may own shards, and have not listed them. */
+  Set<String> missing() {
+    Set<String> missing = new TreeSet<>(ledGroups);
+    tenants.view().getGroupsList().forEach(group -> missing.add(group.getGroupId()));
+    tenants.view().getCluster().getRemovedGroupsList().forEach(missing::remove);
+    missing.remove(CatalogKeys.GROUP);
+    missing.removeAll(inventories.keySet());
+    return missing;
+  }
+
+  /** Whether nothing is unknown. A running move may still leave work for a repair. */
+  boolean isConclusive() {
+    return missing().isEmpty() && running().allMatch(move -> move.getMoveId() == 0);
   }
 
   /** The routes that the catalog has lost. */
@@ -69,7 +85,14 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
             .filter(one -> !one.listed().getReleased())
             .map(one -> one.claim(one.listed().getEpoch()))
             .toList();
-    if (!claims.isEmpty() || !isComplete()) {
+    if (claims.isEmpty()) {
+      claims =
+          overlaps()
+              .filter(this::isOnlyCopy)
+              .map(one -> one.claim(one.route().getEpoch() + 1))
+              .toList();
+    }
+    if (!claims.isEmpty() || !missing().isEmpty()) {
       return claims;
     }
     // The source has released these shards, and the target has lost their adoption.
@@ -82,20 +105,33 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
         .toList();
   }
 
+  /** Whether a source still has shards of which their new owner has lost a part. */
+  private boolean isOnlyCopy(Overlap one) {
+    return !one.listed().getReleased()
+        && !one.isRouted()
+        && staging(one.route().getGroupId(), one)
+            .anyMatch(
+                status -> isOrphan(status) && status.getPhase() != MovePhase.MOVE_PHASE_SEALED);
+  }
+
   private Optional<String> stagingGroup(Overlap shards) {
-    return inventories.entrySet().stream()
-        .filter(
-            group ->
-                group.getValue().getMovesList().stream()
-                    .filter(MoveRepair::isStaging)
-                    .map(MoveStatus::getMove)
-                    .anyMatch(
-                        move ->
-                            move.getTenantId() == shards.route().getTenantId()
-                                && move.getFirstShard() <= shards.first()
-                                && move.getLastShard() >= shards.last()))
-        .map(Map.Entry::getKey)
+    return inventories.keySet().stream()
+        .filter(groupId -> staging(groupId, shards).findAny().isPresent())
         .findFirst();
+  }
+
+  private Stream<MoveStatus> staging(String groupId, Overlap shards) {
+    return inventory(groupId).getMovesList().stream()
+        .filter(
+            status ->
+                isStaging(status)
+                    && status.getMove().getTenantId() == shards.route().getTenantId()
+                    && status.getMove().getFirstShard() <= shards.first()
+                    && status.getMove().getLastShard() >= shards.last());
+  }
+
+  private ShardInventory inventory(String groupId) {
+    return inventories.getOrDefault(groupId, ShardInventory.getDefaultInstance());
   }
 
   private static boolean isStaging(MoveStatus status) {
@@ -105,7 +141,7 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
 
   /** The next steps of the groups. They delete rows, so they wait until the routes are certain. */
   List<MoveCall> commands() {
-    if (!isComplete() || !claims().isEmpty()) {
+    if (!claims().isEmpty()) {
       return List.of();
     }
     List<MoveCall> calls = new ArrayList<>();
@@ -113,7 +149,8 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
         (groupId, inventory) ->
             inventory.getMovesList().stream()
                 .filter(this::isOrphan)
-                .forEach(status -> calls.add(call(groupId, finish(groupId, status)))));
+                .flatMap(status -> finish(groupId, status).stream())
+                .forEach(command -> calls.add(call(groupId, command))));
     if (calls.isEmpty()) {
       overlaps()
           .filter(this::isLeftBehind)
@@ -128,25 +165,47 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
         && running().noneMatch(move -> move.getMoveId() == moveId);
   }
 
-  private MoveCommand.Builder finish(String groupId, MoveStatus status) {
+  /**
+   * The next step of a move that no job drives; empty while its outcome depends on another group.
+   */
+  private Optional<MoveCommand.Builder> finish(String groupId, MoveStatus status) {
     ShardMove move = status.getMove();
     MoveCommand.Builder command = MoveCommand.newBuilder().setMove(move);
     if (MoveDriver.isCleaning(status)) {
-      return command.setClean(true);
+      return Optional.of(command.setClean(true));
     }
-    // Anything else is aborted. A source that should have released its shards does so next.
-    long epoch =
+    List<ShardRangeRecord> routes =
         tenants.routes(move.getTenantId()).stream()
             .filter(
                 route ->
-                    isStaging(status)
-                        && route.getGroupId().equals(groupId)
-                        && route.getFirstShard() <= move.getLastShard()
+                    route.getFirstShard() <= move.getLastShard()
                         && route.getLastShard() >= move.getFirstShard())
-            .mapToLong(ShardRangeRecord::getEpoch)
-            .min()
-            .orElse(0);
-    return command.setResolveTarget(MoveDecision.newBuilder().setEpoch(epoch));
+            .toList();
+    List<ShardRangeRecord> own =
+        routes.stream().filter(route -> route.getGroupId().equals(groupId)).toList();
+    boolean isSource =
+        status.getPhase() == MovePhase.MOVE_PHASE_EXPORTING
+            || status.getPhase() == MovePhase.MOVE_PHASE_FROZEN;
+    boolean hasLeft = isSource && own.isEmpty();
+    if (hasLeft && routes.stream().allMatch(this::isAdopted)) {
+      return Optional.of(command.setResolveSource(decision(routes)));
+    }
+    List<MoveStatus> sides =
+        inventories.values().stream()
+            .flatMap(inventory -> inventory.getMovesList().stream())
+            .filter(side -> side.getMove().getMoveId() == move.getMoveId())
+            .toList();
+    if ((sides.size() < 2 && !missing().isEmpty())
+        || (hasLeft && sides.stream().anyMatch(MoveRepair::isStaging))) {
+      return Optional.empty();
+    }
+    return Optional.of(command.setResolveTarget(decision(isStaging(status) ? own : List.of())));
+  }
+
+  /** A commit at the oldest epoch of some routes; an abort if there are none. */
+  private static MoveDecision.Builder decision(List<ShardRangeRecord> routes) {
+    return MoveDecision.newBuilder()
+        .setEpoch(routes.stream().mapToLong(ShardRangeRecord::getEpoch).min().orElse(0));
   }
 
   /**
@@ -156,15 +215,16 @@ record MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventori
     return !one.listed().getReleased()
         && !one.isRouted()
         && running().noneMatch(move -> move.getTenantId() == one.route().getTenantId())
-        && inventories
-            .getOrDefault(one.route().getGroupId(), ShardInventory.getDefaultInstance())
-            .getOwnedList()
-            .stream()
-            .anyMatch(
-                owner ->
-                    owner.getTenantId() == one.route().getTenantId()
-                        && owner.getEpoch() == one.route().getEpoch()
-                        && owner.getAdoptedRevision() > 0);
+        && isAdopted(one.route());
+  }
+
+  private boolean isAdopted(ShardRangeRecord route) {
+    return inventory(route.getGroupId()).getOwnedList().stream()
+        .anyMatch(
+            owner ->
+                owner.getTenantId() == route.getTenantId()
+                    && owner.getEpoch() == route.getEpoch()
+                    && owner.getAdoptedRevision() > 0);
   }
 
   private static MoveCommand.Builder release(Overlap stale) {

@@ -12,13 +12,16 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.internal.CatalogService;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,35 +36,46 @@ final class MoveRepairs {
   private final MoveCalls calls;
   private final CatalogFeed feed;
   private final CatalogService catalog;
+  private final NodeStates states;
   private final Executor threads;
   private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
   private volatile long repaired;
+  private volatile Set<String> awaited = Set.of();
 
-  MoveRepairs(MoveCalls calls, CatalogFeed feed, CatalogService catalog, Executor threads) {
+  MoveRepairs(
+      MoveCalls calls,
+      CatalogFeed feed,
+      CatalogService catalog,
+      NodeStates states,
+      Executor threads) {
+    this.states = states;
     this.calls = calls;
     this.feed = feed;
     this.catalog = catalog;
     this.threads = threads;
   }
 
+  /** A sum that every recovery changes. */
+  private static long recoveries(CatalogView view) {
+    return view.getCluster().getRecoveredAtMs()
+        + view.getGroupsList().stream()
+            .mapToLong(group -> group.getRevisionFloor() + group.getChange().getRevisionFloor())
+            .sum();
+  }
+
+  boolean isPending(CatalogView view) {
+    return recoveries(view) != repaired && FormatLevel.MOVES.isActiveIn(view);
+  }
+
   void tick(Group meta, CatalogView view) {
-    // Every recovery changes this sum.
-    long recoveries =
-        view.getCluster().getRecoveredAtMs()
-            + view.getGroupsList().stream()
-                .mapToLong(group -> group.getRevisionFloor() + group.getChange().getRevisionFloor())
-                .sum();
-    if (recoveries == 0
-        || recoveries == repaired
-        || !round.isDone()
-        || !FormatLevel.MOVES.isActiveIn(view)) {
+    if (!isPending(view) || !round.isDone()) {
       return;
     }
     round =
         CompletableFuture.runAsync(
                 () -> {
                   if (repair(meta, view)) {
-                    repaired = recoveries;
+                    repaired = recoveries(view);
                   }
                 },
                 threads)
@@ -77,7 +91,18 @@ final class MoveRepairs {
   /** Returns whether routes and groups agree. */
   private boolean repair(Group meta, CatalogView view) {
     Map<String, ShardInventory> inventories = inventories(view);
-    MoveRepair repair = new MoveRepair(feed.tenants(), inventories);
+    MoveRepair repair =
+        new MoveRepair(
+            feed.tenants(),
+            inventories,
+            states.ledGroups(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+    Set<String> missing = repair.missing();
+    if (!missing.isEmpty() && !missing.equals(awaited)) {
+      LOG.warn(
+          "the check of routes after a recovery waits for groups that have no leader or no catalog record groups={}",
+          missing);
+    }
+    awaited = missing;
     List<ShardRangeRecord> claims = repair.claims();
     for (ShardRangeRecord claim : claims) {
       LOG.warn(
@@ -92,7 +117,7 @@ final class MoveRepairs {
               .toCompletableFuture()
               .join();
     }
-    boolean isSettled = claims.isEmpty() && repair.isComplete();
+    boolean isSettled = claims.isEmpty() && repair.isConclusive();
     for (MoveCall command : repair.commands()) {
       MoveStatus status = calls.call(command, CALL_MS).toCompletableFuture().join().getStatus();
       // A group ignores a release that is older than its last move; repeating it would not help.

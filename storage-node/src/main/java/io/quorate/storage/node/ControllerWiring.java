@@ -101,7 +101,11 @@ final class ControllerWiring {
     PeerCalls moveCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     this.moveJobs =
         new MoveJobs(
-            new MoveCalls(process.nodeId, moves, moveCalls, feed), feed, catalog, local.throttle);
+            new MoveCalls(process.nodeId, moves, moveCalls, feed),
+            feed,
+            catalog,
+            states,
+            local.throttle);
     MembershipSteps members = new MembershipSteps(process.nodeId);
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
     MetaRecovery recovery =

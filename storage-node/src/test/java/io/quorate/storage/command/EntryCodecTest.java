@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.MoveCommand;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
@@ -77,6 +79,10 @@ class EntryCodecTest {
     samples.put(
         "compact-keyspace", List.of(new Command.CompactKeyspace(Keyspaces.ofTenant(7), 300)));
     samples.put("raise-revision", List.of(new Command.RaiseRevision(1L << 50, 300)));
+    ShardMove move = ShardMove.newBuilder().setMoveId(9).setTenantId(7).setLastShard(3).build();
+    samples.put(
+        "move-freeze",
+        List.of(new Command.Move(MoveCommand.newBuilder().setMove(move).setFreeze(true).build())));
     return samples;
   }
 
@@ -125,6 +131,7 @@ class EntryCodecTest {
       assertThat(entry.commands())
           .as(fields[0])
           .usingRecursiveComparison()
+          .withEqualsForType(MoveCommand::equals, MoveCommand.class)
           .isEqualTo(samples.get(fields[0]));
     }
   }

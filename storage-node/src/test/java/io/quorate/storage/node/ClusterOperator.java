@@ -27,7 +27,7 @@ import java.io.PrintStream;
 import java.util.List;
 
 /** What an operator does to a {@link TestCluster}. Jobs are awaited, and must end with "ok". */
-record ClusterOperator(TestCluster cluster) {
+public record ClusterOperator(TestCluster cluster) {
   static final ByteString KEY = ByteString.copyFromUtf8("key");
 
   CatalogView catalog() {
@@ -58,7 +58,7 @@ record ClusterOperator(TestCluster cluster) {
         .getToken();
   }
 
-  JobRecord run(CatalogChange.Builder change) {
+  public JobRecord run(CatalogChange.Builder change) {
     JobRecord job = ended(change(change).getJob());
     assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
     return job;

@@ -20,6 +20,7 @@ import picocli.CommandLine;
       NoisyBench.class,
       BackupBench.class,
       ReplacementBench.class,
+      MoveBench.class,
       RestartBench.class,
       CliBench.class,
       TenantsBench.class,

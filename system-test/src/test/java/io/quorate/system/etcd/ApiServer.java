@@ -110,6 +110,16 @@ final class ApiServer implements AutoCloseable {
     return names;
   }
 
+  /** How often the watch cache of each resource was filled by a list. */
+  List<String> cacheLoads() throws IOException, InterruptedException {
+    return curl("/metrics")
+        .orFail()
+        .out()
+        .lines()
+        .filter(line -> line.startsWith("apiserver_watch_cache_initializations_total"))
+        .toList();
+  }
+
   private Command.Ended curl(String path, String... options)
       throws IOException, InterruptedException {
     Stream<String> fixed =

@@ -78,6 +78,33 @@ final class KubernetesIT {
   }
 
   @Test
+  void anApiServerServesWhileItsTenantMoves() throws Exception {
+    try (EtcdCluster etcd =
+            EtcdCluster.start(
+                "kube-moves", new DevCluster.Options(3, 3, Map.of(), true).forBusyMachine());
+        ApiServer server = new ApiServer(etcd, "k8s", List.of(etcd.url()))) {
+      server.awaitReady();
+      ConfigMapWriter writer = new ConfigMapWriter(server);
+      List<String> loads = server.cacheLoads();
+      try (ClientThreads threads = new ClientThreads("kubectl")) {
+        threads.start(TIMEOUT_MS, () -> writer, ConfigMapWriter::next, ended -> {});
+        for (int i = 0; i < 9; i++) {
+          writer.awaitMore();
+          System.out.print(etcd.staff("tenant move k8s --yes --to g" + (1 + i % 3)).orFail().out());
+        }
+        writer.awaitMore();
+      }
+      writer.awaitAllCached();
+      System.out.println(writer);
+      assertThat(writer.errors()).isZero();
+      assertThat(server.cacheLoads())
+          .as("no watch had to start again")
+          .isNotEmpty()
+          .containsAll(loads);
+    }
+  }
+
+  @Test
   void controlPlanesShareAClusterWithAFloodAFullQuotaAndARestore() throws Exception {
     try (EtcdCluster etcd =
             EtcdCluster.start(

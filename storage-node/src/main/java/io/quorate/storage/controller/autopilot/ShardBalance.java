@@ -8,9 +8,9 @@ import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
+import io.quorate.internal.v1.ObservedTenant;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.internal.v1.TenantShare;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.GroupChoice;
@@ -62,7 +62,7 @@ final class ShardBalance {
       TenantRecord tenant,
       ShardRangeRecord route,
       int count,
-      TenantShare share,
+      ObservedTenant share,
       double part) {
     long bytes() {
       return (long) (part * share.getDataBytes());
@@ -175,7 +175,7 @@ final class ShardBalance {
   /** Each range of the group's larger tenants, and its first half, quarter and so on. */
   private List<Piece> pieces(PlacedGroup source) {
     List<Piece> pieces = new ArrayList<>();
-    for (TenantShare share : source.observed().getTenantsList()) {
+    for (ObservedTenant share : source.observed().getTenantsList()) {
       TenantRecord tenant = tenants.find(share.getTenantId()).filter(this::isMovable).orElse(null);
       if (tenant == null) {
         continue;
@@ -229,6 +229,8 @@ final class ShardBalance {
         capacity.weight(0, piece.share().getOperationsPerSecond())
             > capacity.weight(piece.share().getDataBytes(), 0);
     return !returns
+        && (shards(target) == 0
+            || !MoveWorks.lengthensRevisions(piece.source().record(), target.record()))
         && !(isBusy && tenants.groups(piece.tenant().getTenantId()).contains(target.id()))
         && target.observed().getFailuresTolerated()
             >= piece.source().observed().getFailuresTolerated()

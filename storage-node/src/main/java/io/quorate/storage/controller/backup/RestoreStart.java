@@ -12,12 +12,10 @@ import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.RestoreCatalogRequest;
-import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.backup.Archiver;
@@ -106,7 +104,7 @@ final class RestoreStart {
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
-    requireNoNewShards(backup, view);
+    requireSameShards(backup, view);
     PointInTime.Target target = target(work, backup, view, cancelled);
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     target
@@ -143,15 +141,21 @@ final class RestoreStart {
     write(meta, job, batch);
   }
 
-  /** A restore in place would delete the keys of shards that a group's backup does not cover. */
-  private static void requireNoNewShards(BackupInfo backup, CatalogView view) {
-    for (ShardRangeRecord route : view.getRoutesList()) {
-      Handover arrival = MoveWorks.lastHandover(route);
-      if (route.getGroupId().equals(backup.group())
-          && (arrival.getTargetRevision() > backup.parts().get(0).revision()
-              || arrival.getAtMs() > Instant.parse(backup.createdAt()).toEpochMilli())) {
+  /**
+   * The restore of a group would empty the shards that have arrived, and skip those that have left.
+   */
+  private static void requireSameShards(BackupInfo backup, CatalogView view) {
+    for (Handover move :
+        view.getRoutesList().stream()
+            .flatMap(route -> route.getHandoversList().stream())
+            .toList()) {
+      boolean arrived = move.getTarget().equals(backup.group());
+      if ((arrived || move.getSource().equals(backup.group()))
+          && ((arrived ? move.getTargetRevision() : move.getSourceRevision())
+                  > backup.parts().get(0).revision()
+              || move.getAtMs() > Instant.parse(backup.createdAt()).toEpochMilli())) {
         throw ErrorCode.CONFLICT.error(
-            "shards have moved to group %s since this backup of it: restore a later one, or a backup of the cluster or of a tenant"
+            "shards have moved to or from group %s since this backup of it: restore a later one, or a backup of the cluster or of a tenant"
                 .formatted(backup.group()));
       }
     }

@@ -9,7 +9,9 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.rpc.InboundCall;
@@ -147,8 +149,32 @@ final class KvBatch {
   }
 
   private void countDown() {
-    if (pending.decrementAndGet() == 0) {
+    if (pending.decrementAndGet() > 0) {
+      return;
+    }
+    // Clients retry calls, not their parts.
+    if (Arrays.stream(results).anyMatch(KvBatch::isStale) && isRepeatable()) {
+      call.fail(
+          session
+              .leaders()
+              .failure(
+                  parts.keySet().iterator().next(),
+                  ErrorCode.STALE_EPOCH.error(
+                      "shards of the batch are moving or have moved; fetch the routing table, and retry")));
+    } else {
       call.reply(KeyMessages.batch(Arrays.asList(results)));
     }
+  }
+
+  private boolean isRepeatable() {
+    return !requestId.isEmpty()
+        || parts.values().stream()
+            .flatMap(part -> part.writes.indexes.stream())
+            .allMatch(index -> isStale(results[index]));
+  }
+
+  private static boolean isStale(Object result) {
+    return (result instanceof Outcome.Refused write && write.code() == ErrorCode.STALE_EPOCH)
+        || (result instanceof ReadResult.Refused read && read.code() == ErrorCode.STALE_EPOCH);
   }
 }

@@ -16,11 +16,9 @@ import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
-import io.quorate.proto.op.ReadRoutes;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -209,20 +207,7 @@ public final class KvService implements Service {
   private static void get(
       KvSession session, InboundCall<GetRequest, GetResponse> call, GetRequest request) {
     ReadOperation.Get get = session.route(Keys.check(request.getKey().toByteArray()), request);
-    if (get.revision() != 0) {
-      ShardLayout then = session.tenant().layout(get.shard()).atRevision(get.revision());
-      if (!then.isCurrent()) {
-        String owner = then.groupIds().get(0);
-        session.read(
-            owner,
-            ReadRoutes.atFormerOwner(get, then.clamp(owner, get.revision())),
-            request.getStale(),
-            call,
-            KeyMessages::get);
-        return;
-      }
-    }
-    session.read(session.groupOf(get.shard()), get, request.getStale(), call, KeyMessages::get);
+    session.get(get, request.getStale(), call);
   }
 
   private static void put(

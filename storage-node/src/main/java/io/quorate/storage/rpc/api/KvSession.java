@@ -13,13 +13,17 @@ import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.ReadRoutes;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute;
+import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Leaders;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,6 +57,12 @@ record KvSession(
       throw ErrorCode.PERMISSION_DENIED.error("this tenant holds no data");
     }
     return tenant;
+  }
+
+  /** Whether a job is moving shards of the caller's tenant. */
+  boolean isMoving() {
+    return leaders.view().getJobsList().stream()
+        .anyMatch(job -> job.getMove().getCurrent().getTenantId() == tenantId());
   }
 
   long epoch() {
@@ -127,6 +137,47 @@ record KvSession(
     ReadFrames.Request request = new ReadFrames.Request(groupId, stale, List.of(operation));
     Consumer<Reply<ReadResult>> respond = respond(groupId, call, response);
     leaders.require(groupId, stale).read(request, reply -> respond.accept(memory.admit(reply)));
+  }
+
+  /** Runs a get. Only the owner knows the tenant's compaction, so a former owner comes second. */
+  void get(ReadOperation.Get get, boolean stale, InboundCall<?, GetResponse> call) {
+    String groupId = groupOf(get.shard());
+    if (get.revision() == 0 || !tenant().hasMoved()) {
+      read(groupId, get, stale, call, KeyMessages::get);
+      return;
+    }
+    ShardLayout layout = tenant().layout(get.shard());
+    Consumer<Reply<ReadResult>> respond = respond(groupId, call, KeyMessages::get);
+    leaders
+        .require(groupId, stale)
+        .read(
+            new ReadFrames.Request(groupId, stale, List.of(get)),
+            reply -> {
+              if (reply instanceof Reply.Results<ReadResult> found
+                  && found.results().get(0) instanceof ReadResult.Compacted
+                  && get.revision() < layout.begunBy().getTargetRevision()) {
+                getBeforeMove(layout, get, call);
+              } else {
+                respond.accept(memory.admit(reply));
+              }
+            });
+  }
+
+  private void getBeforeMove(
+      ShardLayout current, ReadOperation.Get get, InboundCall<?, GetResponse> call) {
+    try {
+      ShardLayout then = current.atRevision(get.revision());
+      String owner = then.groupIds().get(0);
+      // Any replica that has this revision returns the same result.
+      read(
+          owner,
+          ReadRoutes.atFormerOwner(get, then.clamp(owner, get.revision())),
+          true,
+          call,
+          KeyMessages::get);
+    } catch (GrpcFailure | QuorateException e) {
+      call.fail(leaders.failure(groupOf(get.shard()), e));
+    }
   }
 
   private <T, R> Consumer<Reply<T>> respond(

@@ -34,8 +34,12 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** Long poll timeout: how often an idle watch gets a progress notification and a token check. */
   private static final int WAIT_MS = 3_000;
 
+  private static final int MAX_UNFIT_STARTS = 200;
+
   /** Null until the request has arrived, and while the watch waits for a new route. */
   private @Nullable Run run;
+
+  private int unfitStarts;
 
   KvWatch(KvSession session, GrpcServerRequest<WatchRequest, WatchResponse> grpc) {
     super(session, grpc);
@@ -47,7 +51,21 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   }
 
   private void start(WatchedKeys keys, WatchStart start, boolean hasBegun) {
-    Run next = new Run(keys, WatchCursor.of(layout(keys.start(), keys.end()), start));
+    ShardLayout layout = layout(keys.start(), keys.end());
+    WatchCursor cursor;
+    try {
+      cursor = WatchCursor.of(layout, start);
+    } catch (QuorateException unfit) {
+      // The start may fit routes that this node is about to receive.
+      if (start instanceof WatchStart.Resume
+          && session.isMoving()
+          && unfitStarts++ < MAX_UNFIT_STARTS) {
+        retryRerouted(() -> start(keys, start, hasBegun));
+        return;
+      }
+      throw unfit;
+    }
+    Run next = new Run(keys, cursor);
     run = next;
     next.start(start instanceof WatchStart.Now, hasBegun);
   }

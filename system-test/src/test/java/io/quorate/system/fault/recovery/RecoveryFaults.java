@@ -63,15 +63,19 @@ final class RecoveryFaults {
     return pick(List.of("meta", "g1", "g2"), random);
   }
 
-  /** Starts a job for the fault to interrupt. */
+  /** Starts a move and another job for the fault to interrupt. */
   private Pending startJob() throws InterruptedException {
+    Pending move = sequence.startMove();
     Pending job =
         random.nextBoolean()
             ? backups.startBackup("default")
             : backups.startRestore(sequence.anyTarget(), sequence.history);
     // The fault hits the job at a random point, or after its end.
     Thread.sleep(random.nextInt(500));
-    return job;
+    return () -> {
+      job.finish();
+      move.finish();
+    };
   }
 
   private void kill() throws IOException, InterruptedException {
@@ -179,6 +183,7 @@ final class RecoveryFaults {
   private void writeDoomedStates() throws InterruptedException {
     writer.resume();
     writer.awaitWrites(SOME_WRITES);
+    sequence.startMove().finish();
     backups.backUp("default");
     writer.awaitWrites(2 * SOME_WRITES);
     writer.pause();
@@ -198,7 +203,10 @@ final class RecoveryFaults {
     Backup beforeFork = sequence.requireBackup();
     writer.pause();
     long forkMs = System.currentTimeMillis();
+    // The image has this move at a random phase, and the cluster continues it a second time.
+    Pending move = sequence.startMove();
     Path image = cluster().image();
+    move.finish();
     writeDoomedStates();
     long lostMs = System.currentTimeMillis();
     cluster().killAll();
@@ -268,7 +276,11 @@ final class RecoveryFaults {
     writer.pause();
     long forkMs = System.currentTimeMillis();
     cluster().awaitReplicated();
+    // The survivor misses the end of this move, at another point in each of its groups.
+    Pending move = sequence.startMove();
+    Thread.sleep(random.nextInt(150));
     survivor.kill();
+    move.finish();
     writeDoomedStates();
     long lostMs = System.currentTimeMillis();
     for (ServerProcess node : others) {
@@ -293,6 +305,7 @@ final class RecoveryFaults {
   private void loseCluster() throws IOException, InterruptedException {
     Backup backup =
         backups.backUp("system").orElseThrow(() -> new AssertionError("no backup of the cluster"));
+    sequence.startMove().finish();
     writer.awaitWrites(3 * SOME_WRITES);
     writer.pause();
     long lostMs = System.currentTimeMillis();

@@ -9,6 +9,7 @@ import io.quorate.system.fault.recovery.BackupActions.Backup;
 import io.quorate.system.fault.recovery.BackupActions.Target;
 import io.quorate.system.fault.recovery.RecoveryJudge.Success;
 import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.http.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ final class RecoverySequence implements AutoCloseable {
     gateway().insist("PUT", "backup-schedules/default", "{\"cron\":\"* * * * *\",\"keep\":1}");
     RecoveryFaults faults = new RecoveryFaults(this);
     for (RecoveryPlan.Round round : plan.rounds()) {
+      startMove().finish();
       roundMs = System.currentTimeMillis();
       writer.awaitWrites(40);
       say("fault " + round.fault());
@@ -120,6 +122,29 @@ final class RecoverySequence implements AutoCloseable {
     }
   }
 
+  /** Starts to move some shards. A move may fail after a fault, but must not change any key. */
+  BackupActions.Pending startMove() throws InterruptedException {
+    int first = random.nextInt(12);
+    String body =
+        Json.object()
+            .put("to", pick(RecoveryCluster.DATA_GROUPS, random))
+            .put("shards", first + "-" + Math.min(15, first + 4 + random.nextInt(8)))
+            .toString();
+    JudgedGateway gateway = gateway();
+    Optional<JsonNode> job =
+        gateway
+            .admin("POST", "tenants/default:move", body)
+            .filter(plan -> plan.hasNonNull("job"))
+            .map(plan -> plan.get("job"));
+    return () -> {
+      if (job.isPresent()) {
+        gateway
+            .awaitOk(job.get())
+            .ifPresent(ended -> say("moved: " + ended.path("description").asText()));
+      }
+    };
+  }
+
   Backup requireBackup() throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       backups.awaitNoBackup();
@@ -134,6 +159,20 @@ final class RecoverySequence implements AutoCloseable {
   /** After the faults, a refusal is no longer acceptable for a new backup and the time since. */
   private void requireEverythingWorks() throws InterruptedException {
     Backup backup = requireBackup();
+    for (String group : RecoveryCluster.DATA_GROUPS) {
+      JsonNode plan =
+          gateway()
+              .insist(
+                  "POST",
+                  "tenants/default:move",
+                  Json.object()
+                      .put("to", group)
+                      .put("shards", group.equals("g1") ? "0-15" : "8-15")
+                      .toString());
+      if (plan.hasNonNull("job") && gateway().awaitOk(plan.get("job")).isEmpty()) {
+        judge.violated("a healthy cluster can't move shards to " + group);
+      }
+    }
     writer.awaitWrites(20);
     long ms = System.currentTimeMillis();
     require(Success.RESTORE, () -> backups.restore(Target.plain(backup)));

@@ -1,0 +1,120 @@
+package io.quorate.storage.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.RemoveGroupRequest;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.op.RevisionLimits;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TenantMovesTest {
+  private final MoveCatalog catalog = new MoveCatalog();
+
+  private JobRecord commit(JobRecord job) {
+    return catalog.advance(
+        job,
+        MoveEvent.newBuilder()
+            .setCommit(MoveDecision.newBuilder().setSourceRevision(5).setTargetRevision(6)));
+  }
+
+  private JobRecord clean(JobRecord job) {
+    return catalog.advance(job, MoveEvent.newBuilder().setCleaned(true));
+  }
+
+  private TenantRecord tenant() {
+    return catalog.view().getTenants(0);
+  }
+
+  private List<String> groups() {
+    return catalog.view().getRoutesList().stream().map(ShardRangeRecord::getGroupId).toList();
+  }
+
+  private JobRecord revert() {
+    return catalog.change(
+        CatalogChange.newBuilder()
+            .setRevert(
+                RevertScope.newBuilder().setTenantId(MoveCatalog.TENANT).putTarget("g1", 4)));
+  }
+
+  @Test
+  void aMoveIsDecidedOnceAndItsAttemptsAreLimited() {
+    JobRecord job = catalog.begin("g2", 0, 3);
+    assertThatThrownBy(() -> catalog.begin("g3", 0, 0))
+        .hasMessageContaining("is moving the shards");
+    for (int i = 0; i < 5; i++) {
+      job = clean(commit(catalog.advance(job, MoveEvent.newBuilder().setAbort("disk full"))));
+    }
+    assertThat(groups()).containsExactly("g1");
+    assertThat(job.getEndedAtMs()).isPositive();
+    assertThat(job.getError()).contains("stay in group g1: disk full");
+  }
+
+  @Test
+  void aJobThatDependsOnTheRoutesPreventsTheHandover() {
+    JobRecord job = catalog.begin("g2", 0, 3);
+    revert();
+    assertThat(commit(job).getMove().getAbortReason()).contains("began during the handover");
+    assertThat(groups()).containsExactly("g1");
+  }
+
+  @Test
+  void aRecoveredRouteEndsTheJobsThatUseTheWrongOne() {
+    revert();
+    CatalogChange.Builder claim = CatalogChange.newBuilder();
+    claim
+        .getClaimShardsBuilder()
+        .setTenantId(MoveCatalog.TENANT)
+        .setLastShard(1)
+        .setGroupId("g2")
+        .setEpoch(9)
+        .addHandoversBuilder()
+        .setEpoch(9)
+        .setTarget("g2");
+    catalog.change(claim);
+    assertThat(groups()).containsExactly("g2", "g1");
+    assertThat(catalog.view().getJobsList()).isEmpty();
+  }
+
+  @Test
+  void dedicatedGroupsFollowTheShards() {
+    catalog.records.put(
+        CatalogKeys.tenant("acme"), tenant().toBuilder().addAllowedGroups("g1").build());
+    clean(commit(catalog.begin("g2", 0, 1)));
+    assertThat(tenant().getAllowedGroupsList()).containsExactly("g1", "g2");
+    clean(commit(catalog.begin("g2", 2, 3)));
+    assertThat(tenant().getAllowedGroupsList()).containsExactly("g2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {9, RevisionLimits.SHORT})
+  void aTenantKeepsTheFloorOfARemovedGroup(long floor) {
+    catalog.records.put(
+        CatalogKeys.group("g1"),
+        GroupRecord.newBuilder().setGroupId("g1").setRevisionFloor(floor).build());
+    JobRecord job =
+        clean(
+            commit(
+                catalog.change(
+                    CatalogChange.newBuilder()
+                        .setRemoveGroup(RemoveGroupRequest.newBuilder().setGroupId("g1")))));
+    assertThat(catalog.advance(job, MoveEvent.newBuilder().setRemoveGroup(true)).getResult())
+        .isEqualTo("ok");
+    GroupRecord target = catalog.view().getGroups(0);
+    assertThat(groups()).containsExactly(target.getGroupId()).containsExactly("g2");
+    assertThat(target.getRevisionFloor()).isEqualTo(floor == RevisionLimits.SHORT ? floor : 0);
+    assertThat(tenant().getMovedFloors() + target.getRevisionFloor()).isEqualTo(floor);
+    assertThat(tenant().getFormerFloor()).isEqualTo(floor);
+  }
+}

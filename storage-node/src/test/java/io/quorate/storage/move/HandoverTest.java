@@ -1,0 +1,126 @@
+package io.quorate.storage.move;
+
+import static io.quorate.storage.admin.MoveCatalog.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MovePhase;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Operation;
+import io.quorate.storage.apply.MachineFixture;
+import io.quorate.storage.apply.Ownership;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.mvcc.MvccStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The cases of a move that the simulation's small keys and lasting tenants don't reach. */
+final class HandoverTest {
+  private static final Lifetime MINUTE = Lifetime.ofTtl(60_000);
+
+  @TempDir Path directory;
+  private MoveFixture cluster;
+
+  @BeforeEach
+  void open() throws IOException {
+    cluster = new MoveFixture(directory);
+    cluster.put("g1", 0, new byte[] {7}, MINUTE);
+  }
+
+  @Test
+  void largeValuesAreCopiedInBoundedPagesWithTheirRevisionsAndTtls() {
+    cluster.pageRows = 1_000;
+    byte[] large = new byte[1 << 20];
+    IntStream.range(0, 6).forEach(key -> cluster.put("g1", key, large, MINUTE));
+    cluster.runUntil(() -> cluster.isIn("g1", MovePhase.MOVE_PHASE_EXPORTING));
+    IntStream.range(3, 9).forEach(key -> cluster.put("g1", key, large, MINUTE));
+    List<MvccStore.KeyVersion> before = cluster.keys("g1");
+    cluster.groups.get("g2").stampMs = 500_000;
+    cluster.finish();
+
+    assertThat(cluster.largestPage).isLessThan(2 << 20);
+    assertThat(cluster.keys("g1")).isEmpty();
+    assertThat(cluster.keys("g2"))
+        .hasSize(9)
+        .zipSatisfy(
+            before,
+            (copy, original) -> {
+              assertThat(copy.version().visibleRevision())
+                  .isEqualTo(original.version().visibleRevision());
+              assertThat(copy.version().expiresAtMs()).isEqualTo(560_001);
+              assertThat(copy.version().value()).isEqualTo(large);
+            });
+  }
+
+  @Test
+  void aCopyThatDiffersFromItsSourceIsMadeAgain() {
+    cluster.runUntil(() -> cluster.isIn("g2", MovePhase.MOVE_PHASE_IMPORTING));
+    MoveCall.Builder stray = MoveCall.newBuilder().setGroupId("g2");
+    stray
+        .getCommandBuilder()
+        .setMove(cluster.job.getMove().getCurrent())
+        .getStageBuilder()
+        .addKeysBuilder()
+        .setKey(ByteString.copyFromUtf8("stray"))
+        .setVersion(1)
+        .setModRevision(1)
+        .setCreateRevision(1);
+    cluster.serve(stray.build());
+    cluster.finish();
+
+    assertThat(cluster.events.get(0).getAbort()).contains("differs from the source");
+    assertThat(cluster.job.getResult()).isEqualTo("ok");
+    assertThat(cluster.keys("g2")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MOVE_PHASE_IMPORTING", "MOVE_PHASE_SEALED", "MOVE_PHASE_KEEPING"})
+  void aTenantThatIsPurgedDuringItsMoveLeavesNothingBehind(MovePhase phase) {
+    cluster.groups.get("g1").apply(new Operation.GrantLease(TENANT, 0, 1, 5, 5_000));
+    cluster.runUntil(() -> cluster.isIn("g2", phase));
+    cluster.groups.values().forEach(group -> group.apply(new Command.RemoveTenant(TENANT, 1_000)));
+    cluster.finish();
+
+    cluster.groups.forEach(
+        (id, group) -> {
+          assertThat(cluster.ownership(id).removal(TENANT)).isEqualTo(Ownership.Removal.DONE);
+          assertThat(cluster.keys(id)).isEmpty();
+          assertThat(stored(id, 9)).isEmpty();
+          assertThat(stored(id, 10)).isEmpty();
+        });
+  }
+
+  @Test
+  void theStoredFormatsStayAsReleased() {
+    cluster.groups.get("g1").apply(new Operation.GrantLease(TENANT, 0, 1, 5, 5_000));
+    cluster.runUntil(() -> cluster.isIn("g2", MovePhase.MOVE_PHASE_SEALED));
+    List<String> sealed = List.of(stored("g2", 9), stored("g2", 10));
+    cluster.groups.values().forEach(MachineFixture::restartTrusted);
+    cluster.finish();
+
+    assertThat(sealed)
+        .containsExactly(
+            "010100030408e807"
+                + "00000000000000010000000000000002a583493cae92c813".repeat(2)
+                + "10010005000a00000000000200000003050000",
+            "010100000000000000058827f12e");
+    assertThat(stored("g2", 9)).isEqualTo("01010003000000" + "00".repeat(48) + "00020200080400");
+  }
+
+  /** A group's own rows of a kind: 9 is the state of moves, and 10 the staged leases. */
+  private String stored(String groupId, int kind) {
+    return cluster.rows(groupId, new byte[] {0, 0, 0, 0, 0, (byte) kind}).stream()
+        .map(row -> HexFormat.of().formatHex(row.version().value()))
+        .collect(Collectors.joining());
+  }
+}

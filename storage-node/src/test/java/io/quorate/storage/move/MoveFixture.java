@@ -1,0 +1,155 @@
+package io.quorate.storage.move;
+
+import static io.quorate.storage.admin.MoveCatalog.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MovePage;
+import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.admin.MoveCatalog;
+import io.quorate.storage.apply.MachineFixture;
+import io.quorate.storage.apply.Ownership;
+import io.quorate.storage.apply.ShardExport;
+import io.quorate.storage.apply.StateView;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.command.CommandResult;
+import io.quorate.storage.mvcc.MvccStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The real catalog rules, driver and state machines, without Raft or threads. All shards move from
+ * g1 to g2.
+ */
+final class MoveFixture implements MoveDriver.Ports {
+  final MoveCatalog catalog = new MoveCatalog();
+  final Map<String, MachineFixture> groups = new TreeMap<>();
+  JobRecord job = catalog.begin("g2", 0, 3);
+  int pageRows = 2;
+  int largestPage;
+
+  /** What the catalog and the groups have stored of the move, in order. */
+  final List<MoveEvent> events = new ArrayList<>();
+
+  final List<MoveCall> commands = new ArrayList<>();
+
+  private final Map<ShardMove, MoveDriver> drivers = new HashMap<>();
+
+  MoveFixture(Path directory) throws IOException {
+    for (String id : List.of("g1", "g2", "g3")) {
+      groups.put(id, new MachineFixture(Files.createTempDirectory(directory, id)));
+    }
+    groups.get("g1").apply(new Command.AssignShards(TENANT, 0, 3, 1, true));
+  }
+
+  Outcome put(String groupId, int key, byte[] value, Lifetime lifetime) {
+    return groups
+        .get(groupId)
+        .apply(
+            new Operation.Put(
+                TENANT,
+                key % 4,
+                catalog.view().getEpoch(),
+                Condition.ALWAYS,
+                new byte[] {(byte) key},
+                value,
+                lifetime));
+  }
+
+  List<MvccStore.KeyVersion> rows(String groupId, byte[] prefix) {
+    try (StateView view = groups.get(groupId).machine().view()) {
+      return view.scan(
+          prefix,
+          KeyPrefix.end(prefix),
+          view.position().revision(),
+          new MvccStore.ScanBudget(1_000, 1 << 30, false, false));
+    }
+  }
+
+  List<MvccStore.KeyVersion> keys(String groupId) {
+    return rows(groupId, new byte[] {0, 0, 0, TENANT});
+  }
+
+  Ownership ownership(String groupId) {
+    try (StateView view = groups.get(groupId).machine().view()) {
+      return view.ownership();
+    }
+  }
+
+  boolean isIn(String groupId, MovePhase phase) {
+    return ownership(groupId).inventory().getMovesList().stream()
+        .anyMatch(move -> move.getPhase() == phase);
+  }
+
+  void runUntil(BooleanSupplier reached) {
+    List<Throwable> failures = new ArrayList<>();
+    for (int steps = 0; !reached.getAsBoolean(); steps++) {
+      assertThat(steps).as("%s %s", job, failures).isLessThan(200);
+      drivers
+          .computeIfAbsent(job.getMove().getCurrent(), move -> new MoveDriver(this, move))
+          .step(job.getMove(), true)
+          .exceptionally(
+              error -> {
+                failures.add(error);
+                return null;
+              });
+    }
+  }
+
+  void finish() {
+    runUntil(() -> job.getEndedAtMs() > 0);
+  }
+
+  @Override
+  public CompletionStage<MoveReply> call(MoveCall call, long timeoutMs) {
+    return CompletableFuture.completedStage(call).thenApply(this::serve);
+  }
+
+  MoveReply serve(MoveCall call) {
+    MachineFixture group = groups.get(call.getGroupId());
+    if (call.hasCommand()) {
+      commands.add(call);
+      return MoveReply.newBuilder()
+          .setStatus(
+              ((CommandResult.Moved) group.apply(new Command.Move(call.getCommand())).get(0))
+                  .status())
+          .build();
+    }
+    try (StateView view = group.machine().view()) {
+      MovePage page = ShardExport.read(view, call.getExport(), group.stampMs, pageRows);
+      largestPage = Math.max(largestPage, page.getSerializedSize());
+      return MoveReply.newBuilder().setPage(page).build();
+    }
+  }
+
+  @Override
+  public CompletionStage<MoveWork> record(MoveEvent event) {
+    events.add(event);
+    job = catalog.advance(job, event.toBuilder());
+    return CompletableFuture.completedStage(job.getMove());
+  }
+
+  @Override
+  public long monotonicMs() {
+    return 0;
+  }
+}

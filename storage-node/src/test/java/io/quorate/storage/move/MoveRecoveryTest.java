@@ -1,0 +1,167 @@
+package io.quorate.storage.move;
+
+import static io.quorate.storage.admin.MoveCatalog.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveCommand;
+import io.quorate.internal.v1.ShardInventory;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.op.Lifetime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A recovery can set the catalog, the source and the target back independently. */
+final class MoveRecoveryTest {
+  private static final int KEYS = 3;
+
+  @TempDir Path directory;
+  private MoveFixture whole;
+
+  @BeforeEach
+  void moveWithoutFaults() throws IOException {
+    whole = filled();
+    whole.finish();
+  }
+
+  private MoveFixture filled() throws IOException {
+    MoveFixture cluster = new MoveFixture(directory);
+    IntStream.range(0, KEYS)
+        .forEach(key -> cluster.put("g1", key, new byte[1], Lifetime.ofTtl(60_000)));
+    return cluster;
+  }
+
+  private List<MoveCall> log(String groupId) {
+    return whole.commands.stream().filter(call -> call.getGroupId().equals(groupId)).toList();
+  }
+
+  private MoveFixture after(int events, int ofSource, int ofTarget) throws IOException {
+    MoveFixture cluster = filled();
+    whole.events.subList(0, events).forEach(cluster::record);
+    log("g1").subList(0, ofSource).forEach(cluster::serve);
+    log("g2").subList(0, ofTarget).forEach(cluster::serve);
+    return cluster;
+  }
+
+  /** The length of a group's log after a step. */
+  private int through(String groupId, Predicate<MoveCommand> step) {
+    return 1
+        + (int) log(groupId).stream().map(MoveCall::getCommand).takeWhile(step.negate()).count();
+  }
+
+  private int sealed() {
+    return through("g2", command -> command.getStage().getLast());
+  }
+
+  private int frozen() {
+    return through("g1", MoveCommand::hasFreeze);
+  }
+
+  private static MoveRepair repair(MoveFixture cluster, Set<String> led) {
+    Map<String, ShardInventory> inventories = new TreeMap<>();
+    cluster.groups.keySet().forEach(id -> inventories.put(id, cluster.ownership(id).inventory()));
+    return new MoveRepair(TenantDirectory.of(cluster.catalog.view()), inventories, led);
+  }
+
+  private static void repairAll(MoveFixture cluster) {
+    for (int round = 0; round < 8; round++) {
+      MoveRepair repair = repair(cluster, Set.of());
+      repair
+          .claims()
+          .forEach(
+              claim -> cluster.catalog.change(CatalogChange.newBuilder().setClaimShards(claim)));
+      repair.commands().forEach(cluster::serve);
+    }
+  }
+
+  private static List<String> owners(MoveFixture cluster) {
+    long epoch = cluster.catalog.view().getEpoch();
+    return cluster.groups.keySet().stream()
+        .filter(id -> cluster.ownership(id).owns(TENANT, 0, epoch))
+        .toList();
+  }
+
+  private static void assertWhole(MoveFixture cluster, String state) {
+    ShardRangeRecord route = cluster.catalog.view().getRoutes(0);
+    assertThat(owners(cluster)).as(state).containsExactly(route.getGroupId());
+    assertThat(cluster.ownership(route.getGroupId()).contradicts(route)).as(state).isFalse();
+    for (String id : cluster.groups.keySet()) {
+      assertThat(cluster.keys(id))
+          .as("%s: %s", state, id)
+          .hasSize(id.equals(route.getGroupId()) ? KEYS : 0);
+      assertThat(cluster.ownership(id).inventory().getMovesList()).as(state).isEmpty();
+    }
+  }
+
+  @Test
+  void aCommittedJobKeepsAnyWholeCopyAndFailsIfThereIsNone() throws IOException {
+    for (int source = 0; source <= log("g1").size(); source++) {
+      for (int target = 0; target <= log("g2").size(); target++) {
+        MoveFixture cluster = after(1, source, target);
+        assertThat(repair(cluster, Set.of()).isConclusive()).isFalse();
+        cluster.finish();
+        if (source <= frozen() || target >= sealed()) {
+          assertWhole(cluster, source + "/" + target);
+          assertThat(cluster.job.getResult()).isEqualTo("ok");
+          assertThat(cluster.job.getMove().getMovedKeys()).isEqualTo(KEYS);
+        } else {
+          assertThat(cluster.job.getError()).contains("restore the tenant from a backup");
+          assertThat(owners(cluster)).containsExactly("g2");
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aRecoveredCatalogFindsAnyWholeCopy(int events) throws IOException {
+    for (int source = 0; source <= log("g1").size(); source++) {
+      for (int target = source <= frozen() ? 1 : sealed(); target <= log("g2").size(); target++) {
+        MoveFixture cluster = after(events, source, target);
+        cluster.catalog.recover();
+        repairAll(cluster);
+        assertWhole(cluster, source + "/" + target);
+      }
+    }
+  }
+
+  @Test
+  void theSourceOfACommittedMoveStaysFrozenUntilItReleases() throws IOException {
+    MoveFixture cluster = after(1, frozen(), sealed());
+    cluster.catalog.recover();
+    assertThat(repair(cluster, Set.of()).commands())
+        .extracting(MoveCall::getGroupId)
+        .containsExactly("g2");
+  }
+
+  @Test
+  void anUnrelatedGroupThatIsDownDoesNotProlongThePause() throws IOException {
+    MoveFixture cluster = after(0, frozen(), sealed());
+    cluster.catalog.recover();
+    cluster.groups.remove("g3");
+    repairAll(cluster);
+    assertWhole(cluster, "without g3");
+  }
+
+  @Test
+  void anEmptiedSourceIsNeitherClaimedNorBackedUpWhileAnUnknownGroupRuns() throws IOException {
+    MoveFixture cluster = after(0, log("g1").size(), 0);
+    cluster.catalog.recover();
+    assertThat(cluster.ownership("g1").contradicts(cluster.catalog.view().getRoutes(0))).isTrue();
+    assertThat(repair(cluster, Set.of("g4")).claims()).isEmpty();
+    assertThat(repair(cluster, Set.of()).claims()).hasSize(1);
+  }
+}

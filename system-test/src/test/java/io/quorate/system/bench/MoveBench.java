@@ -1,0 +1,103 @@
+package io.quorate.system.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Kv;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.system.harness.Cli;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ResultTable;
+import io.quorate.system.harness.http.Json;
+import io.quorate.system.move.Moves;
+import io.quorate.system.workload.ClientThreads;
+import io.quorate.system.workload.TenantContents;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** Moves a tenant back and forth beside a writer, and restores its backup in turn. */
+@CommandLine.Command(
+    name = "move",
+    description = "Measure the pause of a move, and compare its copy with a restore (4 minutes).")
+final class MoveBench extends Benchmark {
+  private static final int TURNS = 4;
+  private static final long WRITE_INTERVAL_NANOS = 10_000_000;
+
+  @Option(names = "--keys", paramLabel = "N", description = "Keys of 256 bytes (${DEFAULT-VALUE}).")
+  int keys = 300_000;
+
+  @Override
+  void measure() throws Exception {
+    try (DevCluster cluster =
+            DevCluster.start("move", new DevCluster.Options(3, 2, Map.of(), false));
+        Moves moves = new Moves(cluster.client("system"));
+        QuorateClient owner = cluster.client("default")) {
+      moves.move("default", "g1");
+      TenantContents.fill(owner, 0, keys, 256);
+      String contents = TenantContents.of(owner);
+      Cli cli = new Cli(cluster, cluster.signIn("system"));
+      String backup =
+          Json.parse(
+                  cli.runInProcess("backup", "create", "--tenant", "default", "-o", "json")
+                      .orFail()
+                      .out())
+              .required("id")
+              .asText();
+      ResultTable table =
+          new ResultTable(
+              "Turn",
+              "Restore, s",
+              "Move until the handover, s",
+              "With the clean-up, s",
+              "Slowest put at the handover, ms",
+              "Slowest put of the job, ms");
+      NavigableMap<Instant, Long> puts = new ConcurrentSkipListMap<>();
+      try (ClientThreads writer = new ClientThreads("writer")) {
+        writer.start(60_000, owner::kv, kv -> put(kv, puts), ended -> {});
+        for (int turn = 1; turn <= TURNS; turn++) {
+          cli.runInProcess("restore", "start", backup, "--into", "copy-" + turn).orFail();
+          JobInfo restore = moves.staff().admin().jobs().get(0);
+          assertThat(restore.tenant()).isEqualTo("copy-" + turn);
+          JobInfo move = moves.move("default", turn % 2 == 0 ? "g1" : "g2");
+          String movedAt = moves.shards("default").get(0).movedAt();
+          Instant handover = Instant.parse(movedAt);
+          System.out.println(move.progress());
+          table.add(
+              Integer.toString(turn),
+              seconds(restore.startedAt(), restore.endedAt()),
+              seconds(move.startedAt(), movedAt),
+              seconds(move.startedAt(), move.endedAt()),
+              slowest(puts, puts.floorKey(handover), handover.plusMillis(100)),
+              slowest(puts, Instant.parse(move.startedAt()), Instant.parse(move.endedAt())));
+        }
+      }
+      assertThat(TenantContents.of(owner)).isEqualTo(contents);
+      print(table);
+    }
+  }
+
+  /** Records the duration of a put by its start. */
+  private static boolean put(Kv kv, Map<Instant, Long> puts) {
+    Instant start = Instant.now();
+    kv.put("probe", new byte[1]);
+    puts.put(start, Duration.between(start, Instant.now()).toMillis());
+    LockSupport.parkNanos(WRITE_INTERVAL_NANOS);
+    return true;
+  }
+
+  private static String slowest(NavigableMap<Instant, Long> puts, Instant from, Instant to) {
+    return Collections.max(puts.subMap(from, to).values()).toString();
+  }
+
+  private static String seconds(String from, String to) {
+    return ResultTable.cell(
+        "%.1f", Duration.between(Instant.parse(from), Instant.parse(to)).toMillis() / 1e3);
+  }
+}

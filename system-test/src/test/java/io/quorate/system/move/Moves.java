@@ -1,0 +1,53 @@
+package io.quorate.system.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.MemberRequests.GetJob;
+import io.quorate.client.admin.MoveRequests.ListShards;
+import io.quorate.client.admin.MoveRequests.MoveTenant;
+import io.quorate.client.admin.MoveRequests.ShardRange;
+import io.quorate.system.harness.Await;
+import java.time.Duration;
+import java.util.List;
+
+/** Starts moves and waits for jobs, as staff. */
+public record Moves(QuorateClient staff) implements AutoCloseable {
+  public JobInfo start(String tenant, String group, String shards) {
+    return staff.admin().call(new MoveTenant(tenant, group, shards, false, null)).job();
+  }
+
+  /** Moves all shards, and returns the job; null if they are in that group already. */
+  public JobInfo move(String tenant, String group) throws InterruptedException {
+    return move(tenant, group, null);
+  }
+
+  JobInfo move(String tenant, String group, String shards) throws InterruptedException {
+    JobInfo job = start(tenant, group, shards);
+    return job == null ? null : awaitOk(job);
+  }
+
+  public JobInfo awaitOk(JobInfo job) throws InterruptedException {
+    JobInfo ended = awaitEnd(job);
+    assertThat(ended.state()).as("%s", ended).isEqualTo("ok");
+    return ended;
+  }
+
+  JobInfo awaitEnd(JobInfo job) throws InterruptedException {
+    return Await.until(
+        "job " + job.jobId() + " ends",
+        Duration.ofMinutes(3),
+        () -> staff.admin().call(new GetJob(job.jobId())),
+        JobInfo::hasEnded);
+  }
+
+  public List<ShardRange> shards(String tenant) {
+    return staff.admin().call(new ListShards(tenant));
+  }
+
+  @Override
+  public void close() {
+    staff.close();
+  }
+}

@@ -1,0 +1,2 @@
+/** Moves of shards between groups, on real processes. */
+package io.quorate.system.move;
