@@ -4,6 +4,7 @@ import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
@@ -119,7 +120,14 @@ public final class FakeCluster implements AutoCloseable {
     for (int i = 0; i < next.getRoutesCount(); i++) {
       ShardRangeRecord route = next.getRoutes(i);
       if (route.getTenantId() == tenantId && route.getFirstShard() == shard) {
-        next.setRoutes(i, route(tenantId, shard, to, epoch));
+        next.setRoutes(
+            i,
+            route(tenantId, shard, to, epoch).toBuilder()
+                .addHandovers(
+                    Handover.newBuilder()
+                        .setEpoch(epoch)
+                        .setTarget(to)
+                        .setTargetRevision(group(to).revision())));
       }
     }
     view = next.build();

@@ -318,7 +318,7 @@ final class CollectionRoutesTest {
   }
 
   @Test
-  void aMovedShardEndsOldTokensAndNothingElse() {
+  void aMoveWithoutItsHistoryEndsOldTokensAndNothingElse() {
     try (EdgeFixture own = EdgeFixture.start()) {
       for (int i = 0; i < 40; i++) {
         RawHttp.once(own.port(), "PUT", "/v1/kv/m" + i, EdgeFixture.OWNER, bytes("v" + i));

@@ -154,15 +154,16 @@ final class ArchivedCuts {
     for (Row row : rows) {
       CutRecord record = parse(row.versions().get(0));
       if (record.getPreviousUntilMs() > 0 && row.versions().size() > 1) {
-        moves
-            .narrow(parse(row.versions().get(1)), segment)
-            .ifPresent(cut -> spans.add(new CutSpan(cut, record.getPreviousUntilMs(), segment)));
+        add(parse(row.versions().get(1)), record.getPreviousUntilMs(), segment, spans);
       }
-      moves
-          .narrow(record, segment)
-          .ifPresent(cut -> spans.add(new CutSpan(cut, cut.getAtMs(), segment)));
+      add(record, record.getCut().getAtMs(), segment, spans);
     }
     return spans;
+  }
+
+  private void add(CutRecord record, long untilMs, Segment segment, List<CutSpan> spans)
+      throws IOException {
+    moves.narrow(record, segment).ifPresent(cut -> spans.add(new CutSpan(cut, untilMs, segment)));
   }
 
   private static CutRecord parse(Version version) {

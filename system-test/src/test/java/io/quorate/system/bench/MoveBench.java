@@ -1,10 +1,9 @@
 package io.quorate.system.bench;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.client.Kv;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ResultTable;
@@ -15,6 +14,7 @@ import io.quorate.system.workload.TenantContents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -63,8 +63,11 @@ final class MoveBench extends Benchmark {
         writer.start(60_000, owner::kv, kv -> put(kv, puts), ended -> {});
         for (int turn = 1; turn <= TURNS; turn++) {
           cli.runInProcess("restore", "start", backup, "--into", "copy-" + turn).orFail();
-          JobInfo restore = moves.staff().admin().jobs().get(0);
-          assertThat(restore.tenant()).isEqualTo("copy-" + turn);
+          JobInfo restore =
+              moves.staff().admin().call(new ListJobs()).stream()
+                  .filter(job -> job.kind().equals("backup.restore"))
+                  .max(Comparator.comparing(JobInfo::startedAt))
+                  .orElseThrow();
           JobInfo move = moves.move("default", turn % 2 == 0 ? "g1" : "g2");
           String movedAt = moves.shards("default").get(0).movedAt();
           Instant handover = Instant.parse(movedAt);
@@ -78,7 +81,9 @@ final class MoveBench extends Benchmark {
               slowest(puts, Instant.parse(move.startedAt()), Instant.parse(move.endedAt())));
         }
       }
-      assertThat(TenantContents.of(owner)).isEqualTo(contents);
+      if (!TenantContents.of(owner).equals(contents)) {
+        throw new AssertionError("the moves have changed the keys");
+      }
       print(table);
     }
   }

@@ -1,7 +1,5 @@
 package io.quorate.system.move;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
@@ -30,7 +28,9 @@ public record Moves(QuorateClient staff) implements AutoCloseable {
 
   public JobInfo awaitOk(JobInfo job) throws InterruptedException {
     JobInfo ended = awaitEnd(job);
-    assertThat(ended.state()).as("%s", ended).isEqualTo("ok");
+    if (!ended.state().equals("ok")) {
+      throw new AssertionError(ended);
+    }
     return ended;
   }
 
