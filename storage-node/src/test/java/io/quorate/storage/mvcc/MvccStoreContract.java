@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +155,23 @@ public abstract class MvccStoreContract {
             "gone: 1@1/1/1, then [deleted@2]",
             "twice: 1@1/1/1, then [3@3/1/3, 2@2/1/2]");
     assertThat(changed(5, 5)).isEmpty();
+  }
+
+  @Test
+  void aKeyWithinADeletedRangeIsReportedAsItWasAtTheEnd() {
+    write.next();
+    IntStream.range(100, 900).forEach(i -> write.put("k" + i, "1"));
+    write.publish();
+    write.next();
+    IntStream.range(100, 900).filter(i -> i != 400 && i != 700).forEach(i -> write.delete("k" + i));
+    write.put("k400", "2").put("k700", "2").publish();
+    write.next();
+    write.delete("k400").put("k300", "3").publish();
+
+    assertThat(changed(1, 2))
+        .hasSize(800)
+        .filteredOn(row -> !row.endsWith("[deleted@2]"))
+        .containsExactly("k400: 1@1/1/1, then [2@2/1/2]", "k700: 1@1/1/1, then [2@2/1/2]");
   }
 
   @Test

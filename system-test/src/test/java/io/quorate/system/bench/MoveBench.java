@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
@@ -32,6 +33,9 @@ final class MoveBench extends Benchmark {
 
   @Option(names = "--keys", paramLabel = "N", description = "Keys of 256 bytes (${DEFAULT-VALUE}).")
   int keys = 300_000;
+
+  /** The duration of each put, by its start. */
+  private final NavigableMap<Instant, Long> puts = new ConcurrentSkipListMap<>();
 
   @Override
   void measure() throws Exception {
@@ -58,28 +62,29 @@ final class MoveBench extends Benchmark {
               "With the clean-up, s",
               "Slowest put at the handover, ms",
               "Slowest put of the job, ms");
-      NavigableMap<Instant, Long> puts = new ConcurrentSkipListMap<>();
-      try (ClientThreads writer = new ClientThreads("writer")) {
-        writer.start(60_000, owner::kv, kv -> put(kv, puts), ended -> {});
-        for (int turn = 1; turn <= TURNS; turn++) {
-          cli.runInProcess("restore", "start", backup, "--into", "copy-" + turn).orFail();
-          JobInfo restore =
-              moves.staff().admin().call(new ListJobs()).stream()
-                  .filter(job -> job.kind().equals("backup.restore"))
-                  .max(Comparator.comparing(JobInfo::startedAt))
-                  .orElseThrow();
-          JobInfo move = moves.move("default", turn % 2 == 0 ? "g1" : "g2");
-          String movedAt = moves.shards("default").get(0).movedAt();
-          Instant handover = Instant.parse(movedAt);
-          System.out.println(move.progress());
-          table.add(
-              Integer.toString(turn),
-              seconds(restore.startedAt(), restore.endedAt()),
-              seconds(move.startedAt(), movedAt),
-              seconds(move.startedAt(), move.endedAt()),
-              slowest(puts, puts.floorKey(handover), handover.plusMillis(100)),
-              slowest(puts, Instant.parse(move.startedAt()), Instant.parse(move.endedAt())));
-        }
+      for (int turn = 1; turn <= TURNS; turn++) {
+        String copy = "copy-" + turn;
+        String target = turn % 2 == 0 ? "g1" : "g2";
+        besideWrites(
+            cluster,
+            owner,
+            () -> cli.runInProcess("restore", "start", backup, "--into", copy).orFail());
+        JobInfo restore =
+            moves.staff().admin().call(new ListJobs()).stream()
+                .filter(job -> job.kind().equals("backup.restore"))
+                .max(Comparator.comparing(JobInfo::startedAt))
+                .orElseThrow();
+        JobInfo move = besideWrites(cluster, owner, () -> moves.move("default", target));
+        String movedAt = moves.shards("default").get(0).movedAt();
+        Instant handover = Instant.parse(movedAt);
+        System.out.println(move.progress());
+        table.add(
+            Integer.toString(turn),
+            seconds(restore.startedAt(), restore.endedAt()),
+            seconds(move.startedAt(), movedAt),
+            seconds(move.startedAt(), move.endedAt()),
+            slowest(puts.floorKey(handover), handover.plusMillis(100)),
+            slowest(Instant.parse(move.startedAt()), Instant.parse(move.endedAt())));
       }
       if (!TenantContents.of(owner).equals(contents)) {
         throw new AssertionError("the moves have changed the keys");
@@ -88,8 +93,16 @@ final class MoveBench extends Benchmark {
     }
   }
 
-  /** Records the duration of a put by its start. */
-  private static boolean put(Kv kv, Map<Instant, Long> puts) {
+  private <T> T besideWrites(DevCluster cluster, QuorateClient owner, Callable<T> job)
+      throws Exception {
+    CpuMeter.awaitIdle(QuorateSide.pids(cluster));
+    try (ClientThreads writer = new ClientThreads("writer")) {
+      writer.start(60_000, owner::kv, this::put, ended -> {});
+      return job.call();
+    }
+  }
+
+  private boolean put(Kv kv) {
     Instant start = Instant.now();
     kv.put("probe", new byte[1]);
     puts.put(start, Duration.between(start, Instant.now()).toMillis());
@@ -97,7 +110,7 @@ final class MoveBench extends Benchmark {
     return true;
   }
 
-  private static String slowest(NavigableMap<Instant, Long> puts, Instant from, Instant to) {
+  private String slowest(Instant from, Instant to) {
     return Collections.max(puts.subMap(from, to).values()).toString();
   }
 

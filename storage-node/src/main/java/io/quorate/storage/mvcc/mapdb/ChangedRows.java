@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ChangedRows {
   private static final int MAX_READ_AHEAD_ROWS = 256;
   private static final int LOOKUPS_AFTER_MISS = 64;
+  private static final int ABSENT_BEFORE_SCAN = 128;
   private static final ScanBudget RUN_CHUNK = new ScanBudget(256, 256 << 10, false, false);
+  private static final ScanBudget NEXT_KEYS = new ScanBudget(256, 256 << 10, true, false);
 
   private final CurrentTree tree;
   private final RevisionReader reader;
@@ -31,6 +33,11 @@ final class ChangedRows {
 
   /** Lookups of single keys that remain before reading ahead is tried again. */
   private int lookups;
+
+  private int absentInARow;
+
+  /** No key between the last one and this one exists at the end of the range; null if unknown. */
+  private byte @Nullable [] absentUntil;
 
   // The scan of the runs that have begun: its chunk, the chunk's next row, and the range left.
   private List<KeyVersion> created = List.of();
@@ -125,6 +132,21 @@ final class ChangedRows {
 
   /** The version of a key at the end of the range. Keys must ascend from call to call. */
   private @Nullable Version atEnd(byte[] key) {
+    if (absentUntil != null && RevisionReader.isBefore(key, absentUntil)) {
+      return null;
+    }
+    Version found = lookUp(key);
+    absentInARow = found == null ? absentInARow + 1 : 0;
+    if (absentInARow == ABSENT_BEFORE_SCAN) {
+      // A range was probably deleted. One scan finds its end; each lookup would search the history.
+      List<KeyVersion> following = reader.scan(tree, key, RevisionReader.NO_END, upTo, NEXT_KEYS);
+      absentUntil = following.isEmpty() ? RevisionReader.NO_END : following.get(0).key();
+      absentInARow = 0;
+    }
+    return found;
+  }
+
+  private @Nullable Version lookUp(byte[] key) {
     @Nullable Version current = readAhead(key);
     boolean isUsable =
         current != null && current.modRevision() <= upTo && current.value() != CurrentTree.LATER;
