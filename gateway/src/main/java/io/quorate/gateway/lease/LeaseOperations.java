@@ -104,9 +104,8 @@ public final class LeaseOperations {
               boolean mayBeCopied =
                   isRepeated
                       || (replies.size() > 1
-                          && route(requestKey.tenantId()).hasMoved()
-                          && (requestKey.key() != null
-                              || route(requestKey.tenantId()).epoch() != epoch)
+                          && (route(requestKey.tenantId()).epoch() != epoch
+                              || isDerived(requestKey, leaseId, ttlMs))
                           && replies.stream()
                               .anyMatch(reply -> reply.result() instanceof Outcome.Leased));
               replies.stream()
@@ -116,6 +115,12 @@ public final class LeaseOperations {
                   ? grant(unique(requestKey.tenantId()), leaseId, ttlMs, deadlineNanos, true)
                   : Future.succeededFuture(leaseId);
             });
+  }
+
+  /** Whether an id follows from the idempotency key, so that no other request has granted it. */
+  private boolean isDerived(RequestKey requestKey, long leaseId, long ttlMs) {
+    return requestKey.key() != null
+        && leaseId == leaseId(requestKey, new LeaseGrant(ttlMs, 0, null));
   }
 
   private RequestKey unique(int tenantId) {

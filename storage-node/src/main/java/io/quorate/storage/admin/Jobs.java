@@ -155,6 +155,7 @@ final class Jobs {
         present.getChangingCount() > 0
             && Math.abs(catalog.nowMs() - present.getCancelledAtMs()) > LONG_CANCELLATION_MS;
     if (present.getEndedAtMs() > 0
+        || TenantMoves.hasMovedAll(present)
         || (!present.getResult().isEmpty() && !isStuck && !present.hasRevert())) {
       return present;
     }

@@ -285,6 +285,14 @@ final class TenantMoves {
     }
   }
 
+  /** Whether only the clean-up is left, so that a cancellation comes too late. */
+  static boolean hasMovedAll(JobRecord job) {
+    MoveWork work = job.getMove();
+    return job.hasMove()
+        && work.getRemovedGroup().isEmpty()
+        && work.getMovedShards() == work.getTotalShards();
+  }
+
   /** Ends all moves of a catalog that has gone back, since it may have lost their decisions. */
   static void catalogWentBack(CatalogTransaction catalog) {
     for (JobRecord running : Jobs.running(catalog)) {

@@ -1,5 +1,6 @@
 package io.quorate.storage.move;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
@@ -75,6 +76,16 @@ record MoveRepair(
   /** Whether nothing is unknown. A running move may still leave work for a repair. */
   boolean isConclusive() {
     return missing().isEmpty() && running().allMatch(move -> move.getMoveId() == 0);
+  }
+
+  /**
+   * Whether a move may have advanced while the groups listed their shards, which voids the lists.
+   */
+  boolean hasChangedSince(CatalogView before) {
+    return before.getEpoch() != tenants.view().getEpoch()
+        || !running()
+            .toList()
+            .equals(before.getJobsList().stream().map(job -> job.getMove().getCurrent()).toList());
   }
 
   /** The routes that the catalog has lost. */

@@ -96,6 +96,9 @@ final class MoveRepairs {
             feed.tenants(),
             inventories,
             states.ledGroups(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+    if (repair.hasChangedSince(view)) {
+      return false;
+    }
     Set<String> missing = repair.missing();
     if (!missing.isEmpty() && !missing.equals(awaited)) {
       LOG.warn(

@@ -117,4 +117,17 @@ final class TenantMovesTest {
     assertThat(tenant().getMovedFloors() + target.getRevisionFloor()).isEqualTo(floor);
     assertThat(tenant().getFormerFloor()).isEqualTo(floor);
   }
+
+  @Test
+  void aCancellationCountsOnlyBeforeTheLastHandover() {
+    assertThat(clean(commit(cancel(catalog.begin("g2", 0, 3)))).getResult()).isEqualTo("cancelled");
+    assertThat(groups()).containsExactly("g1");
+    assertThat(clean(cancel(commit(catalog.begin("g2", 0, 3)))).getResult()).isEqualTo("ok");
+  }
+
+  private JobRecord cancel(JobRecord job) {
+    CatalogChange.Builder change = CatalogChange.newBuilder();
+    change.getCancelJobBuilder().setJobId(job.getJobId());
+    return catalog.change(change);
+  }
 }

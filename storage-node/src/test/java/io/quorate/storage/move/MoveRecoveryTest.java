@@ -164,4 +164,12 @@ final class MoveRecoveryTest {
     assertThat(repair(cluster, Set.of("g4")).claims()).isEmpty();
     assertThat(repair(cluster, Set.of()).claims()).hasSize(1);
   }
+
+  @Test
+  void listsFromBeforeTheEndOfAMoveAreNotUsed() throws IOException {
+    MoveRepair repair = repair(whole, Set.of());
+    assertThat(repair.hasChangedSince(after(0, 0, 0).catalog.view())).isTrue();
+    assertThat(repair.hasChangedSince(after(1, 0, 0).catalog.view())).isTrue();
+    assertThat(repair.hasChangedSince(whole.catalog.view())).isFalse();
+  }
 }

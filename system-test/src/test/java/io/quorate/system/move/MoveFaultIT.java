@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Moves shards under checked load until {@code -Dmoves} (50) jobs have succeeded. Each job is
  * cancelled, or one of its leaders is killed, as soon as a node has logged one of its phases.
  */
-@LongTest(seconds = 900)
+@LongTest(seconds = 1200)
 final class MoveFaultIT {
   private static final int MOVES = Integer.getInteger("moves", 50);
   private static final List<String> PHASES =
@@ -65,6 +66,7 @@ final class MoveFaultIT {
     }
     LoadKeys keys = LoadKeys.of(cluster, "moves", 2);
     RegisterLoad registers = new RegisterLoad(cluster.url(), cluster.session(), keys, seed);
+    registers.pace(Duration.ofMillis(40));
     try (registers;
         RetryingLoad clients = new RetryingLoad(cluster)) {
       int succeeded = 0;

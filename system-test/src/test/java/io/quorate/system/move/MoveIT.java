@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.Page;
@@ -19,6 +20,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
 import io.quorate.system.workload.ClientThreads;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -146,6 +149,22 @@ final class MoveIT {
           .limit(count)
           .map(change -> change.isPut() ? change.put().valueText() : "-")
           .toList();
+    }
+  }
+
+  @Test
+  void aGrantThatIsRetriedAfterASplitReturnsItsLease() throws Exception {
+    create("grant");
+    try (KvApi http =
+        new KvApi(cluster.url(), new Session(cluster.url(), "grant", "ann", PASSWORD))) {
+      Callable<JsonNode> grant =
+          () ->
+              http.postJson("/v1/leases", "{\"ttl\":\"5m\"}", "Idempotency-Key", "once")
+                  .json()
+                  .required("id");
+      JsonNode id = grant.call();
+      moves.move("grant", "g2", "8-15");
+      assertThat(grant.call()).isEqualTo(id);
     }
   }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /**
@@ -102,6 +103,8 @@ final class RetryingLoad implements AutoCloseable {
         AtomicInteger::new,
         steps -> {
           step.accept(steps.getAndIncrement() % KEYS);
+          // Unpaced clients would leave a restarting node no CPU time.
+          LockSupport.parkNanos(40_000_000);
           return false;
         },
         ended -> {});

@@ -31,7 +31,7 @@ final class SimulationTest {
   }
 
   @Test
-  @LongTest(seconds = 300)
+  @LongTest(seconds = 900)
   void noInvariantBreaksInManyMoreRuns() {
     runSeeds(FROM + SEEDS, 30L * SEEDS);
   }

@@ -4,8 +4,10 @@ import io.quorate.system.harness.http.Session;
 import io.quorate.system.workload.history.RecordedClient;
 import io.quorate.system.workload.history.Recorder;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writers and readers of single keys, each with its own connection. They run until the load is
@@ -20,6 +22,7 @@ public final class RegisterLoad implements AutoCloseable {
 
   private final Recorder recorder = new Recorder();
   private final ClientThreads clients = new ClientThreads("load");
+  private volatile long pauseNanos;
 
   /** A gateway and a sign-in there. */
   public record SignedInGateway(URI gateway, Session session) {}
@@ -57,7 +60,10 @@ public final class RegisterLoad implements AutoCloseable {
           () ->
               new RecordedClient(
                   client, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS),
-          http -> isWriter ? chooser.write(http) : chooser.read(http),
+          http -> {
+            LockSupport.parkNanos(pauseNanos);
+            return isWriter ? chooser.write(http) : chooser.read(http);
+          },
           RecordedClient::close);
     }
   }
@@ -65,6 +71,11 @@ public final class RegisterLoad implements AutoCloseable {
   /** Of a load of single keys. */
   public static int writers() {
     return Mix.SINGLE_KEYS.writers;
+  }
+
+  /** Makes each client pause before each operation, which leaves CPU time to restarting nodes. */
+  public void pace(Duration pause) {
+    pauseNanos = pause.toNanos();
   }
 
   public Recorder recorder() {

@@ -168,13 +168,17 @@ record KvSession(
     try {
       ShardLayout then = current.atRevision(get.revision());
       String owner = then.groupIds().get(0);
+      long revision = then.clamp(owner, get.revision());
       // Any replica that has this revision returns the same result.
-      read(
-          owner,
-          ReadRoutes.atFormerOwner(get, then.clamp(owner, get.revision())),
-          true,
-          call,
-          KeyMessages::get);
+      if (leaders
+          .groups()
+          .serving(owner)
+          .filter(group -> group.machine().position().revision() >= revision)
+          .isEmpty()) {
+        throw ErrorCode.UNAVAILABLE.error(
+            "this node lacks the history from before the key moved; read it through a gateway");
+      }
+      read(owner, ReadRoutes.atFormerOwner(get, revision), true, call, KeyMessages::get);
     } catch (GrpcFailure | QuorateException e) {
       call.fail(leaders.failure(groupOf(get.shard()), e));
     }
