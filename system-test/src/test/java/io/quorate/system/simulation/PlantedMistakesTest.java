@@ -39,7 +39,7 @@ final class PlantedMistakesTest {
             Invariant.REPLICAS_AGREE,
             Invariant.NOTHING_ACKNOWLEDGED_IS_LOST),
         foundFrom(
-            370,
+            510,
             Mistake.ACKNOWLEDGED_BEFORE_SYNC,
             500,
             Invariant.REPLICAS_AGREE,

@@ -31,7 +31,7 @@ final class SimulationTest {
   }
 
   @Test
-  @LongTest(seconds = 900)
+  @LongTest(seconds = 600)
   void noInvariantBreaksInManyMoreRuns() {
     runSeeds(FROM + SEEDS, 30L * SEEDS);
   }

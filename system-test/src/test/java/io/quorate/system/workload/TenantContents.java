@@ -23,9 +23,10 @@ public final class TenantContents {
   /** Writes keys with random values, from a number on. */
   public static void fill(QuorateClient client, int from, int keys, int valueBytes) {
     Random random = new Random(from);
-    for (int at = from; at < from + keys; at += BATCH) {
+    int step = Math.max(1, Math.min(BATCH, (2 << 20) / (valueBytes + 1)));
+    for (int at = from; at < from + keys; at += step) {
       Batch batch = new Batch();
-      for (int i = at; i < Math.min(from + keys, at + BATCH); i++) {
+      for (int i = at; i < Math.min(from + keys, at + step); i++) {
         byte[] value = new byte[valueBytes];
         random.nextBytes(value);
         batch = batch.put(key(i).getBytes(StandardCharsets.UTF_8), value);
