@@ -47,7 +47,7 @@ function moveAction(title, effect, path, cli, fields) {
     act: title,
     method: 'POST',
     path,
-    effect: `${effect} Requests pause briefly at each handover, and changes from before it can't be undone with a revert.`,
+    effect: `${effect} Requests pause briefly at each handover.`,
     fields: [...fields, priorityField(false)],
     preview: { path: `${path}?dry_run=true`, body: ({ priority: _, ...members }) => members, show: planned },
     commands: (members) => ({ cli: `quorate ${cli}${options(members)}`, curl: curl('POST', path, members) }),

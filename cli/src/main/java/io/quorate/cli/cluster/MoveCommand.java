@@ -118,10 +118,7 @@ public abstract class MoveCommand extends ResultCommand {
     @Override
     boolean confirm(MovePlan plan) {
       if (plan.totalMoves() > 0) {
-        confirmation.ask(
-            shell,
-            "The tenant pauses briefly, and `kv revert` can't go back to before the move.",
-            tenant);
+        confirmation.ask(shell, "The tenant's requests pause briefly.", tenant);
       }
       return plan.totalMoves() > 0;
     }

@@ -144,7 +144,7 @@ record MoveActions(
                                   catalogs.tenants(),
                                   view.result().observation().observed(),
                                   usage.result())
-                              .plan(moves.apply(work)));
+                              .plan(moves.apply(work), work.getRemovedGroup()));
             });
   }
 

@@ -29,11 +29,18 @@ record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotal
   private static final int COPIES_ON_DISK = 3;
 
   /** Throws a QuorateException if a group has no quorum, or too little disk space. */
-  MovePlan plan(List<ShardMove> moves) {
+  MovePlan plan(List<ShardMove> moves, String removedGroup) {
     Map<Integer, Long> bytes = new HashMap<>();
     usage.getTenantsList().forEach(tenant -> bytes.put(tenant.getTenantId(), tenant.getBytes()));
     List<PlannedShards> planned = new ArrayList<>();
     Set<String> warnings = new LinkedHashSet<>();
+    if (!removedGroup.isEmpty()) {
+      warnings.add(
+          "each tenant that has been in %s loses its history up to the time when it left; disconnected watchers must read their keys again"
+              .formatted(removedGroup));
+    } else if (!moves.isEmpty()) {
+      warnings.add("a revert can't undo the changes from before the move");
+    }
     for (ShardMove move : moves) {
       TenantRecord tenant = tenants.find(move.getTenantId()).orElseThrow();
       planned.add(

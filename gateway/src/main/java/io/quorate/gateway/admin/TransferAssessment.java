@@ -104,7 +104,9 @@ record TransferAssessment(ClusterObservation observation, List<GroupInfo> groups
             .orElse(0);
     long done = job.getMove().getMovedBytes() + staged;
     long total = Math.max(job.getCopyBytes(), done);
-    return job.getResult().isEmpty() && job.getMove().hasCurrent()
+    return job.getResult().isEmpty()
+            && job.getMove().hasCurrent()
+            && job.getMove().getMovedShards() < job.getMove().getTotalShards()
         ? atMeanRate(job, total, total - done)
         : Optional.empty();
   }

@@ -57,7 +57,7 @@ public final class Scanner {
   private byte @Nullable [] lastKey;
   private int emptyFetches;
   private int rounds;
-  private final @Nullable ReadPoint point;
+  private @Nullable ReadPoint point;
   private @Nullable Instant asOf;
 
   /**
@@ -153,13 +153,21 @@ public final class Scanner {
         ? Future.succeededFuture()
         : point
             .choose(dispatcher, tenantId, merge.groups(), deadlineNanos)
-            .map(
-                chosen -> {
-                  merge.pin(
-                      groupId -> layout.clamp(groupId, chosen.revisionOf().applyAsLong(groupId)));
-                  asOf = chosen.asOf();
-                  return chosen;
-                });
+            .compose(chosen -> pin(chosen, deadlineNanos));
+  }
+
+  private Future<?> pin(ReadPoint.Chosen chosen, long deadlineNanos) {
+    asOf = chosen.asOf();
+    if (point instanceof ReadPoint.Past past
+        && asOf != null
+        && asOf.toEpochMilli() < layout.begunBy().getAtMs()) {
+      // A move lies between the time that was reached and the requested one.
+      point = new ReadPoint.Past(asOf.toEpochMilli(), past.wallClockMs());
+      route();
+      return pin(deadlineNanos);
+    }
+    merge.pin(groupId -> layout.clamp(groupId, chosen.revisionOf().applyAsLong(groupId)));
+    return Future.succeededFuture();
   }
 
   /** Starts a scan at the beginning of its range; used by streams. */

@@ -95,7 +95,7 @@ public final class ShardLayout {
 
   private QuorateException historyIsGone() {
     return ErrorCode.REVISION_COMPACTED.error(
-        "the history from before the keys moved to group %s can't be read; read the current keys again"
+        "the history from before the keys moved to group %s can't be read, as after the removal of their former group; read the current keys again"
             .formatted(begunBy().getTarget()));
   }
 

@@ -50,7 +50,8 @@ final class TenantMoves {
     int last = request.hasLastShard() ? request.getLastShard() : tenant.getShards() - 1;
     checkArgument(
         first >= 0 && first <= last && last < tenant.getShards(),
-        "invalid shards: the tenant has the shards 0 to " + (tenant.getShards() - 1));
+        "invalid shards: give an ascending range within the shards 0 to "
+            + (tenant.getShards() - 1));
     catalog.detail("shards", first + "-" + last);
     requireTarget(List.of(tenant), request.getTarget(), catalog);
     requireNoMove(

@@ -470,6 +470,7 @@ public final class Group implements AutoCloseable {
     @Override
     public void rerouted(int tenantId) {
       watches.rerouted(tenantId);
+      load.reset(tenantId);
     }
 
     @Override

@@ -31,6 +31,12 @@ public final class TenantOperations {
         .increment();
   }
 
+  /** Starts a tenant's average again, since its load may have left with its shards. */
+  synchronized void reset(int tenantId) {
+    counts.remove(tenantId);
+    rates.remove(tenantId);
+  }
+
   /** Operations a second, by tenant. */
   public synchronized Map<Integer, Double> rates() {
     long nowNanos = nanoTime.getAsLong();

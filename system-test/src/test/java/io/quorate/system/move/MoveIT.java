@@ -169,6 +169,33 @@ final class MoveIT {
   }
 
   @Test
+  void aScanOfTheTimeOfAHandoverHasNoWriteFromAfterTheTimeThatItReports() throws Exception {
+    create("clock");
+    try (KvApi http =
+            new KvApi(cluster.url(), new Session(cluster.url(), "clock", "ann", PASSWORD));
+        ClientThreads writer = new ClientThreads("writer")) {
+      writer.start(
+          30_000,
+          () -> kv,
+          same -> kv.put("sent", bytes("" + System.currentTimeMillis())).modRevision() > 0,
+          ended -> {});
+      long startMs = System.currentTimeMillis();
+      Await.untilTrue(
+          "writes are older than a time mark",
+          () ->
+              kv.get("sent")
+                  .filter(sent -> Long.parseLong(sent.valueText()) > startMs + 1_000)
+                  .isPresent());
+      for (String target : List.of("g2", "g1", "g3", "g2")) {
+        moves.move("clock", target);
+        JsonNode page = http.page("/v1/kv?before=" + moves.shards("clock").get(0).movedAt());
+        assertThat(page.at("/items/0/value").asLong())
+            .isBetween(1L, Instant.parse(page.required("as_of").asText()).toEpochMilli());
+      }
+    }
+  }
+
+  @Test
   void aNearlyFullQuotaIsNeitherDoubledNorForgotten() throws Exception {
     create("quota");
     cli("quota set quota --max-keys 50");
@@ -207,7 +234,7 @@ final class MoveIT {
     String last = TenantContents.of(owner);
 
     assertThat(cli("cluster remove-group " + added + " --dry-run"))
-        .contains("saved: shards 0-3 from " + added + " to g2");
+        .contains("loses its history", "saved: shards 0-3 from " + added + " to g2");
     cli("cluster remove-group " + added + " --yes");
     assertThat(moves.shards("saved")).extracting(ShardRange::group).containsOnly("g2");
     assertThat(TenantContents.of(owner)).isEqualTo(last);

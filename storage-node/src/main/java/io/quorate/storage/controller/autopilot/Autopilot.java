@@ -69,7 +69,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     }
     Optional<JobRecord> moving = view.getJobsList().stream().filter(JobRecord::hasMove).findFirst();
     if (silent.isEmpty() && moving.isPresent()) {
-      return waiting("job %s is moving shards", moving.get().getJobId());
+      return waiting("it waits for job %s, which moves shards", moving.get().getJobId());
     }
     for (JobRecord job : own) {
       if (silent.isEmpty() || job.getKind().equals(REPLACEMENT)) {

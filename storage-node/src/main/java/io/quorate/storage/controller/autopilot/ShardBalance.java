@@ -34,8 +34,9 @@ import java.util.stream.Stream;
  * Relieves groups that have too much data or load: it gives a hot tenant a group of its own, moves
  * shards to lighter groups, and adds a group when none is light enough.
  *
- * <p>It does not oscillate, because a target stays clearly lighter than its source was. The load
- * within a tenant is not known by shard, so a busy tenant is only ever split into further groups.
+ * <p>It does not oscillate, because a target stays clearly lighter than its source was. Data and
+ * load are not known by shard, so the weight of a part of a tenant is a guess. A tenant is
+ * therefore only split into further groups, and never merged.
  */
 final class ShardBalance {
   /** After a move, the target has at most this part of the source's former weight. */
@@ -148,14 +149,24 @@ final class ShardBalance {
             : "%s serves %s operations a second"
                 .formatted(source.id(), seen.getOperationsPerSecond());
     List<Piece> pieces = pieces(source);
-    for (PlacedGroup target : targets) {
-      Optional<Piece> best =
-          best(pieces.stream().filter(piece -> mayTake(target, piece)), source, weight(target));
-      if (best.isPresent()) {
-        return best.map(piece -> move(piece, target, false, reason));
-      }
-    }
-    return best(pieces.stream(), source, 0).flatMap(piece -> addGroup(piece, reason));
+    // A target that exceeds its capacity would need a move of its own, so it is the last choice.
+    return moveToLighter(pieces, source, 1, reason)
+        .or(() -> best(pieces.stream(), source, 0).flatMap(piece -> addGroup(piece, reason)))
+        .or(() -> moveToLighter(pieces, source, Double.MAX_VALUE, reason));
+  }
+
+  private Optional<Autopilot.Verdict> moveToLighter(
+      List<Piece> pieces, PlacedGroup source, double maxWeight, String reason) {
+    return targets.stream()
+        .flatMap(
+            target ->
+                best(
+                    pieces.stream().filter(piece -> mayTake(target, piece)), source, weight(target))
+                    .filter(
+                        piece -> shards(target) == 0 || weight(target) + weight(piece) <= maxWeight)
+                    .map(piece -> move(piece, target, false, reason))
+                    .stream())
+        .findFirst();
   }
 
   /** The piece that comes closest to making both groups equal. Only a large tenant is split. */
@@ -225,13 +236,11 @@ final class ShardBalance {
     Handover last = MoveWorks.lastHandover(piece.route());
     boolean returns =
         last.getSource().equals(target.id()) && observed.getAtMs() - last.getAtMs() < holdMs;
-    boolean isBusy =
-        capacity.weight(0, piece.share().getOperationsPerSecond())
-            > capacity.weight(piece.share().getDataBytes(), 0);
+
     return !returns
         && (shards(target) == 0
             || !MoveWorks.lengthensRevisions(piece.source().record(), target.record()))
-        && !(isBusy && tenants.groups(piece.tenant().getTenantId()).contains(target.id()))
+        && !tenants.groups(piece.tenant().getTenantId()).contains(target.id())
         && target.observed().getFailuresTolerated()
             >= piece.source().observed().getFailuresTolerated()
         && target.hosts().stream().allMatch(host -> hasRoom(host, piece));

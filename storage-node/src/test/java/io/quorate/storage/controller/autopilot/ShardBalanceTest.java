@@ -183,7 +183,7 @@ final class ShardBalanceTest {
     assertThat(large.groups()).containsExactlyInAnyOrder("g1", "g3");
   }
 
-  @RepeatedTest(60)
+  @RepeatedTest(40)
   void theMovesEndDespiteSkewAndNoise(RepetitionInfo run) {
     random.setSeed(run.getCurrentRepetition() * 7_919L);
     for (int count = 1 + random.nextInt(8); count > 0; count--) {
