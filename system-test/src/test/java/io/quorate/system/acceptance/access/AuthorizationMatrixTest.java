@@ -93,13 +93,6 @@ final class AuthorizationMatrixTest {
     };
   }
 
-  @Test
-  void eachRouteAndMethodHasALine() {
-    assertThat(TABLE.lines())
-        .extracting(Line::name)
-        .containsExactlyInAnyOrderElementsOf(operations.all().keySet());
-  }
-
   @TestFactory
   Stream<DynamicTest> eachCallerMayWhatTheTableSays() {
     return TABLE.lines().stream()

@@ -34,6 +34,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,16 +81,28 @@ final class Operations {
 
   Operations(Calls calls) {
     this.calls = calls;
+    attempts().forEach((name, attempt) -> all.put(name, attempt.apply(this)));
+  }
+
+  static Set<String> names() {
+    return attempts().keySet();
+  }
+
+  private static Map<String, Function<Operations, Attempt>> attempts() {
+    Map<String, Function<Operations, Attempt>> all = new LinkedHashMap<>();
     for (Example example : Example.all()) {
-      all.put("http " + example.method() + " " + example.template(), by -> http(example, by));
+      all.put(
+          "http " + example.method() + " " + example.template(), on -> by -> on.http(example, by));
     }
     for (Field field : Methods.class.getFields()) {
       if (Modifier.isStatic(field.getModifiers()) && field.getType() == Method.class) {
         Method<?, ?> method = method(field);
-        all.put("gateway " + method.fullName(), by -> grpc(calls.gateway(), method, by));
-        all.put("node " + method.fullName(), by -> grpc(calls.node(), method, by));
+        all.put(
+            "gateway " + method.fullName(), on -> by -> on.grpc(on.calls.gateway(), method, by));
+        all.put("node " + method.fullName(), on -> by -> on.grpc(on.calls.node(), method, by));
       }
     }
+    return all;
   }
 
   private static Method<?, ?> method(Field field) {
