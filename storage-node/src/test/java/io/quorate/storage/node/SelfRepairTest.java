@@ -158,10 +158,10 @@ class SelfRepairTest {
     for (String name : List.of("node.json", "node.json.copy", "format-level")) {
       Path file = cluster.directoryOf("n1").resolve(name);
       String before = TestCluster.eventually(PATIENCE_MS, name, () -> Files.readString(file));
-      Files.writeString(file, "9" + before.substring(1));
+      Files.writeString(file, "0" + before.substring(1));
 
       TestCluster.eventually(
-          PATIENCE_MS, name, () -> assertThat(Files.readString(file)).doesNotStartWith("9"));
+          PATIENCE_MS, name, () -> assertThat(Files.readString(file)).doesNotStartWith("0"));
     }
   }
 

@@ -30,9 +30,9 @@ final class ImportAfterRestoreIT {
     owner.runInProcess("kv", "put", "k", "old").orFail();
     String saved =
         staff.runInProcess("backup", "create", "--tenant", "resumed", "--json").orFail().out();
-    String file =
-        Files.writeString(directory.resolve("in"), "{\"key\":\"k\",\"value\":\"new\"}\n{}\n")
-            .toString();
+    // A file of up to 16 MiB is checked before the first write, so it would not be interrupted.
+    String records = "{\"key\":\"k\",\"value\":\"new\"}\n{}\n" + "\n".repeat(16 << 20);
+    String file = Files.writeString(directory.resolve("in"), records).toString();
     assertThat(owner.runInProcess("kv", "import", file).err()).contains("the same command resumes");
     assertThat(owner.runInProcess("kv", "import", file).err()).contains("continuing after line 1");
 
