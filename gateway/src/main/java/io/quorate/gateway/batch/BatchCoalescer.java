@@ -66,6 +66,10 @@ final class BatchCoalescer {
       this.pump = pump;
     }
 
+    void leave() {
+      members.remove(this);
+    }
+
     /** Adjusts the count of queued operations; negative when some leave the queue. */
     void waiting(int more) {
       waiting += more;

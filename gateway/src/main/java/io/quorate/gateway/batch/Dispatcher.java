@@ -9,7 +9,6 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.KeyOperation;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.Outcome;
@@ -18,16 +17,12 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
-import io.quorate.proto.routing.GroupLeader;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -47,19 +42,11 @@ public final class Dispatcher {
   private static final int SWEEP_MS = 50;
 
   private final GroupBatcher.Shared shared;
+  private final GroupBatchers batchers;
   private final TenantLoad load;
   private final LongPolls longPolls;
   private final CutRequests cuts;
-  private final ResponseSizes values = new ResponseSizes();
-  private final ResponseSizes pages = new ResponseSizes();
-  private final ResponseSizes outcomes = new ResponseSizes();
   private final WriteBatches writes = new WriteBatches();
-  private final Map<String, Group> groups = new HashMap<>();
-
-  private static final class Group {
-    final GroupLeader leader = new GroupLeader();
-    final Map<BatchType<?, ?>, GroupBatcher<?, ?>> batchers = new LinkedHashMap<>();
-  }
 
   public Dispatcher(
       CurrentRouting routing,
@@ -80,6 +67,7 @@ public final class Dispatcher {
             traces,
             new BatchCoalescer(),
             new BatchCoalescer());
+    this.batchers = new GroupBatchers(shared);
     this.load = new TenantLoad(limits, timer);
     this.longPolls = new LongPolls(nodes, timer);
     this.cuts = new CutRequests(nodes, timer);
@@ -89,11 +77,6 @@ public final class Dispatcher {
   /** Puts or deletes a key. */
   public Future<Outcome> write(WriteOrigin origin, KeyOperation.Write write, long deadlineNanos) {
     return send(origin, write::route, deadlineNanos);
-  }
-
-  /** Whether a put may queue behind its tenant's other large writes, and so be overtaken. */
-  public static boolean mayWait(int valueBytes) {
-    return TenantLoad.isLarge(WriteBatches.OVERHEAD_BYTES + Limits.MAX_KEY_BYTES + valueBytes);
   }
 
   /**
@@ -156,12 +139,10 @@ public final class Dispatcher {
                 "values above 1 MiB, ranges in transactions and compactions need all storage nodes to be upgraded");
           }
           Operation operation = repeatable(origin.withRequestId(requested));
-          return submit(
-              tenant.groupOf(requested.shard()),
-              writes,
-              origin.tenantId(),
-              operation,
-              deadlineNanos);
+          PendingOperation<Operation, Outcome> pending =
+              pending(writes, origin.tenantId(), operation, deadlineNanos, Dispatcher::always);
+          pending.predecessor = origin.predecessor();
+          return submit(tenant.groupOf(requested.shard()), writes, pending);
         });
   }
 
@@ -210,11 +191,14 @@ public final class Dispatcher {
         tenantId,
         (table, tenant) -> {
           int shard = tenant.shardOf(key);
-          ReadBatches type = ReadBatches.ofGet(stale, withoutValue ? 0 : values.expected(tenantId));
+          ReadBatches type = ReadBatches.ofGet(stale, withoutValue ? 0 : usualValueBytes(tenantId));
           ReadOperation get =
               new ReadOperation.Get(tenantId, shard, table.epoch(), revision, withoutValue, key);
           return acrossMoves(
-              submit(tenant.groupOf(shard), type, tenantId, get, deadlineNanos, isWanted),
+              submit(
+                  tenant.groupOf(shard),
+                  type,
+                  pending(type, tenantId, get, deadlineNanos, isWanted)),
               get,
               shard,
               deadlineNanos);
@@ -223,7 +207,7 @@ public final class Dispatcher {
 
   /** Estimated size of the values that {@link #get} returns for a tenant; 0 if small. */
   public int usualValueBytes(int tenantId) {
-    return values.expected(tenantId);
+    return batchers.values().expected(tenantId);
   }
 
   /** Reads a range in the given group; a stale epoch is the caller's to handle. */
@@ -255,8 +239,7 @@ public final class Dispatcher {
    * on a leader change; the caller then retries after a backoff.
    */
   public Future<ReadResult> awaitChanges(GroupRoute group, ReadOperation.Changes changes) {
-    GroupLeader leader = groups.computeIfAbsent(group.groupId(), ignored -> new Group()).leader;
-    return longPolls.poll(group, leader, changes);
+    return longPolls.poll(group, batchers.leader(group), changes);
   }
 
   /**
@@ -270,7 +253,7 @@ public final class Dispatcher {
         tenantId,
         (table, tenant) -> {
           ReadOperation read = operation.apply(table.epoch());
-          ReadBatches type = ReadBatches.of(read, values.expected(tenantId));
+          ReadBatches type = ReadBatches.of(read, usualValueBytes(tenantId));
           return acrossMoves(
               submit(tenant.groupOf(shard), type, tenantId, read, deadlineNanos),
               read,
@@ -346,9 +329,7 @@ public final class Dispatcher {
 
   /** Whether no batcher has operations queued or in flight. */
   public boolean idle() {
-    return groups.values().stream()
-        .flatMap(group -> group.batchers.values().stream())
-        .allMatch(GroupBatcher::idle);
+    return batchers.idle();
   }
 
   /**
@@ -367,103 +348,46 @@ public final class Dispatcher {
 
   private <O, R> Future<R> submit(
       GroupRoute route, BatchType<O, R> type, int tenantId, O operation, long deadlineNanos) {
-    return submit(route, type, tenantId, operation, deadlineNanos, Dispatcher::always);
+    return submit(
+        route, type, pending(type, tenantId, operation, deadlineNanos, Dispatcher::always));
   }
 
   /** Queues an operation for the next batch to a group, once its tenant's load limits admit it. */
   private <O, R> Future<R> submit(
-      GroupRoute route,
-      BatchType<O, R> type,
-      int tenantId,
-      O operation,
-      long deadlineNanos,
-      BooleanSupplier isWanted) {
-    PendingOperation<O, R> pending =
-        new PendingOperation<>(
-            operation,
-            tenantId,
-            type.bytesOf(operation),
-            sizes(type).expected(tenantId),
-            timer().nanoTime(),
-            deadlineNanos,
-            shared.traces().current(),
-            load,
-            isWanted);
+      GroupRoute route, BatchType<O, R> type, PendingOperation<O, R> pending) {
     QuorateException refusal =
         load.enter(
             pending,
             () -> {
               // Time spent behind the tenant's other writes does not count against the deadline.
               pending.deadlineNanos += timer().nanoTime() - pending.sinceNanos;
-              batcher(route, type).submit(route, pending);
+              batchers.submit(route, type, pending);
             });
     return refusal == null ? pending.future() : Future.failedFuture(refusal);
   }
 
-  /** Response sizes are estimated separately for writes, gets and scans. */
-  private ResponseSizes sizes(BatchType<?, ?> type) {
-    if (type.traits().writes()) {
-      return outcomes;
-    }
-    return type.traits().isAlone() ? pages : values;
-  }
-
-  @SuppressWarnings("unchecked") // A type's batcher has operations of that type.
-  private <O, R> GroupBatcher<O, R> batcher(GroupRoute route, BatchType<O, R> type) {
-    Group group = groups.computeIfAbsent(route.groupId(), ignored -> new Group());
-    return (GroupBatcher<O, R>)
-        group.batchers.computeIfAbsent(
-            type,
-            ignored ->
-                new GroupBatcher<>(
-                    route,
-                    type,
-                    shared,
-                    group.leader,
-                    sizes(type),
-                    (operations, attempt) -> reroute(type, operations, attempt)));
-  }
-
-  /** Backs off to let a newer catalog arrive, then resubmits the operations by its routes. */
-  private <O, R> void reroute(
-      BatchType<O, R> type, List<PendingOperation<O, R>> operations, int attempt) {
-    routing().suspectStale();
-    // The sweep does not see these operations, so wake up by the earliest deadline.
-    long now = timer().nanoTime();
-    long firstEnds = operations.stream().mapToLong(p -> p.deadlineNanos - now).min().orElse(0);
-    timer()
-        .schedule(
-            Math.min(timer().backoffMs(attempt + 2), Math.max(1, firstEnds / 1_000_000 + 1)),
-            () -> operations.forEach(pending -> resubmit(type, pending)));
-  }
-
-  private <O, R> void resubmit(BatchType<O, R> type, PendingOperation<O, R> pending) {
-    if (pending.done()) {
-      return;
-    }
-    if (pending.overdue(timer().nanoTime())) {
-      pending.fail(
-          ErrorCode.STALE_EPOCH,
-          "timed out waiting for an up-to-date route to the shard; retry later");
-      return;
-    }
-    try {
-      RoutingTable table = routing().table();
-      GroupRoute route = table.tenant(pending.tenantId).groupOf(type.shardOf(pending.operation));
-      pending.operation = type.withEpoch(pending.operation, table.epoch());
-      batcher(route, type).submit(route, pending);
-    } catch (QuorateException e) {
-      pending.fail(e.code(), e.detail());
-    }
+  private <O, R> PendingOperation<O, R> pending(
+      BatchType<O, R> type,
+      int tenantId,
+      O operation,
+      long deadlineNanos,
+      BooleanSupplier isWanted) {
+    return new PendingOperation<>(
+        operation,
+        tenantId,
+        type.bytesOf(operation),
+        batchers.sizes(type).expected(tenantId),
+        timer().nanoTime(),
+        deadlineNanos,
+        shared.traces().current(),
+        load,
+        isWanted);
   }
 
   private void sweep() {
     shared.timer().schedule(SWEEP_MS, this::sweep);
     long now = shared.timer().nanoTime();
     load.sweep(now);
-    // Iterate over copies: a completion handler may submit an operation that adds a group.
-    for (Group group : List.copyOf(groups.values())) {
-      List.copyOf(group.batchers.values()).forEach(batcher -> batcher.sweep(now));
-    }
+    batchers.sweep(now);
   }
 }

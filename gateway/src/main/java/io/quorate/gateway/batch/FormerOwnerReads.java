@@ -1,5 +1,6 @@
 package io.quorate.gateway.batch;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.ReadRoutes;
@@ -71,12 +72,29 @@ record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>
     if (!layout.hasPrevious()) {
       return Future.succeededFuture(alone);
     }
-    return readAt(layout.previous(), read, adoptedAt)
+    // After a compaction at this owner, versions between the two groups' lists may be missing.
+    ReadOperation atHandover =
+        new ReadOperation.Get(
+            read.tenantId(), read.shard(), layout.epoch(), adoptedAt, true, read.key());
+    return send.apply(layout.groups().get(0).group(), atHandover)
+        .compose(
+            probe ->
+                isRejection(probe)
+                    ? Future.succeededFuture(probe)
+                    : readAt(layout.previous(), read, adoptedAt))
         .map(
-            result ->
-                result instanceof ReadResult.VersionPage earlier
-                    ? joined(own, earlier, read.limit())
-                    : alone);
+            result -> {
+              if (result instanceof ReadResult.VersionPage earlier) {
+                return joined(own, earlier, read.limit());
+              }
+              return isCompacted(result) ? alone : result;
+            });
+  }
+
+  private static boolean isCompacted(ReadResult result) {
+    return result instanceof ReadResult.Compacted
+        || (result instanceof ReadResult.Refused refused
+            && refused.code() == ErrorCode.REVISION_COMPACTED);
   }
 
   private static ReadResult joined(

@@ -56,9 +56,13 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** Takes over operations whose route is stale. */
+  /** Takes over operations whose route may have changed. */
   interface Rerouter<O, R> {
+    /** Backs off to let a newer catalog arrive, then resubmits the operations. */
     void reroute(List<PendingOperation<O, R>> operations, int attempt);
+
+    /** Submits an operation by the newest routes. */
+    void resubmit(PendingOperation<O, R> pending);
   }
 
   private record Frame<O, R>(
@@ -133,6 +137,11 @@ final class GroupBatcher<O, R> {
     return queue.size() == 0 && inFlight.isEmpty();
   }
 
+  /** Releases an idle batcher. */
+  void close() {
+    coalescer.leave();
+  }
+
   /** Fails queued and in-flight operations past their deadline, and reports the queue depth. */
   void sweep(long nowNanos) {
     // Dequeue first, then fail: a completion handler may resubmit at once.
@@ -186,7 +195,8 @@ final class GroupBatcher<O, R> {
   private void pump() {
     pumpDue = false;
     while (maySend() && !pause()) {
-      List<PendingOperation<O, R>> operations = queue.take(traits.maxOperations());
+      List<PendingOperation<O, R>> operations =
+          WriteOrder.sendable(queue.take(traits.maxOperations()), timer, rerouter::resubmit);
       if (!operations.isEmpty()) {
         send(operations);
       }

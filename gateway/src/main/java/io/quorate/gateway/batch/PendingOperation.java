@@ -44,6 +44,9 @@ final class PendingOperation<O, R> {
   /** Replaced by the same operation under a newer epoch when it is rerouted. */
   O operation;
 
+  /** The result of a write that this one must not overtake. */
+  @Nullable Future<?> predecessor;
+
   /** Set for a write that was sent without a reply: it may be applied even if a retry fails. */
   boolean maybeApplied;
 

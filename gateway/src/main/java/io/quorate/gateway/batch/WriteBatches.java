@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * it was certainly not applied.
  */
 final class WriteBatches implements BatchType<Operation, Outcome> {
-  static final int OVERHEAD_BYTES = 64;
+  private static final int OVERHEAD_BYTES = 64;
 
   private static final Traits TRAITS =
       new Traits(true, false, false, Limits.MAX_FRAME_OPERATIONS, 1);

@@ -2,14 +2,25 @@ package io.quorate.gateway.batch;
 
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.RequestId;
+import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A write's tenant, and its request id for the deduplication of retries.
  *
  * @param requestId null for a write that may be resent only if it was certainly not applied
+ * @param predecessor the result, as the {@link Dispatcher} has returned it, of a write that this
+ *     one must not overtake
  */
-public record WriteOrigin(int tenantId, @Nullable RequestId requestId) {
+public record WriteOrigin(
+    int tenantId, @Nullable RequestId requestId, @Nullable Future<?> predecessor) {
+  public WriteOrigin(int tenantId, @Nullable RequestId requestId) {
+    this(tenantId, requestId, null);
+  }
+
+  public WriteOrigin after(Future<?> write) {
+    return new WriteOrigin(tenantId, requestId, write);
+  }
 
   /** A write without a request id. */
   public static WriteOrigin of(int tenantId) {

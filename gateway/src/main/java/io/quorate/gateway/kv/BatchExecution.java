@@ -1,13 +1,12 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
@@ -108,43 +107,21 @@ public final class BatchExecution {
     return promise.future();
   }
 
-  /**
-   * Sends the writes. Those after a large put to the same key wait for it, or would overtake it.
-   */
   private void write() {
-    long timeoutNanos = deadlineNanos - dispatcher.timer().nanoTime();
-    Map<ByteBuffer, Future<Outcome>> delaying = new HashMap<>();
+    Map<ByteBuffer, Future<Outcome>> lastByKey = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
       if (operations.get(i) instanceof KeyOperation.Write write) {
         int index = i;
-        ByteBuffer key = ByteBuffer.wrap(write.key());
-        Future<Outcome> before = delaying.get(key);
-        Future<Outcome> sent =
-            before == null
-                ? dispatcher.write(requestKey.part(index), write, deadlineNanos)
-                : before.transform(
-                    ended ->
-                        ended.failed()
-                            ? Future.failedFuture(notSent())
-                            : dispatcher.write(
-                                requestKey.part(index),
-                                write,
-                                dispatcher.timer().nanoTime() + timeoutNanos));
-        if (before != null
-            || (write instanceof KeyOperation.Put put && Dispatcher.mayWait(put.value().length))) {
-          delaying.put(key, sent);
-        }
-        sent.onComplete(ended -> done(index, resultOf(ended)));
+        WriteOrigin origin = requestKey.part(index);
+        lastByKey
+            .compute(
+                ByteBuffer.wrap(write.key()),
+                (key, last) ->
+                    dispatcher.write(
+                        last == null ? origin : origin.after(last), write, deadlineNanos))
+            .onComplete(ended -> done(index, resultOf(ended)));
       }
     }
-  }
-
-  /**
-   * Fails a chained write; else each would wait a full timeout and be applied unexpectedly late.
-   */
-  private static QuorateException notSent() {
-    return ErrorCode.UNAVAILABLE.error(
-        "not sent, since an earlier write of the batch to this key failed");
   }
 
   private void readMore() {

@@ -15,7 +15,7 @@ import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RevisionLimits;
-import io.quorate.proto.routing.ShardLayout;
+import io.quorate.proto.routing.TenantRoute.FormerOwner;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -97,15 +97,14 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
   private Future<?> compactFormerOwners(int tenantId, List<GroupShards> compacted, long revision) {
     Set<String> done = new HashSet<>(compacted.stream().map(GroupShards::groupId).toList());
     List<Future<Outcome>> replies = new ArrayList<>();
-    ShardLayout layout = plane.dispatcher().routing().table().tenant(tenantId).layout(-1);
-    while (layout.hasPrevious()) {
-      layout = layout.previous();
-      for (GroupShards former : layout.groups()) {
-        if (done.add(former.groupId())) {
-          long upTo = revision > layout.lastRevision(former.groupId()) ? 0 : revision;
-          replies.add(
-              plane.dispatcher().compactAtFormerOwner(tenantId, former, upTo, plane.deadline()));
-        }
+    for (FormerOwner former :
+        plane.dispatcher().routing().table().tenant(tenantId).formerOwners()) {
+      if (done.add(former.shards().groupId())) {
+        long upTo = revision > former.lastRevision() ? 0 : revision;
+        replies.add(
+            plane
+                .dispatcher()
+                .compactAtFormerOwner(tenantId, former.shards(), upTo, plane.deadline()));
       }
     }
     return Future.all(replies);

@@ -19,7 +19,6 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
-import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.watch.Positions;
@@ -27,7 +26,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -91,7 +89,7 @@ public final class PrefixDeletion {
                   prefix,
                   result,
                   run.deleted,
-                  new PriorState(receivedMs, ended.succeeded() ? run.revisionsBefore : Map.of()));
+                  new PriorState(receivedMs, ended.succeeded() ? run.revisionsBefore() : Map.of()));
             })
         .onComplete(done -> run.respond(), failure -> run.fail(failure));
   }
@@ -113,7 +111,7 @@ public final class PrefixDeletion {
     private final RequestKey requestKey;
     private final ScanRange range;
     private final TenantRoute tenant;
-    private final Map<String, Long> revisionsBefore = new HashMap<>();
+    private final UndoPosition undo = new UndoPosition();
     private final Promise<Void> finished = Promise.promise();
     private long endNanos;
     private int nextShard;
@@ -171,10 +169,7 @@ public final class PrefixDeletion {
         return;
       }
       deleted += step.count();
-      revisionsBefore.merge(
-          groupAt(shard, step.revision()),
-          step.count() == 0 ? step.revision() : step.revision() - 1,
-          Math::min);
+      undo.add(shard, step);
       if (!step.more() || failure != null) {
         ended(null);
       } else if (exchange.open()) {
@@ -186,16 +181,10 @@ public final class PrefixDeletion {
       }
     }
 
-    /** The group that has applied a step. The shard may have moved since the request began. */
-    private String groupAt(int shard, long revision) {
-      ShardLayout layout =
+    Map<String, Long> revisionsBefore() {
+      return undo.revisions(
           Objects.requireNonNullElse(
-                  plane.dispatcher().routing().table().find(requestKey.tenantId()), tenant)
-              .layout(shard);
-      while (layout.hasPrevious() && revision < layout.begunBy().getTargetRevision()) {
-        layout = layout.previous();
-      }
-      return layout.groupIds().get(0);
+              plane.dispatcher().routing().table().find(requestKey.tenantId()), tenant));
     }
 
     /** Records that a shard has finished or failed. The response waits for the others in flight. */
@@ -211,7 +200,7 @@ public final class PrefixDeletion {
       if (exchange.open()) {
         exchange
             .response()
-            .putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore).text());
+            .putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore()).text());
       }
       exchange.json(new JsonObject().put("deleted", deleted));
     }

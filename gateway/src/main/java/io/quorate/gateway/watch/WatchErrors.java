@@ -14,14 +14,19 @@ final class WatchErrors {
     return result instanceof ReadResult.Refused refused && refused.code() == ErrorCode.STALE_EPOCH;
   }
 
+  /**
+   * @param lowest the lowest revision after which a watch can be resumed
+   */
+  static QuorateException compacted(String groupId, String detail, long lowest) {
+    return new ProblemException(
+        ErrorCode.REVISION_COMPACTED,
+        detail,
+        new JsonObject().put("group", groupId).put("compact_revision", lowest));
+  }
+
   static QuorateException of(String groupId, ReadResult result) {
     if (result instanceof ReadResult.Compacted compacted) {
-      // The lowest revision from which a watch can be resumed.
-      long lowest = compacted.compactRevision();
-      return new ProblemException(
-          ErrorCode.REVISION_COMPACTED,
-          compacted.detail(groupId),
-          new JsonObject().put("group", groupId).put("compact_revision", lowest));
+      return compacted(groupId, compacted.detail(groupId), compacted.compactRevision());
     }
     if (result instanceof ReadResult.Refused refused) {
       return refused.code().error("group " + groupId + ": " + refused.detail());

@@ -1,6 +1,7 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.ShardLayout;
@@ -56,10 +57,20 @@ record WatchOpening(
             response ->
                 response.result() instanceof ReadResult.Compacted compacted
                         && compacted.compactRevision() == adoptedAt
-                    ? from(WatchCursor.of(layout, from))
+                    ? from(atFormerOwner(layout, from))
                     : Future.succeededFuture(
                         checked(
                             new WatchCursor(layout, at.with(0, adoptedAt)), List.of(response))));
+  }
+
+  private static WatchCursor atFormerOwner(ShardLayout layout, WatchStart.FromRevision from) {
+    try {
+      return WatchCursor.of(layout, from);
+    } catch (QuorateException gone) {
+      throw gone.code() == ErrorCode.REVISION_COMPACTED
+          ? WatchErrors.compacted(layout.groupIds().get(0), gone.detail(), layout.oldestRevision())
+          : gone;
+    }
   }
 
   private Future<Opened> from(WatchCursor cursor) {

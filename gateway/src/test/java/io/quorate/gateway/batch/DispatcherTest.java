@@ -21,6 +21,7 @@ import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -326,6 +328,27 @@ final class DispatcherTest {
     assertThat(a.succeeded()).isTrue();
   }
 
+  @Test
+  void aRemovedGroupIsDroppedWhenItsOperationsHaveEnded() {
+    Future<Outcome> a = put("a");
+    loop.run();
+    String first = nodes.last().nodeId();
+    nodes.last().failed(ErrorCode.NOT_LEADER, "n3");
+    routing.table = RoutingTable.of(CatalogView.getDefaultInstance());
+    loop.advance(1_100);
+    assertThat(code(a)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    nodes.last().written();
+    loop.advance(100);
+
+    routing.table = table("g1", 1);
+    put("b");
+    loop.run();
+    assertThat(nodes.last().nodeId())
+        .as("its leader is not cached")
+        .isEqualTo(first)
+        .isNotEqualTo("n3");
+  }
+
   /** The groups refuse it time and again: between two attempts it is in no queue that is swept. */
   @Test
   void whatIsRoutedAnewEndsByItsDeadlineToo() {
@@ -428,6 +451,64 @@ final class DispatcherTest {
     }
     assertThat(written).containsExactly(900_000, 200_000, 1, 2);
     assertThat(batch.result()).allMatch(Outcome.Written.class::isInstance);
+  }
+
+  /** The handover ends after the first frame, which is full, and before the second. */
+  @Test
+  void writesOfABatchToOneKeyKeepTheirOrderAcrossAHandover() {
+    Dispatcher wide = dispatcher(BatchLimits.DEFAULTS);
+    IntStream.range(1, Limits.MAX_FRAME_OPERATIONS).forEach(i -> put(wide, "other" + i, 0));
+    Future<List<Object>> batch =
+        BatchExecution.run(
+            wide,
+            new RequestKey(2, null),
+            List.of(write("k", 1), write("k", 2), write("k", 3)),
+            loop.nanoTime() + SECOND_NANOS);
+    loop.run();
+    Outcome stale = new Outcome.Refused(ErrorCode.STALE_EPOCH);
+    nodes
+        .last()
+        .answer(new Reply.Results<>(Collections.nCopies(Limits.MAX_FRAME_OPERATIONS, stale)));
+
+    List<Integer> written = new ArrayList<>();
+    for (int elapsedMs = 0; elapsedMs < 500; elapsedMs++) {
+      loop.advance(1);
+      if (!nodes.last().promise().future().isComplete()) {
+        written.addAll(valueBytes(nodes.last()));
+        nodes.last().written();
+      }
+    }
+    assertThat(written).filteredOn(bytes -> bytes > 0).containsExactly(1, 2, 3);
+    assertThat(batch.result()).allMatch(Outcome.Written.class::isInstance);
+  }
+
+  @Test
+  void writesOfABatchToOneKeyShareAFrame() {
+    var unused =
+        BatchExecution.run(
+            dispatcher,
+            new RequestKey(2, null),
+            List.of(write("k", 1), write("k", 2), write("k", 3)),
+            loop.nanoTime() + SECOND_NANOS);
+    loop.run();
+    assertThat(valueBytes(nodes.last())).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aWriteThatWaitsForAFailedWriteToItsKeyIsNotSent() {
+    Future<List<Object>> batch =
+        BatchExecution.run(
+            dispatcher(BatchLimits.DEFAULTS),
+            new RequestKey(2, null),
+            List.of(write("x", 900_000), write("k", 200_000), write("k", 1)),
+            loop.nanoTime() + SECOND_NANOS);
+    loop.run();
+    nodes.last().written();
+    loop.advance(20);
+    nodes.last().failed(ErrorCode.OVERLOADED, "");
+    loop.advance(20);
+    assertThat(nodes.calls).hasSize(2);
+    assertThat((QuorateException) batch.result().get(2)).hasMessageContaining("not sent");
   }
 
   private static KeyOperation write(String key, int valueBytes) {

@@ -416,6 +416,27 @@ final class WatchHubTest {
     assertThat(hub.broadcasts()).isEqualTo(1);
   }
 
+  @Test
+  void manyWatchesThatAreBehindLeaveRoomForTheirTenantsOtherRequests() {
+    Dispatcher wide =
+        new Dispatcher(
+            routing, groups, loop, BatchLimits.DEFAULTS, METRICS, SlowLog.OFF, Traces.OFF);
+    HistoryReads history = new HistoryReads(wide, 60_000_000_000L);
+    WatchCursor cursor = WatchCursor.of(ALL.layout(routing.table), new WatchStart.Resume("g1:5"));
+    groups.isSlow = true;
+    List<Future<HistoryReads.Response>> reads = new ArrayList<>();
+    for (int i = 0; i < BatchLimits.DEFAULTS.tenantOperations() + 1; i++) {
+      byte[] prefix = {(byte) (i >> 8), (byte) i};
+      reads.add(history.read(WatchedKeys.ofPrefix(2, prefix, ChangeFilter.ALL), cursor, 0));
+    }
+    assertThat(wide.get(2, new byte[1], 0, false, false, loop.nanoTime(), () -> false).failed())
+        .isFalse();
+    do {
+      loop.advance(20);
+    } while (groups.answer() > 0);
+    assertThat(reads).allMatch(Future::succeeded);
+  }
+
   /** A watcher who leaves in the middle of it has the right place to go on from. */
   @Test
   void aDeliveryToManyLetsOthersInBetween() {

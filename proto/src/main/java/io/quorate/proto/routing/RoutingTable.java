@@ -190,6 +190,10 @@ public final class RoutingTable {
     }
   }
 
+  public boolean hasGroup(String groupId) {
+    return groups.containsKey(groupId);
+  }
+
   public @Nullable HostPort addressOf(String nodeId) {
     return nodes.get(nodeId);
   }

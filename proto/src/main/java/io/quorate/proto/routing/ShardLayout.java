@@ -109,10 +109,20 @@ public final class ShardLayout {
     ShardLayout found = back(move -> Long.compareUnsigned(revision, move.getTargetRevision()) < 0);
     for (ShardLayout later = found; later.passed < passed; later = later.next()) {
       if (later.groups.size() > 1) {
-        throw historyIsGone();
+        throw ErrorCode.REVISION_COMPACTED.error(
+            "these keys have been in several groups since that revision, and each group counts its own; use a position or resume token, or read the current keys again");
       }
     }
     return found;
+  }
+
+  /** The lowest revision for which {@link #atRevision} finds a layout. */
+  public long oldestRevision() {
+    ShardLayout layout = this;
+    while (layout.hasPrevious() && layout.previous().groups.size() == 1) {
+      layout = layout.previous();
+    }
+    return layout.begunBy().getTargetRevision();
   }
 
   /** The layout at a Unix time. */

@@ -3,6 +3,7 @@ package io.quorate.proto.routing;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ public final class TenantRoute {
       return group.groupId();
     }
   }
+
+  /** Shards that a group had up to a revision. */
+  public record FormerOwner(GroupShards shards, long lastRevision) {}
 
   /**
    * Creates the route and takes ownership of the array.
@@ -103,6 +107,19 @@ public final class TenantRoute {
 
   public boolean hasMoved() {
     return !moves.isEmpty();
+  }
+
+  /** The sources of the moves whose history can be read, the newest first. */
+  public List<FormerOwner> formerOwners() {
+    List<FormerOwner> owners = new ArrayList<>();
+    for (ShardLayout.PastMove move : moves) {
+      GroupRoute source = move.source();
+      if (source != null) {
+        GroupShards shards = new GroupShards(source, move.shards().stream().toArray());
+        owners.add(0, new FormerOwner(shards, move.handover().getSourceRevision()));
+      }
+    }
+    return owners;
   }
 
   /** The groups of one shard, or of all, before their last moves. */

@@ -1,0 +1,63 @@
+package io.quorate.gateway.batch;
+
+import static io.quorate.gateway.fake.MovedRoutes.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.gateway.fake.MovedRoutes;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.vertx.core.Future;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** A key was written at revision 10 in g1, and has been in g2 since revision 200. */
+final class FormerOwnerReadsTest {
+  private static final byte[] KEY = {'k'};
+
+  private static ReadResult versions(long... revisions) {
+    return new ReadResult.VersionPage(
+        false,
+        LongStream.of(revisions)
+            .mapToObj(at -> new ReadResult.TimedVersion(0, new Entry(KEY, KEY, at, 10, 1)))
+            .toList());
+  }
+
+  /**
+   * @param atHandover the owner's result for revision 200
+   */
+  private static ReadResult history(ReadResult ofOwner, ReadResult atHandover) {
+    return new FormerOwnerReads(
+            (group, read) ->
+                Future.succeededFuture(group.groupId().equals("g1") ? versions(10) : atHandover))
+        .complete(
+            new MovedRoutes().move(0, 1, "g1", "g2", 200).tenant().layout(0),
+            new ReadOperation.Versions(TENANT, 0, 2, 0, 10, KEY),
+            ofOwner)
+        .result();
+  }
+
+  @Test
+  void theFormerOwnersVersionsReplaceTheCopy() {
+    assertThat(history(versions(210, 10), new ReadResult.Absent(200))).isEqualTo(versions(210, 10));
+  }
+
+  @Test
+  void aKeyThatWasDeletedBeforeTheMoveHasItsEarlierVersions() {
+    assertThat(history(versions(), new ReadResult.Absent(200))).isEqualTo(versions(10));
+  }
+
+  @Test
+  void aCompactionAtTheOwnerEndsTheHistory() {
+    ReadResult compacted = new ReadResult.Refused(ErrorCode.REVISION_COMPACTED, "");
+    assertThat(history(versions(220), compacted)).isEqualTo(versions(220));
+    assertThat(history(versions(), compacted)).isEqualTo(versions());
+  }
+
+  @Test
+  void anotherRejectionDoesNotShortenTheHistory() {
+    ReadResult paused = new ReadResult.Refused(ErrorCode.STALE_EPOCH, "");
+    assertThat(history(versions(220), paused)).isEqualTo(paused);
+  }
+}
