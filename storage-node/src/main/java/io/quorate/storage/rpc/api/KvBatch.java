@@ -153,24 +153,25 @@ final class KvBatch {
       return;
     }
     // Clients retry calls, not their parts.
-    if (Arrays.stream(results).anyMatch(KvBatch::isStale) && isRepeatable()) {
-      call.fail(
-          session
-              .leaders()
-              .failure(
-                  parts.keySet().iterator().next(),
-                  ErrorCode.STALE_EPOCH.error(
-                      "shards of the batch are moving or have moved; fetch the routing table, and retry")));
-    } else {
+    boolean hasWritten = hasWritten();
+    if (Arrays.stream(results).noneMatch(KvBatch::isStale) || (hasWritten && requestId.isEmpty())) {
       call.reply(KeyMessages.batch(Arrays.asList(results)));
+      return;
     }
+    QuorateException moved =
+        hasWritten
+            ? ErrorCode.OUTCOME_UNKNOWN.error(
+                "shards moved while the batch ran, and only some of its writes may be applied; fetch the routing table, and retry with the same request_id")
+            : ErrorCode.STALE_EPOCH.error(
+                "shards of the batch are moving or have moved; fetch the routing table, and retry");
+    call.fail(session.leaders().failure(parts.keySet().iterator().next(), moved));
   }
 
-  private boolean isRepeatable() {
-    return !requestId.isEmpty()
-        || parts.values().stream()
-            .flatMap(part -> part.writes.indexes.stream())
-            .allMatch(index -> isStale(results[index]));
+  /** Whether any write may have been applied. */
+  private boolean hasWritten() {
+    return parts.values().stream()
+        .flatMap(part -> part.writes.indexes.stream())
+        .anyMatch(index -> !isStale(results[index]));
   }
 
   private static boolean isStale(Object result) {

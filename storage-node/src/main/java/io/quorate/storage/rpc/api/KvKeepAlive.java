@@ -69,6 +69,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
       retryRerouted(() -> start(LeaseKeepAliveRequest.newBuilder().setId(leaseId).build()));
       return;
     }
+    routed();
     LeaseKeepAliveResponse.Builder message = LeaseKeepAliveResponse.newBuilder().setId(leaseId);
     try {
       message.setTtlMs(Refusals.expect(Outcome.Leased.class, outcome).ttlMs());

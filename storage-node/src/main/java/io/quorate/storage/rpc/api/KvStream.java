@@ -1,6 +1,7 @@
 package io.quorate.storage.rpc.api;
 
 import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
@@ -23,12 +24,19 @@ import java.util.function.Consumer;
  * @param <R> the response's type
  */
 abstract class KvStream<Q, R> extends ServedCall<Q, R> {
-  private static final int REROUTE_MS = 25;
+  private static final int FIRST_REROUTE_MS = 10;
+  private static final int LONGEST_REROUTE_MS = 200;
+
+  /** After this time, the caller is better served by another node or by a gateway. */
+  private static final int MAX_REROUTING_MS = 5_000;
 
   KvSession session;
 
   /** The memory of each group's last page, which is sent before the next one is read. */
   private final Map<String, Long> pageBytes = new HashMap<>();
+
+  /** The sum of the delays since the stream was last served. */
+  private int reroutingMs;
 
   KvStream(KvSession session, GrpcServerRequest<Q, R> grpc) {
     super(grpc);
@@ -50,12 +58,30 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
     layout.groupIds().forEach(groupId -> session.leaders().require(groupId, anyReplica));
   }
 
-  /** Repeats a step that a move has rejected, after a short delay and with the current routes. */
+  boolean mayReroute() {
+    return reroutingMs < MAX_REROUTING_MS;
+  }
+
+  /** Notes that the groups accept the stream's routes. */
+  void routed() {
+    reroutingMs = 0;
+  }
+
+  /**
+   * Repeats a step that a move has rejected, after a backoff and with the current routes. Fails the
+   * stream if the rejections last.
+   */
   void retryRerouted(Runnable step) {
+    if (!mayReroute()) {
+      throw ErrorCode.STALE_EPOCH.error(
+          "the shards are still moving, or this node lacks their new route; fetch the routing table and retry, or use a gateway");
+    }
+    int delayMs = Math.min(LONGEST_REROUTE_MS, FIRST_REROUTE_MS + reroutingMs / 2);
+    reroutingMs += delayMs;
     context
         .owner()
         .setTimer(
-            REROUTE_MS,
+            delayMs,
             due ->
                 attempt(
                     () -> {

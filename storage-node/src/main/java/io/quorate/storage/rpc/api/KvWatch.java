@@ -18,6 +18,7 @@ import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +35,8 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** Long poll timeout: how often an idle watch gets a progress notification and a token check. */
   private static final int WAIT_MS = 3_000;
 
-  private static final int MAX_UNFIT_STARTS = 200;
-
   /** Null until the request has arrived, and while the watch waits for a new route. */
   private @Nullable Run run;
-
-  private int unfitStarts;
 
   KvWatch(KvSession session, GrpcServerRequest<WatchRequest, WatchResponse> grpc) {
     super(session, grpc);
@@ -57,17 +54,15 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
       cursor = WatchCursor.of(layout, start);
     } catch (QuorateException unfit) {
       // The start may fit routes that this node is about to receive.
-      if (start instanceof WatchStart.Resume
-          && session.isMoving()
-          && unfitStarts++ < MAX_UNFIT_STARTS) {
+      if (start instanceof WatchStart.Resume && session.isMoving() && mayReroute()) {
         retryRerouted(() -> start(keys, start, hasBegun));
         return;
       }
       throw unfit;
     }
-    Run next = new Run(keys, cursor);
+    Run next = new Run(keys, start, cursor, hasBegun);
     run = next;
-    next.start(start instanceof WatchStart.Now, hasBegun);
+    next.start();
   }
 
   @Override
@@ -80,6 +75,8 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** The watch while it has one layout. */
   private final class Run {
     private final WatchedKeys keys;
+    private final WatchStart start;
+    private final boolean hasBegun;
     private final ShardLayout layout;
     private Positions at;
 
@@ -92,22 +89,27 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
      */
     private final boolean[] isChecked;
 
-    /** The number of groups whose current revision is still unknown, in a watch that starts now. */
+    /**
+     * The number of groups that have yet to confirm the layout of a new watch. A token of a stale
+     * layout would lose the caller's position in the groups that it lacks.
+     */
     private int opening;
 
-    Run(WatchedKeys keys, WatchCursor cursor) {
+    Run(WatchedKeys keys, WatchStart start, WatchCursor cursor, boolean hasBegun) {
       this.keys = keys;
+      this.start = start;
+      this.hasBegun = hasBegun;
       this.layout = cursor.layout();
       this.at = cursor.at();
       this.polling = new boolean[at.count()];
       this.isChecked = new boolean[at.count()];
     }
 
-    void start(boolean isFromNow, boolean hasBegun) {
+    void start() {
       if (layout.isCurrent()) {
         requireGroups(layout, false);
       }
-      if (isFromNow) {
+      if (!hasBegun && layout.isCurrent()) {
         opening = at.count();
         for (int part = 0; part < at.count(); part++) {
           poll(part, keys.fromNow(shards(part), layout.epoch()));
@@ -168,7 +170,9 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
       Authorizer.requireRead(session.callerNow().get(), keys.start(), keys.end());
       String groupId = at.group(part);
       ReadResult result = session.leaders().result(groupId, reply);
-      if (result instanceof ReadResult.Changed changed) {
+      if (result instanceof ReadResult.Changed changed && opening > 0) {
+        confirm(part, changed);
+      } else if (result instanceof ReadResult.Changed changed) {
         deliver(part, cursor().bounded(part, changed));
       } else if (result instanceof ReadResult.Refused refused
           && refused.code() == ErrorCode.STALE_EPOCH) {
@@ -184,8 +188,22 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     }
 
     private void restart() {
-      KvWatch.this.start(
-          keys, opening > 0 ? new WatchStart.Now() : new WatchStart.Resume(at.text()), true);
+      if (opening > 0) {
+        KvWatch.this.start(keys, start, false);
+      } else {
+        KvWatch.this.start(keys, new WatchStart.Resume(at.text()), true);
+      }
+    }
+
+    private void confirm(int part, ReadResult.Changed now) {
+      if (start instanceof WatchStart.Now) {
+        at = at.with(part, now.upTo());
+        isChecked[part] = true;
+      }
+      if (--opening == 0) {
+        routed();
+        begin();
+      }
     }
 
     private void deliver(int part, ReadResult.Changed changed) {
@@ -193,11 +211,8 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
       at = before.with(part, changed.upTo());
       boolean hasNews = isChecked[part] || !changed.changes().isEmpty() || !layout.isCurrent();
       isChecked[part] = true;
-      if (opening > 0) {
-        if (--opening == 0) {
-          begin();
-        }
-        return;
+      if (IntStream.range(0, isChecked.length).allMatch(one -> isChecked[one])) {
+        routed();
       }
       if (hasNews) {
         WatchResponses.pack(
