@@ -75,7 +75,7 @@ final class AutopilotCommand extends CommandGroup {
                                     move.to(),
                                     move.reason()))
                     .collect(Collectors.joining())
-                + (plan.moves().isEmpty() ? "No replica needs to move: " : "After that, ")
+                + (plan.moves().isEmpty() ? "No replica moves: " : "After that, ")
                 + plan.end()
                 + "."
                 + (plan.moves().isEmpty()

@@ -19,6 +19,7 @@ import io.quorate.proto.admin.Member;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -50,7 +51,16 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   private static final Pattern WITH_VERBS = Pattern.compile("\\{(tenant|node|group|job|backup)}|:");
 
   /** An authorized request and its caller. */
-  public record Call<Q extends AdminRequest<?>>(Q request, Principal caller, Actor actor) {}
+  public record Call<Q extends AdminRequest<?>>(Q request, Principal caller, Actor actor) {
+    /** Returns a handler that audits the failure of this request's plan, unless it is a dry run. */
+    Handler<Throwable> auditRejection(AuditTrail trail, String action, String target) {
+      return reason -> {
+        if (!request.dryRun()) {
+          trail.rejected(actor, action, target, reason);
+        }
+      };
+    }
+  }
 
   /** Serves all requests of a type. */
   public <R, Q extends AdminRequest<R>> void serve(

@@ -65,9 +65,9 @@ public record AdminRoutes(
     routes.serve(GetConfiguration.class, call -> configuration());
     new GroupActions(nodes, this::view).mount(routes);
     PlanClient planner = new PlanClient(catalogs, nodes);
-    MemberActions members = new MemberActions(planner, client, this::view, this::newestView);
+    MemberActions members = new MemberActions(planner, client, trail, this::view, this::newestView);
     members.mount(routes);
-    new MoveActions(catalogs, client, this::newestView).mount(routes);
+    new MoveActions(catalogs, client, trail, this::newestView).mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
     RestoreRanges ranges = new RestoreRanges(backups, nodes);

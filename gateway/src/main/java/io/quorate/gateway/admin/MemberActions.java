@@ -25,6 +25,7 @@ import io.quorate.client.admin.MemberRequests.UpdateJob;
 import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.problem.Problems;
@@ -70,6 +71,7 @@ import org.jspecify.annotations.Nullable;
 record MemberActions(
     PlanClient planner,
     CatalogClient client,
+    AuditTrail trail,
     Supplier<Future<ClusterView>> views,
     Supplier<Future<ClusterView>> newestViews) {
 
@@ -138,7 +140,12 @@ record MemberActions(
       MembersPlanRequest.Builder request,
       @Nullable String planId,
       @Nullable String priority) {
+    String target =
+        call.request() instanceof GroupChangeRequest ofGroup
+            ? "group/" + ofGroup.group()
+            : "node/" + request.getNodeId();
     return plan(request)
+        .onFailure(call.auditRejection(trail, request.getKind(), target))
         .compose(
             reply -> {
               List<GroupPlan> plans = groupsOf(reply);
@@ -208,6 +215,7 @@ record MemberActions(
 
   private Future<MembershipPlan> createGroup(Call<CreateGroup> call) {
     return plan(request("group.create", "", null).addAllVoters(call.request().nodes()))
+        .onFailure(call.auditRejection(trail, "group.create", "group"))
         .compose(
             reply ->
                 changed(call, reply.getChange().toBuilder())

@@ -6,6 +6,7 @@ import io.quorate.client.admin.MoveRequests.MoveTenant;
 import io.quorate.client.admin.MoveRequests.RemoveGroup;
 import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
@@ -37,7 +38,10 @@ import java.util.regex.Pattern;
  * per event loop.
  */
 record MoveActions(
-    CatalogSource catalogs, CatalogClient client, Supplier<Future<ClusterView>> newestViews) {
+    CatalogSource catalogs,
+    CatalogClient client,
+    AuditTrail trail,
+    Supplier<Future<ClusterView>> newestViews) {
   private static final Pattern SHARDS = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
 
   void mount(ActionRoutes routes) {
@@ -92,6 +96,7 @@ record MoveActions(
             call,
             CatalogChange.newBuilder().setMoveTenant(request),
             work -> MoveWorks.remaining(work, routes(wanted.tenant())))
+        .onFailure(call.auditRejection(trail, "tenant.move", "tenant/" + wanted.tenant()))
         .compose(
             plan ->
                 plan.totalMoves() == 0
@@ -116,6 +121,7 @@ record MoveActions(
             work ->
                 new GroupChoice(catalogs.tenants(), catalogs.current().getGroupsList(), List.of())
                     .evacuation(work.getRemovedGroup(), work.getTarget(), Integer.MAX_VALUE))
+        .onFailure(call.auditRejection(trail, "group.remove", "group/" + wanted.group()))
         .compose(
             plan ->
                 begin(

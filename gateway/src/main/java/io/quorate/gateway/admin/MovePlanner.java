@@ -79,7 +79,7 @@ record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotal
     if (tenant.getAllowedGroupsCount() > 0
         && !tenant.getAllowedGroupsList().contains(move.getTarget())) {
       warnings.add(
-          "%s becomes one of the dedicated groups of %s, so new tenants will avoid it"
+          "%s becomes a dedicated group of %s: its tenants stay, but no shards of other tenants can be created in it or moved to it"
               .formatted(move.getTarget(), tenant.getName()));
     }
     if (MoveWorks.lengthensRevisions(

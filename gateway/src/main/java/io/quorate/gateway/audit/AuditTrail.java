@@ -2,6 +2,7 @@ package io.quorate.gateway.audit;
 
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -45,6 +46,22 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
                       conclude(what.toBuilder().setResult(resultOf(ended.cause())).build(), 1)
                           .compose(concluded -> done));
             });
+  }
+
+  /**
+   * Records that a change was rejected while it was planned, and so never reached the catalog. The
+   * response does not wait for the line, since the catalog may be down.
+   */
+  public void rejected(Actor actor, String action, String target, Throwable reason) {
+    var unused =
+        conclude(
+            AuditEvent.newBuilder()
+                .setActor(actor)
+                .setAction(action)
+                .setTarget(target)
+                .setResult(resultOf(reason))
+                .build(),
+            1);
   }
 
   /** Writes one line; fails with AUDIT_UNAVAILABLE. */

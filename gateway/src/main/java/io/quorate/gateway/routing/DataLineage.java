@@ -3,6 +3,7 @@ package io.quorate.gateway.routing;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.XxHash64;
 import java.util.HexFormat;
@@ -40,7 +41,6 @@ public record DataLineage(TenantDirectory tenants, int tenantId) {
     List<String> groupIds = tenants.groups(tenantId);
     return tenants.view().getGroupsList().stream()
         .filter(group -> groupIds.contains(group.getGroupId()))
-        .mapToLong(
-            group -> Math.max(group.getRevisionFloor(), group.getChange().getRevisionFloor()));
+        .mapToLong(Memberships::revisionFloor);
   }
 }

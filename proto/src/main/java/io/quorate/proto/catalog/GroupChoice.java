@@ -50,13 +50,16 @@ public record GroupChoice(
 
   /**
    * The next moves that empty the group of a removal. A tenant's shards join its others if
-   * possible, in the group that has the fewest shards.
+   * possible, in the group that has the fewest shards. A tenant that loses its only dedicated group
+   * gets an empty one.
    *
    * @throws QuorateException CONFLICT if no group may take a tenant
    */
   public List<ShardMove> evacuation(String groupId, String target, int limit) {
     Map<String, Integer> shards = new HashMap<>(tenants.shardsByGroup());
-    List<String> shared = target.isEmpty() ? shared() : List.of(target);
+    List<String> shared = new ArrayList<>(target.isEmpty() ? shared() : List.of(target));
+    shared.remove(groupId);
+    Map<Integer, List<String>> dedicated = new HashMap<>();
     List<ShardMove> moves = new ArrayList<>();
     for (ShardRangeRecord route : tenants.view().getRoutesList()) {
       TenantRecord tenant = tenants.find(route.getTenantId()).orElse(null);
@@ -64,20 +67,21 @@ public record GroupChoice(
         continue;
       }
       List<String> own = tenants.groups(tenant.getTenantId());
+      List<String> candidates =
+          target.isEmpty() && tenant.getAllowedGroupsCount() > 0
+              ? dedicated.computeIfAbsent(
+                  tenant.getTenantId(), id -> dedicate(tenant, groupId, shared, shards))
+              : shared;
       String chosen =
-          (target.isEmpty() && tenant.getAllowedGroupsCount() > 0
-                  ? tenant.getAllowedGroupsList()
-                  : shared)
-              .stream()
-                  .filter(id -> !id.equals(groupId))
-                  .min(
-                      Comparator.<String, Boolean>comparing(id -> !own.contains(id))
-                          .thenComparing(id -> shards.getOrDefault(id, 0)))
-                  .orElseThrow(
-                      () ->
-                          ErrorCode.CONFLICT.error(
-                              "no other group may take tenant %s; add a group, or move the tenant first with quorate tenant move"
-                                  .formatted(tenant.getName())));
+          candidates.stream()
+              .min(
+                  Comparator.<String, Boolean>comparing(id -> !own.contains(id))
+                      .thenComparing(id -> shards.getOrDefault(id, 0)))
+              .orElseThrow(
+                  () ->
+                      ErrorCode.CONFLICT.error(
+                          "no other group may take tenant %s; add a group, or name one with --to"
+                              .formatted(tenant.getName())));
       ShardMove move =
           ShardMove.newBuilder()
               .setTenantId(tenant.getTenantId())
@@ -90,5 +94,19 @@ public record GroupChoice(
       moves.add(move);
     }
     return moves;
+  }
+
+  /** A tenant's other dedicated groups, or else an empty group, which stops being shared. */
+  private static List<String> dedicate(
+      TenantRecord tenant, String removed, List<String> shared, Map<String, Integer> shards) {
+    List<String> others =
+        tenant.getAllowedGroupsList().stream().filter(id -> !id.equals(removed)).toList();
+    if (!others.isEmpty()) {
+      return others;
+    }
+    List<String> empty =
+        shared.stream().filter(id -> shards.getOrDefault(id, 0) == 0).limit(1).toList();
+    shared.removeAll(empty);
+    return empty;
   }
 }

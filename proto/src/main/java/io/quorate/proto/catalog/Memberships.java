@@ -97,4 +97,9 @@ public final class Memberships {
             .flatMap(job -> job.getStepsList().stream())
             .noneMatch(step -> step.getGroupId().equals(group.getGroupId()));
   }
+
+  /** The highest revision floor that a group was given, including that of a running recovery. */
+  public static long revisionFloor(GroupRecord group) {
+    return Math.max(group.getRevisionFloor(), group.getChange().getRevisionFloor());
+  }
 }

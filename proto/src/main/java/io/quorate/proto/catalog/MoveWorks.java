@@ -70,6 +70,11 @@ public final class MoveWorks {
         : route.getHandovers(route.getHandoversCount() - 1);
   }
 
+  /** Whether a route's group must get the shards from their move, and never starts them empty. */
+  public static boolean needsCopy(ShardRangeRecord route) {
+    return !lastHandover(route).getSource().isEmpty();
+  }
+
   /**
    * Whether a move gives the tenants of its target revisions that are too long for some clients.
    */

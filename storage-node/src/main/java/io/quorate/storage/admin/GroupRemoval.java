@@ -5,6 +5,7 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.ShardMove;
@@ -90,7 +91,7 @@ public final class GroupRemoval {
                     || job.getOverwrite().getGroupsList().contains(groupId));
   }
 
-  static void finish(JobRecord.Builder job, CatalogTransaction catalog) {
+  static void finish(MoveDecision archiveEnd, JobRecord.Builder job, CatalogTransaction catalog) {
     String groupId = job.getMove().getRemovedGroup();
     if (job.getMove().getEmptiedAtMs() == 0 || isInUse(groupId, Jobs.running(catalog))) {
       throw conflict("the group is still in use");
@@ -120,6 +121,7 @@ public final class GroupRemoval {
         CatalogKeys.LAST_MOVE,
         ArchivedMove.newBuilder()
             .setMove(ShardMove.newBuilder().setSource(groupId))
+            .setDecision(archiveEnd)
             .setAtMs(catalog.nowMs())
             .build());
     var unused = CatalogNumbers.nextEpoch(catalog);

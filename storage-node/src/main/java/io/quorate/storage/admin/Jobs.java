@@ -115,7 +115,7 @@ final class Jobs {
     }
     JobRecord next = save(job, catalog);
     if (next.getEndedAtMs() > 0 && !next.hasRevert()) {
-      catalog.audit().setAction("job.end");
+      catalog.audit().setAction("job.end").setResult(next.getResult());
     }
     return next;
   }

@@ -45,7 +45,7 @@ final class LostHistory {
             .anyMatch(step -> step.getGroupId().equals(groupId) && !step.getSurvivor().isEmpty())
         || catalog
             .get(CatalogKeys.group(groupId), GroupRecord.parser())
-            .filter(group -> floor(group) > 0)
+            .filter(group -> Memberships.revisionFloor(group) > 0)
             .isPresent();
   }
 
@@ -71,12 +71,7 @@ final class LostHistory {
 
   /** The floor to which the survivor of a group raises its revision. */
   static long recoveryFloor(GroupRecord group, CatalogTransaction catalog) {
-    return CounterFloors.revision(floor(group), catalog.nowMs());
-  }
-
-  /** The highest floor that a group was given. */
-  static long floor(GroupRecord group) {
-    return Math.max(group.getRevisionFloor(), group.getChange().getRevisionFloor());
+    return CounterFloors.revision(Memberships.revisionFloor(group), catalog.nowMs());
   }
 
   /** Begins the job that follows a rollback of all disks. */
@@ -115,7 +110,8 @@ final class LostHistory {
       return;
     }
     List<GroupRecord> groups = groups(catalog);
-    long known = groups.stream().mapToLong(LostHistory::floor).reduce(highestRevision, Math::max);
+    long known =
+        groups.stream().mapToLong(Memberships::revisionFloor).reduce(highestRevision, Math::max);
     long floor = CounterFloors.revision(known, catalog.nowMs());
     groups.forEach(group -> put(group.toBuilder().setRevisionFloor(floor), catalog));
     job.setRevisionFloor(floor);

@@ -238,7 +238,7 @@ final class MemberChanges {
         .addAllReplicas(replicas)
         .addAllLearners(members.getLearnersList())
         .putAllJoined(joined)
-        .setRevisionFloor(LostHistory.floor(group))
+        .setRevisionFloor(Memberships.revisionFloor(group))
         .setHotTenantId(group.getHotTenantId())
         .build();
   }

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
@@ -73,7 +74,7 @@ final class Rerouting {
     return routes.stream()
         .map(ShardRangeRecord::getGroupId)
         .distinct()
-        .mapToLong(groupId -> LostHistory.floor(group(groupId, catalog)))
+        .mapToLong(groupId -> Memberships.revisionFloor(group(groupId, catalog)))
         .summaryStatistics();
   }
 
@@ -88,7 +89,7 @@ final class Rerouting {
     }
   }
 
-  private static GroupRecord group(String groupId, CatalogTransaction catalog) {
+  static GroupRecord group(String groupId, CatalogTransaction catalog) {
     return catalog.require(CatalogKeys.group(groupId), GroupRecord.parser(), "group");
   }
 

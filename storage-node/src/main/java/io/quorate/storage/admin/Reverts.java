@@ -85,7 +85,7 @@ final class Reverts {
           && scope.getTargetOrDefault(route.getGroupId(), 0)
               < MoveWorks.lastHandover(route).getTargetRevision()) {
         throw conflict(
-            "the keys moved to group %s at %s, and a revert can't reach back across a move; read the earlier values with `quorate kv scan --before`, or restore the keys to that time with `quorate restore`"
+            "the keys moved to group %s at %s, and a revert can't reach back across a move; save the earlier keys with `quorate kv scan --before POSITION -o jsonl`, and write them back with `quorate kv import`"
                 .formatted(
                     route.getGroupId(),
                     Instant.ofEpochMilli(MoveWorks.lastHandover(route).getAtMs())));

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
@@ -98,10 +99,20 @@ final class TenantMoves {
 
   static void requireTarget(
       List<TenantRecord> tenants, String groupId, CatalogTransaction catalog) {
-    checkArgument(catalog.dataGroupIds().contains(groupId), "there is no data group " + groupId);
+    checkArgument(
+        catalog.dataGroupIds().contains(groupId),
+        "there is no data group " + groupId + "; see quorate cluster groups");
     if (tenants.stream().anyMatch(tenant -> tenant.getAllowedGroupsCount() == 0)
         && catalog.placement().reservedGroups().contains(groupId)) {
-      throw conflict("group " + groupId + " is reserved for other tenants; choose another group");
+      String owner =
+          catalog.placement().view().getTenantsList().stream()
+              .filter(tenant -> tenant.getAllowedGroupsList().contains(groupId))
+              .findFirst()
+              .orElseThrow()
+              .getName();
+      throw conflict(
+          "group %s is dedicated to tenant %s; choose another group, or move that tenant out of it first"
+              .formatted(groupId, owner));
     }
   }
 
@@ -135,7 +146,11 @@ final class TenantMoves {
 
   /** Applies an event of the current move. A late or repeated one changes nothing. */
   static void advance(MoveEvent event, JobRecord.Builder job, CatalogTransaction catalog) {
-    if (!isExpected(event, job.getMove())) {
+    boolean isExpected = isExpected(event, job.getMove());
+    if (!isExpected || event.hasCleaned()) {
+      catalog.audit().setAction(AuditLog.NO_LINE);
+    }
+    if (!isExpected) {
       return;
     }
     switch (event.getEventCase()) {
@@ -161,7 +176,7 @@ final class TenantMoves {
           GroupRemoval.proceed(job, catalog);
         }
       }
-      case REMOVE_GROUP -> GroupRemoval.finish(job, catalog);
+      case REMOVE_GROUP -> GroupRemoval.finish(event.getRemoveGroup(), job, catalog);
       case EVENT_NOT_SET -> throw Administration.unknownChange();
     }
   }
@@ -194,6 +209,8 @@ final class TenantMoves {
         .setMovedKeys(work.getMovedKeys() - undone.getKeys())
         .setMovedBytes(work.getMovedBytes() - undone.getBytes());
     abort("the recovery of group " + move.getTarget() + " has lost the copy", job, catalog);
+    work.getDecisionBuilder()
+        .setRevisionFloor(Memberships.revisionFloor(Rerouting.group(move.getTarget(), catalog)));
   }
 
   private static void commit(
@@ -243,6 +260,7 @@ final class TenantMoves {
                 routes(move.getTenantId(), catalog).stream()
                     .noneMatch(route -> route.getGroupId().equals(move.getSource())))
             .build());
+    catalog.audit().setTenant(tenant.get().getName());
     catalog.detail(
         "moved",
         "shards %s-%s of %s from %s to %s"

@@ -123,11 +123,8 @@ final class MoveRun {
 
   private void stage(MoveState state, MovePage page) {
     int tenantId = state.tenantId();
-    if (page.getSourceRevision() - revision > LARGE_RAISE) {
-      tenants.noteRaise(page.getSourceRevision());
-    }
     // Revisions of keys and fencing tokens must continue to rise in this group.
-    revision = Math.max(revision, page.getSourceRevision()) + 1;
+    advanceAbove(page.getSourceRevision());
     moves.set(state.after(page));
     stageKeys(tenantId, page);
     for (MovePage.Request request : page.getRequestsList()) {
@@ -142,6 +139,13 @@ final class MoveRun {
     if (page.getLast()) {
       seal(moves.of(tenantId), page);
     }
+  }
+
+  private void advanceAbove(long floor) {
+    if (floor - revision > LARGE_RAISE) {
+      tenants.noteRaise(floor);
+    }
+    revision = Math.max(revision, floor) + 1;
   }
 
   private void stageKeys(int tenantId, MovePage page) {
@@ -199,7 +203,7 @@ final class MoveRun {
   private void resolve(MoveState state, MoveCommand command) {
     MoveDecision decision =
         command.hasResolveSource() ? command.getResolveSource() : command.getResolveTarget();
-    revision++;
+    advanceAbove(state.isSource() ? decision.getRevisionFloor() : 0);
     SortedMap<Long, LeaseRow> kept;
     if (decision.getEpoch() == 0) {
       kept = abort(state);

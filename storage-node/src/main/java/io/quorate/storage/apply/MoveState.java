@@ -106,6 +106,15 @@ record MoveState(
     return isSource() || isTarget();
   }
 
+  /** The highest compact revision that leaves this move the history that it needs. */
+  long keptRevision() {
+    if (isPaused()) {
+      // A pause is short, and its record no longer says where the export began.
+      return 0;
+    }
+    return isSource() ? revision : Long.MAX_VALUE;
+  }
+
   /** Whether the group neither serves nor expires anything of the tenant. */
   boolean isPaused() {
     return phase == MovePhase.MOVE_PHASE_FROZEN || phase == MovePhase.MOVE_PHASE_SEALED;

@@ -99,12 +99,8 @@ final class MoveTable {
   /** Lowers a compact revision so that the exports from some keyspaces keep their history. */
   long limit(LongPredicate keyspaces, long wanted) {
     return active.values().stream()
-        .filter(
-            state ->
-                (state.isSource() || state.isPaused())
-                    && keyspaces.test(Keyspaces.ofTenant(state.tenantId())))
-        // A pause is short, and its record no longer says where the export began.
-        .mapToLong(state -> state.isPaused() ? 0 : state.revision())
+        .filter(state -> keyspaces.test(Keyspaces.ofTenant(state.tenantId())))
+        .mapToLong(MoveState::keptRevision)
         .reduce(wanted, Math::min);
   }
 

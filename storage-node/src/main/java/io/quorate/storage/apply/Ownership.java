@@ -135,6 +135,11 @@ public final class Ownership {
     return inventory.build();
   }
 
+  /** Lowers the group's compact revision so that all moves keep their history. */
+  public long limitCompaction(long wanted) {
+    return moves.values().stream().mapToLong(MoveState::keptRevision).reduce(wanted, Math::min);
+  }
+
   List<MoveState> unfinishedMoves() {
     return moves.values().stream().filter(move -> !move.isDone()).toList();
   }

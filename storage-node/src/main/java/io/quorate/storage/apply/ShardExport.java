@@ -107,6 +107,7 @@ public final class ShardExport {
     return page.setCursor(cursor)
         .setNextCursor(ByteString.copyFrom(next.toByteArray()))
         .setSourceRevision(current())
+        .setBacklog(current() - revision)
         .build();
   }
 

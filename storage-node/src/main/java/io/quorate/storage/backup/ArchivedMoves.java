@@ -5,6 +5,7 @@ import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
@@ -62,7 +63,13 @@ final class ArchivedMoves {
     for (ArchivedMove archived : upTo(record.getLastMoveRevision(), segment)) {
       ShardMove move = archived.getMove();
       if (move.getTarget().isEmpty()) {
-        owners.remove(move.getSource());
+        // A removed group has the last changes of the tenants that were purged in it.
+        Long lowest = owners.remove(move.getSource());
+        MoveDecision end = archived.getDecision();
+        if (lowest != null && end.getSourceRevision() > lowest) {
+          cut.putGroups(
+              move.getSource(), Segment.point(end.getSourceRevision(), end.getSourceHistoryId()));
+        }
       } else if (owners.containsKey(move.getSource()) && !precedes(all, archived)) {
         cut.addMoves(archived);
         owners.merge(move.getTarget(), archived.getDecision().getTargetRevision(), Math::max);

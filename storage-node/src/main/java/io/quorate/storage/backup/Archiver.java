@@ -231,9 +231,13 @@ public final class Archiver {
         && (current == null || current.writer.archived().isEmpty() || current.backlog() > 0);
   }
 
-  /** The point of {@code meta} that was archived last, if this node leads it. */
+  /** The point of a group that was archived last, if this node leads it. */
+  public Optional<HistoryPoint> archived(String groupId) {
+    return writer(groupId).flatMap(ArchiveWriter::archived);
+  }
+
   public Optional<HistoryPoint> ownHistory() {
-    return writer(CatalogKeys.GROUP).flatMap(ArchiveWriter::archived);
+    return archived(CatalogKeys.GROUP);
   }
 
   /** When another copy of the cluster last wrote to the archive; 0 if this node has seen none. */

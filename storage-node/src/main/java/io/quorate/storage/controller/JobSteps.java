@@ -7,8 +7,10 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.ObservedNode;
@@ -21,6 +23,7 @@ import io.quorate.storage.health.NodeStates;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -41,25 +44,43 @@ public final class JobSteps {
    * complete.
    */
   static Optional<CatalogChange.Builder> nextRemoval(
-      CatalogView view, NodeStates states, long historyMs, long nowMs) {
-    return view.getJobsList().stream()
-        .filter(
-            job -> {
-              MoveWork work = job.getMove();
-              // The absolute value ends the wait when the clock is set back.
-              return work.getEmptiedAtMs() != 0
-                  && Math.abs(nowMs - work.getEmptiedAtMs()) >= Math.min(historyMs, EMPTY_GROUP_MS)
-                  && states.isArchived(work.getRemovedGroup()).orElse(work.getMovedShards() == 0)
-                  && !GroupRemoval.isInUse(work.getRemovedGroup(), view.getJobsList());
-            })
-        .findFirst()
-        .map(
-            job ->
-                CatalogChange.newBuilder()
-                    .setAdvanceJob(
-                        AdvanceJobRequest.newBuilder()
-                            .setJobId(job.getJobId())
-                            .setMove(MoveEvent.newBuilder().setRemoveGroup(true))));
+      CatalogView view, NodeStates states, long historyMs, long nowMs, long monotonicMs) {
+    for (JobRecord job : view.getJobsList()) {
+      MoveWork work = job.getMove();
+      String groupId = work.getRemovedGroup();
+      // The absolute value ends the wait when the clock is set back.
+      if (work.getEmptiedAtMs() == 0
+          || Math.abs(nowMs - work.getEmptiedAtMs()) < Math.min(historyMs, EMPTY_GROUP_MS)
+          || GroupRemoval.isInUse(groupId, view.getJobsList())) {
+        continue;
+      }
+      Optional<LedGroup> report = states.lastReport(groupId);
+      // A group without a leader can be removed too, unless restores need its archive to be whole.
+      if (report.isPresent()
+          ? !report.get().getArchiveBehind()
+          : states.hasHadTimeForReports(monotonicMs) && !hasHandedOver(groupId, view)) {
+        return Optional.of(removal(job, report.orElse(LedGroup.getDefaultInstance())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasHandedOver(String groupId, CatalogView view) {
+    return view.getRoutesList().stream()
+        .flatMap(route -> route.getHandoversList().stream())
+        .anyMatch(handover -> handover.getSource().equals(groupId));
+  }
+
+  private static CatalogChange.Builder removal(JobRecord job, LedGroup report) {
+    MoveDecision.Builder archiveEnd =
+        MoveDecision.newBuilder()
+            .setSourceRevision(report.getArchivedRevision())
+            .setSourceHistoryId(report.getArchivedHistoryId());
+    return CatalogChange.newBuilder()
+        .setAdvanceJob(
+            AdvanceJobRequest.newBuilder()
+                .setJobId(job.getJobId())
+                .setMove(MoveEvent.newBuilder().setRemoveGroup(archiveEnd)));
   }
 
   static Optional<CatalogChange.Builder> next(
@@ -86,9 +107,17 @@ public final class JobSteps {
    * backups and restores run. A gap in the archive also triggers one, since point-in-time restores
    * after the gap need a new backup. The gap is recorded first, because only the leader that found
    * it reports it.
+   *
+   * @param handingOver tenants whose handover comes first, since backups that follow each other
+   *     without a gap would starve it
    */
   public static Optional<CatalogChange.Builder> nextBackup(
-      TenantDirectory tenants, NodeStates states, int parallel, long nowMs, long monotonicMs) {
+      TenantDirectory tenants,
+      NodeStates states,
+      Set<Integer> handingOver,
+      int parallel,
+      long nowMs,
+      long monotonicMs) {
     CatalogView view = tenants.view();
     long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
     if (states.archiveGapAtMs() > gapAtMs) {
@@ -104,6 +133,11 @@ public final class JobSteps {
     return view.getTenantsList().stream()
         .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
         .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, nowMs))
+        .filter(
+            tenant ->
+                tenant.getShards() == 0
+                    ? handingOver.isEmpty()
+                    : !handingOver.contains(tenant.getTenantId()))
         // A schedule of every minute must not starve the others.
         .sorted(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
         .filter(

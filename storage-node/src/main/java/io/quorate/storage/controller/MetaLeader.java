@@ -116,7 +116,8 @@ public final class MetaLeader {
             .or(() -> JobSteps.next(catalog.view(), states, observed))
             .or(
                 () ->
-                    JobSteps.nextRemoval(catalog.view(), states, config.raft().historyMs(), nowMs)
+                    JobSteps.nextRemoval(
+                            catalog.view(), states, config.raft().historyMs(), nowMs, monotonicMs)
                         .filter(removal -> !moves.isRepairPending(catalog.view())))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
             .or(() -> AutomaticRepair.next(catalog.view(), states, observed, monotonicMs))
@@ -170,6 +171,7 @@ public final class MetaLeader {
                     JobSteps.nextBackup(
                         catalog.tenants(),
                         states,
+                        moves.readyToHandOver(),
                         config.controller().parallelBackups(),
                         nowMs,
                         monotonicMs));

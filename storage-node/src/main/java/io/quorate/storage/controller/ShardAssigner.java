@@ -3,6 +3,7 @@ package io.quorate.storage.controller;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.ListDiff;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.apply.Ownership;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command.AssignShards;
@@ -55,21 +56,27 @@ public final class ShardAssigner {
       return;
     }
     Owned wanted = new Owned(group.replica().status().term(), view.getRoutesList());
-    List<AssignShards> missing = missing(group, unchecked(owned.get(group.groupId()), wanted));
+    List<ShardRangeRecord> missing = missing(group, unchecked(owned.get(group.groupId()), wanted));
     if (missing.isEmpty()) {
       owned.put(group.groupId(), wanted);
       return;
     }
-    // The driver of a committed move first checks that its target has the rows.
-    missing =
+    // Moved shards are assigned by their move, or else by the repair after a recovery.
+    List<AssignShards> empty =
         missing.stream()
-            .filter(
-                assign ->
-                    view.getJobsList().stream()
-                        .noneMatch(job -> job.getMove().getDecision().getEpoch() == assign.epoch()))
+            .filter(route -> !MoveWorks.needsCopy(route))
+            .limit(MAX_IN_FLIGHT)
+            .map(
+                route ->
+                    new AssignShards(
+                        route.getTenantId(),
+                        route.getFirstShard(),
+                        route.getLastShard(),
+                        route.getEpoch(),
+                        true))
             .toList();
-    if (!missing.isEmpty()) {
-      assign(group, missing);
+    if (!empty.isEmpty()) {
+      assign(group, empty);
     }
   }
 
@@ -109,21 +116,12 @@ public final class ShardAssigner {
     return diff.added();
   }
 
-  private static List<AssignShards> missing(Group group, List<ShardRangeRecord> routes) {
+  private static List<ShardRangeRecord> missing(Group group, List<ShardRangeRecord> routes) {
     try (StateView state = group.machine().view()) {
       Ownership ownership = state.ownership();
       return routes.stream()
           .filter(route -> route.getGroupId().equals(group.groupId()))
           .filter(route -> !ownsAll(ownership, route))
-          .limit(MAX_IN_FLIGHT)
-          .map(
-              route ->
-                  new AssignShards(
-                      route.getTenantId(),
-                      route.getFirstShard(),
-                      route.getLastShard(),
-                      route.getEpoch(),
-                      true))
           .toList();
     }
   }

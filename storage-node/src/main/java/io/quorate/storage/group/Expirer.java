@@ -2,6 +2,7 @@ package io.quorate.storage.group;
 
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.command.Command;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +36,16 @@ public final class Expirer implements AutoCloseable {
 
     static Timer of(ScheduledExecutorService scheduler) {
       return (delayMs, task) -> {
-        ScheduledFuture<?> future = scheduler.schedule(task, delayMs, TimeUnit.MILLISECONDS);
-        return () -> future.cancel(false);
+        try {
+          ScheduledFuture<?> future = scheduler.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+          return () -> future.cancel(false);
+        } catch (RejectedExecutionException e) {
+          if (!scheduler.isShutdown()) {
+            throw e;
+          }
+          // The node is stopping, and the next leader continues.
+          return () -> {};
+        }
       };
     }
   }

@@ -196,6 +196,7 @@ public final class Housekeeping implements AutoCloseable {
       revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
     }
     revision = group.machine().historyHolds().limit(Math.min(revision, maxRevision));
+    revision = view.ownership().limitCompaction(revision);
     List<Command> commands = new ArrayList<>();
     if (revision > view.position().compactRevision()) {
       commands.add(new Command.Compact(revision));

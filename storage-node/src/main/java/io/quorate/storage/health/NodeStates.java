@@ -34,6 +34,7 @@ public final class NodeStates {
   private final Map<String, Long> reportedAtMs = new HashMap<>();
   private Set<String> lost = Set.of();
   private long term;
+  private long firstReportAtMs;
 
   private record Led(LedGroup group, long atMs) {}
 
@@ -46,6 +47,7 @@ public final class NodeStates {
   public synchronized void report(long leaderTerm, NodeState state, long nowMs) {
     if (leaderTerm != term) {
       term = leaderTerm;
+      firstReportAtMs = nowMs;
       nodes.clear();
       groups.clear();
       reportedAtMs.clear();
@@ -165,9 +167,14 @@ public final class NodeStates {
     return Optional.ofNullable(atMs != null && nowMs - atMs < FRESH_MS ? nodes.get(nodeId) : null);
   }
 
-  /** Whether a group has no changes left to archive; empty if no leader has reported. */
-  public synchronized Optional<Boolean> isArchived(String groupId) {
-    return led(groupId).map(led -> !led.group().getArchiveBehind());
+  /** What a leader of a group has reported last in this term. */
+  public synchronized Optional<LedGroup> lastReport(String groupId) {
+    return led(groupId).map(Led::group);
+  }
+
+  /** Whether this term has lasted long enough for every running node to report. */
+  public synchronized boolean hasHadTimeForReports(long nowMs) {
+    return !nodes.isEmpty() && nowMs - firstReportAtMs >= FRESH_MS;
   }
 
   /** When the archive of any group was last restarted, after a gap; 0: none was. */

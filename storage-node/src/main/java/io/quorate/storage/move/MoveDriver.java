@@ -37,6 +37,9 @@ public final class MoveDriver {
    */
   private static final long STALLED_MS = 120_000;
 
+  /** A backlog counts as shrinking when it has lost a fiftieth, so catching up has a bound. */
+  private static final long LEAST_GAIN_DIVISOR = 50;
+
   /** The cluster, as a driver uses it. */
   public interface Ports {
     /** Calls a group's leader; completes or fails within the timeout. */
@@ -73,7 +76,11 @@ public final class MoveDriver {
   private @Nullable MoveStatus source;
   private @Nullable MoveStatus target;
   private boolean isCaughtUp;
+  private boolean hasCaughtUp;
   private long progressMs;
+
+  /** The number of revisions that were left to copy at the last progress. */
+  private long backlog = Long.MAX_VALUE;
 
   /** When the source may have frozen. */
   private OptionalLong pausedMs = OptionalLong.empty();
@@ -101,6 +108,11 @@ public final class MoveDriver {
                 failed(GrpcFailure.unwrap(error));
               }
             });
+  }
+
+  /** Whether only the handover is left, which takes moments once no other job prevents it. */
+  boolean isReadyToHandOver() {
+    return hasCaughtUp && decision == null && abortReason == null;
   }
 
   private void learn(MoveWork work) {
@@ -183,6 +195,8 @@ public final class MoveDriver {
   private MoveStatus require(MoveStatus status, String groupId, MovePhase... phases) {
     if (status.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED) {
       throw ErrorCode.CONFLICT.error("the copy in group " + groupId + " differs from the source");
+    } else if (status.getHistoryLost()) {
+      throw ErrorCode.CONFLICT.error("group " + groupId + " was recovered during the handover");
     } else if (status.getMove().getMoveId() != move.getMoveId()
         || !List.of(phases).contains(status.getPhase())) {
       throw ErrorCode.CONFLICT.error("group " + groupId + " has ended the move");
@@ -204,8 +218,13 @@ public final class MoveDriver {
 
   private Pace copied(MovePage page, boolean mayPause) {
     isCaughtUp = page.getCaughtUp();
+    hasCaughtUp |= isCaughtUp;
     if (page.getInitial() || isCaughtUp) {
       progressMs = ports.monotonicMs();
+      backlog = Long.MAX_VALUE;
+    } else if (page.getBacklog() < backlog - backlog / LEAST_GAIN_DIVISOR) {
+      progressMs = ports.monotonicMs();
+      backlog = page.getBacklog();
     } else if (isStalled()) {
       abortReason =
           "the shards change faster than they are copied; move fewer at a time, or lower the tenant's rate limit";

@@ -24,11 +24,13 @@ import io.quorate.storage.throttle.BackgroundThrottle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +87,14 @@ public final class MoveJobs {
     return repairs.isPending(view);
   }
 
+  /** The ids of the tenants whose moves are ready for their handover. */
+  public Set<Integer> readyToHandOver() {
+    return running.values().stream()
+        .filter(run -> run.isReadyToHandOver)
+        .map(run -> run.move.getTenantId())
+        .collect(Collectors.toSet());
+  }
+
   /** What the current moves have staged. Thread-safe. */
   public List<CopyProgress> progress() {
     return running.values().stream()
@@ -114,6 +124,7 @@ public final class MoveJobs {
     private final ShardMove move;
     private final Map<String, MovePhase> phases = new ConcurrentHashMap<>();
     private String lastError = "";
+    private volatile boolean isReadyToHandOver;
     private volatile MoveStatus staged = MoveStatus.getDefaultInstance();
 
     Run(Group meta, long jobId, ShardMove move) {
@@ -143,7 +154,9 @@ public final class MoveJobs {
       try {
         MoveDriver driver = new MoveDriver(this, move);
         for (Optional<JobRecord> job = job(); job.isPresent(); job = job()) {
-          TimeUnit.MILLISECONDS.sleep(step(driver, job.get()));
+          long waitMs = step(driver, job.get());
+          isReadyToHandOver = driver.isReadyToHandOver();
+          TimeUnit.MILLISECONDS.sleep(waitMs);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

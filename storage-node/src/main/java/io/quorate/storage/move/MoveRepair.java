@@ -11,6 +11,8 @@ import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +34,14 @@ record MoveRepair(
     TenantDirectory tenants, Map<String, ShardInventory> inventories, Set<String> ledGroups) {
   /** Shards that a group has listed, within one of the catalog's routes. */
   private record Overlap(String groupId, ShardInventory.Owned listed, ShardRangeRecord route) {
+    /** All shards of a route, as if its group had listed them. */
+    static Overlap of(ShardRangeRecord route) {
+      return new Overlap(
+          route.getGroupId(),
+          ShardInventory.Owned.newBuilder().setLastShard(route.getLastShard()).build(),
+          route);
+    }
+
     int first() {
       return Math.max(listed.getFirstShard(), route.getFirstShard());
     }
@@ -96,33 +107,60 @@ record MoveRepair(
             .filter(one -> !one.listed().getReleased())
             .map(one -> one.claim(one.listed().getEpoch()))
             .toList();
+    Set<ShardRangeRecord> lost = lostMoves();
     if (claims.isEmpty()) {
       claims =
           overlaps()
-              .filter(this::isOnlyCopy)
+              .filter(one -> isOnlyCopy(one, lost))
+              // Of several claims with one epoch, the first counts.
+              .sorted(Comparator.comparingLong(one -> -one.listed().getEpoch()))
               .map(one -> one.claim(one.route().getEpoch() + 1))
               .toList();
     }
     if (!claims.isEmpty() || !missing().isEmpty()) {
       return claims;
     }
-    // The source has released these shards, and the target has lost their adoption.
-    return newer.stream()
-        .filter(Overlap::isRouted)
-        .map(
-            one ->
-                new Overlap(stagingGroup(one).orElse(one.groupId()), one.listed(), one.route())
-                    .claim(one.listed().getEpoch() + 1))
+    return Stream.concat(
+            // The source has released these shards, and the target has lost their adoption.
+            newer.stream()
+                .filter(Overlap::isRouted)
+                .map(
+                    one ->
+                        new Overlap(
+                                stagingGroup(one).orElse(one.groupId()), one.listed(), one.route())
+                            .claim(one.listed().getEpoch() + 1)),
+            // No copy of these is left, so their group starts them empty.
+            lost.stream().map(route -> Overlap.of(route).claim(route.getEpoch() + 1)))
         .toList();
   }
 
-  /** Whether a source still has shards of which their new owner has lost a part. */
-  private boolean isOnlyCopy(Overlap one) {
+  /** The routes whose groups have lost the whole move that brought them the shards. */
+  private Set<ShardRangeRecord> lostMoves() {
+    Set<ShardRangeRecord> known =
+        overlaps()
+            .filter(one -> one.isRouted() && (one.isNewer() || !one.listed().getReleased()))
+            .map(Overlap::route)
+            .collect(Collectors.toSet());
+    return tenants.view().getRoutesList().stream()
+        .filter(route -> MoveWorks.needsCopy(route) && !known.contains(route))
+        .filter(route -> inventories.containsKey(route.getGroupId()))
+        .filter(route -> staging(route.getGroupId(), Overlap.of(route)).findAny().isEmpty())
+        .filter(
+            route ->
+                tenants.view().getJobsList().stream()
+                    .noneMatch(job -> job.getMove().getDecision().getEpoch() == route.getEpoch()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether a source still has shards of which their new owner has lost all or a part. */
+  private boolean isOnlyCopy(Overlap one, Set<ShardRangeRecord> lost) {
     return !one.listed().getReleased()
         && !one.isRouted()
-        && staging(one.route().getGroupId(), one)
-            .anyMatch(
-                status -> isOrphan(status) && status.getPhase() != MovePhase.MOVE_PHASE_SEALED);
+        && (lost.contains(one.route())
+            || staging(one.route().getGroupId(), one)
+                .anyMatch(
+                    status ->
+                        isOrphan(status) && status.getPhase() != MovePhase.MOVE_PHASE_SEALED));
   }
 
   private Optional<String> stagingGroup(Overlap shards) {
@@ -210,7 +248,20 @@ record MoveRepair(
         || (hasLeft && sides.stream().anyMatch(MoveRepair::isStaging))) {
       return Optional.empty();
     }
-    return Optional.of(command.setResolveTarget(decision(isStaging(status) ? own : List.of())));
+    MoveDecision.Builder decision = decision(isStaging(status) ? own : List.of());
+    if (status.getPhase() == MovePhase.MOVE_PHASE_FROZEN) {
+      // The target may have served the shards before its recovery, and the status doesn't name it.
+      decision.setRevisionFloor(highestFloor());
+    }
+    return Optional.of(command.setResolveTarget(decision));
+  }
+
+  private long highestFloor() {
+    return tenants.view().getGroupsList().stream()
+        .filter(group -> !group.getGroupId().equals(CatalogKeys.GROUP))
+        .mapToLong(Memberships::revisionFloor)
+        .max()
+        .orElse(0);
   }
 
   /** A commit at the oldest epoch of some routes; an abort if there are none. */

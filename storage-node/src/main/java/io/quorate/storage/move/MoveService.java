@@ -54,10 +54,12 @@ public record MoveService(Groups groups) implements Service {
           group
               .propose(new Command.Move(call.getCommand()))
               .thenApply(
-                  result ->
-                      reply
-                          .setStatus(withHistoryId(group, ((CommandResult.Moved) result).status()))
-                          .build());
+                  result -> {
+                    try (StateView view = group.machine().view()) {
+                      MoveStatus status = ((CommandResult.Moved) result).status();
+                      return reply.setStatus(withHistoryId(view, status)).build();
+                    }
+                  });
       case EXPORT ->
           group.readState(
               view ->
@@ -73,18 +75,17 @@ public record MoveService(Groups groups) implements Service {
   }
 
   /** A restore needs the points at which the groups' archives join. */
-  private static MoveStatus withHistoryId(Group group, MoveStatus status) {
+  static MoveStatus withHistoryId(StateView view, MoveStatus status) {
     if (status.getPhase() != MovePhase.MOVE_PHASE_FROZEN
         && status.getPhase() != MovePhase.MOVE_PHASE_SEALED) {
       return status;
     }
-    try (StateView view = group.machine().view()) {
+    try {
       return status.toBuilder()
           .setHistoryId(TimeMark.historyIdAt(view, status.getRevision()))
           .build();
     } catch (RevisionException e) {
-      throw ErrorCode.CONFLICT.error(
-          "group " + group.groupId() + " was recovered during the handover", e);
+      return status.toBuilder().setHistoryLost(true).build();
     }
   }
 }

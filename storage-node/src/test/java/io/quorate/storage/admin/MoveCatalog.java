@@ -70,6 +70,13 @@ public final class MoveCatalog {
                     .setMove(event.setMoveId(job.getMove().getCurrent().getMoveId()))));
   }
 
+  /** Does what the recovery of a group does to its record. */
+  public void setFloor(String groupId, long floor) {
+    records.put(
+        CatalogKeys.group(groupId),
+        GroupRecord.newBuilder().setGroupId(groupId).setRevisionFloor(floor).build());
+  }
+
   /** Does what follows a loss of the catalog's history. */
   public void recover() {
     change(

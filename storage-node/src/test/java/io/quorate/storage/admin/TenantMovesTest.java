@@ -87,6 +87,34 @@ final class TenantMovesTest {
     assertThat(catalog.view().getJobsList()).isEmpty();
   }
 
+  private JobRecord remove(String groupId) {
+    return catalog.change(
+        CatalogChange.newBuilder()
+            .setRemoveGroup(RemoveGroupRequest.newBuilder().setGroupId(groupId)));
+  }
+
+  @Test
+  void aTenantWhoseOnlyDedicatedGroupIsRemovedGetsAnEmptyOne() {
+    catalog.records.put(
+        CatalogKeys.tenant("acme"), tenant().toBuilder().addAllowedGroups("g1").build());
+    clean(commit(remove("g1")));
+    assertThat(tenant().getAllowedGroupsList()).containsExactly("g2").isEqualTo(groups());
+  }
+
+  @Test
+  void theAuditLogHasEachHandoverAndTheJobsResult() {
+    clean(cancel(catalog.begin("g2", 0, 3)));
+    clean(commit(remove("g1")));
+    assertThat(catalog.records.audit())
+        .extracting(line -> line.getAction() + " " + line.getTenant() + " " + line.getResult())
+        .containsExactly(
+            "tenant.move acme ok",
+            "job.cancel  ok",
+            "job.end  cancelled",
+            "group.remove  ok",
+            "job.advance acme ok");
+  }
+
   @Test
   void dedicatedGroupsFollowTheShards() {
     catalog.records.put(
@@ -100,16 +128,13 @@ final class TenantMovesTest {
   @ParameterizedTest
   @ValueSource(longs = {9, RevisionLimits.SHORT})
   void aTenantKeepsTheFloorOfARemovedGroup(long floor) {
-    catalog.records.put(
-        CatalogKeys.group("g1"),
-        GroupRecord.newBuilder().setGroupId("g1").setRevisionFloor(floor).build());
-    JobRecord job =
-        clean(
-            commit(
-                catalog.change(
-                    CatalogChange.newBuilder()
-                        .setRemoveGroup(RemoveGroupRequest.newBuilder().setGroupId("g1")))));
-    assertThat(catalog.advance(job, MoveEvent.newBuilder().setRemoveGroup(true)).getResult())
+    catalog.setFloor("g1", floor);
+    JobRecord job = clean(commit(remove("g1")));
+    assertThat(
+            catalog
+                .advance(
+                    job, MoveEvent.newBuilder().setRemoveGroup(MoveDecision.getDefaultInstance()))
+                .getResult())
         .isEqualTo("ok");
     GroupRecord target = catalog.view().getGroups(0);
     assertThat(groups()).containsExactly(target.getGroupId()).containsExactly("g2");

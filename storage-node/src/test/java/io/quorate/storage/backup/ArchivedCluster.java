@@ -1,6 +1,7 @@
 package io.quorate.storage.backup;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
@@ -35,6 +36,7 @@ final class ArchivedCluster implements AutoCloseable {
   private final Map<String, ArchiveWriter> writers = new TreeMap<>();
   private Cut lastCut = Cut.getDefaultInstance();
   private long lastCutUntilMs;
+  private long removalRevision;
 
   ArchivedCluster(Path directory, BackupStore store, long startMs) {
     this.store = store;
@@ -113,6 +115,7 @@ final class ArchivedCluster implements AutoCloseable {
     lastCut = cut();
     byte[] record =
         CutRecord.newBuilder()
+            .setLastMoveRevision(removalRevision)
             .setCut(lastCut)
             .setPreviousUntilMs(lastCutUntilMs)
             .build()
@@ -126,11 +129,25 @@ final class ArchivedCluster implements AutoCloseable {
   }
 
   private Cut cut() {
-    return Cut.newBuilder()
-        .setAtMs(nowMs)
-        .putGroups("g1", point("g1"))
-        .putGroups("g2", point("g2"))
-        .build();
+    Cut.Builder cut = Cut.newBuilder().setAtMs(nowMs).putGroups("g1", point("g1"));
+    return (removalRevision == 0 ? cut.putGroups("g2", point("g2")) : cut).build();
+  }
+
+  /** Records that g2 is removed. Later cuts lack it. */
+  void removeSecondGroup() {
+    HistoryPoint end = writer("g2").archived().orElseThrow();
+    ArchivedMove.Builder removal = ArchivedMove.newBuilder().setAtMs(nowMs);
+    removal.getMoveBuilder().setSource("g2");
+    removal
+        .getDecisionBuilder()
+        .setSourceRevision(end.getRevision())
+        .setSourceHistoryId(end.getHistoryId());
+    byte[] key = CatalogKeys.bytes(CatalogKeys.LAST_MOVE);
+    propose(
+        META,
+        new Command.CatalogUpdate(
+            List.of(), List.of(new Command.Mutation(key, false, removal.build().toByteArray()))));
+    removalRevision = group(META).readOwnLocally(keys -> keys.get(key).orElseThrow().modRevision());
   }
 
   HistoryPoint point(String groupId) {

@@ -144,6 +144,23 @@ class PointInTimeTest {
     assertThat(search.isArchived(START + 1_501, 0)).isFalse();
   }
 
+  /** Such a group still has the last changes of the tenants that were purged in it. */
+  @Test
+  void aClusterRestoreReadsARemovedGroupToTheEndOfItsArchive() throws IOException {
+    cluster.put("g2", "last");
+    cluster.archive();
+    cluster.removeSecondGroup();
+    cluster.put("g1", "later");
+    cluster.archive();
+    Cut cut = new PointInTime(store, backup, ownHistory, () -> false).find(LATEST, 0, true).cut();
+    List<byte[]> values = new ArrayList<>();
+    new ArchiveReplay(store, backup)
+        .forEach(cut, () -> false, row -> values.add(row.versions().get(0).value()));
+    assertThat(values)
+        .map(value -> new String(value, StandardCharsets.UTF_8))
+        .containsExactly("later", "last");
+  }
+
   @Test
   void withoutAnArchiveNothingIsLaterThanTheBackup() {
     assertRefused(LATEST, "nothing after this backup");

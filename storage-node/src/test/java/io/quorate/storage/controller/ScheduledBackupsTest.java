@@ -8,11 +8,13 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.health.NodeStates;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Which of the due backups starts beside those that run. */
 final class ScheduledBackupsTest {
   private final CatalogView.Builder view = CatalogView.newBuilder();
+  private Set<Integer> handingOver = Set.of();
 
   private TenantRecord due(String name, int shards) {
     int turn = view.getTenantsCount() + 1;
@@ -30,7 +32,7 @@ final class ScheduledBackupsTest {
 
   private Optional<String> next(int parallel) {
     return JobSteps.nextBackup(
-            TenantDirectory.of(view.build()), new NodeStates(), parallel, 1_000, 0)
+            TenantDirectory.of(view.build()), new NodeStates(), handingOver, parallel, 1_000, 0)
         .map(change -> change.getCreateBackup().getTenant());
   }
 
@@ -55,5 +57,14 @@ final class ScheduledBackupsTest {
     running(due("system", 0));
     due("a", 1);
     assertThat(next(4)).isEmpty();
+  }
+
+  @Test
+  void aHandoverComesBeforeTheNextBackupOfItsTenantOrOfTheCluster() {
+    due("system", 0);
+    handingOver = Set.of(due("a", 1).getTenantId());
+    assertThat(next(4)).isEmpty();
+    due("b", 1);
+    assertThat(next(4)).contains("b");
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.MoveCommand;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
@@ -34,6 +35,7 @@ final class TenantRetentionTest {
 
   private GroupFixture fixture;
   private Housekeeping housekeeping;
+  private long nowMs;
   private HistoryReport report = HistoryReport.EMPTY;
   private Optional<CatalogView> catalog =
       Optional.of(
@@ -52,7 +54,7 @@ final class TenantRetentionTest {
             new Housekeeping.Settings(1_000, 600_000, 5, 10_000, 30_000),
             new Housekeeping.Host(() -> catalog, new HistoryBudget(() -> 0), last -> report = last),
             tenantId -> 0,
-            () -> 0);
+            () -> nowMs);
   }
 
   @AfterEach
@@ -114,6 +116,20 @@ final class TenantRetentionTest {
         .contains(
             HistoryReport.measure(fixture.group, BUSY).orElseThrow(),
             HistoryReport.measure(fixture.group, QUIET).orElseThrow());
+  }
+
+  @Test
+  void aLongMoveOfAnotherTenantDoesNotSuspendTheLimit() {
+    MoveCommand.Builder export = MoveCommand.newBuilder().setBeginExport(true);
+    export.getMoveBuilder().setMoveId(EPOCH + 1).setTenantId(QUIET);
+    fixture.propose(new Command.Move(export.build()));
+    long last = 0;
+    for (int window = 0; window < 5; window++) {
+      last = write(BUSY, 2, 3_000);
+      tick();
+      nowMs += 600_000;
+    }
+    assertThat(compactRevision(BUSY)).isGreaterThan(last - 6);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -60,6 +61,42 @@ final class HandoverTest {
               assertThat(copy.version().expiresAtMs()).isEqualTo(560_001);
               assertThat(copy.version().value()).isEqualTo(large);
             });
+  }
+
+  /** Starts the copy, which sends two changes in five seconds, 150 changes behind. */
+  private void catchUp(int writesPerStep) {
+    cluster.runUntil(() -> cluster.isIn("g2", MovePhase.MOVE_PHASE_IMPORTING));
+    IntStream.range(0, 150).forEach(key -> cluster.put("g1", key, new byte[1], MINUTE));
+    cluster.runUntil(
+        () -> {
+          cluster.nowMs += 5_000;
+          IntStream.range(0, writesPerStep)
+              .forEach(key -> cluster.put("g1", key, new byte[1], MINUTE));
+          return !cluster.events.isEmpty();
+        });
+  }
+
+  @Test
+  void aMoveThatCatchesUpSlowlyContinues() {
+    catchUp(0);
+    assertThat(cluster.events.get(0).hasCommit()).isTrue();
+  }
+
+  @Test
+  void aMoveThatFallsBehindIsAborted() {
+    catchUp(3);
+    assertThat(cluster.events.get(0).getAbort()).contains("change faster than they are copied");
+  }
+
+  @Test
+  void aMoveThatWaitsForABackupIsReadyUntilItsHandover() {
+    MoveDriver driver = new MoveDriver(cluster, cluster.job.getMove().getCurrent());
+    assertThat(driver.isReadyToHandOver()).isFalse();
+    IntStream.range(0, 10).forEach(step -> driver.step(cluster.job.getMove(), false));
+    assertThat(driver.isReadyToHandOver()).isTrue();
+    IntStream.range(0, 3).forEach(step -> driver.step(cluster.job.getMove(), true));
+    assertThat(cluster.events).singleElement().matches(MoveEvent::hasCommit);
+    assertThat(driver.isReadyToHandOver()).isFalse();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MovePage;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.key.KeyPrefix;
@@ -46,6 +47,7 @@ final class MoveFixture implements MoveDriver.Ports {
   JobRecord job = catalog.begin("g2", 0, 3);
   int pageRows = 2;
   int largestPage;
+  long nowMs;
 
   /** What the catalog and the groups have stored of the move, in order. */
   final List<MoveEvent> events = new ArrayList<>();
@@ -128,11 +130,11 @@ final class MoveFixture implements MoveDriver.Ports {
     MachineFixture group = groups.get(call.getGroupId());
     if (call.hasCommand()) {
       commands.add(call);
-      return MoveReply.newBuilder()
-          .setStatus(
-              ((CommandResult.Moved) group.apply(new Command.Move(call.getCommand())).get(0))
-                  .status())
-          .build();
+      MoveStatus status =
+          ((CommandResult.Moved) group.apply(new Command.Move(call.getCommand())).get(0)).status();
+      try (StateView view = group.machine().view()) {
+        return MoveReply.newBuilder().setStatus(MoveService.withHistoryId(view, status)).build();
+      }
     }
     try (StateView view = group.machine().view()) {
       MovePage page = ShardExport.read(view, call.getExport(), group.stampMs, pageRows);
@@ -150,6 +152,6 @@ final class MoveFixture implements MoveDriver.Ports {
 
   @Override
   public long monotonicMs() {
-    return 0;
+    return nowMs;
   }
 }

@@ -8,8 +8,11 @@ import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.command.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A recovery can set the catalog, the source and the target back independently. */
 final class MoveRecoveryTest {
   private static final int KEYS = 3;
+  private static final long FLOOR = 1_000_000;
 
   @TempDir Path directory;
   private MoveFixture whole;
@@ -129,13 +133,62 @@ final class MoveRecoveryTest {
   @ValueSource(ints = {0, 1, 2})
   void aRecoveredCatalogFindsAnyWholeCopy(int events) throws IOException {
     for (int source = 0; source <= log("g1").size(); source++) {
-      for (int target = source <= frozen() ? 1 : sealed(); target <= log("g2").size(); target++) {
+      for (int target = source <= frozen() ? 0 : sealed(); target <= log("g2").size(); target++) {
         MoveFixture cluster = after(events, source, target);
         cluster.catalog.recover();
         repairAll(cluster);
         assertWhole(cluster, source + "/" + target);
       }
     }
+  }
+
+  @Test
+  void aSourceThatWasRecoveredTooGetsItsShardsBack() throws IOException {
+    MoveFixture cluster = after(1, frozen(), sealed() - 1);
+    cluster.groups.get("g1").apply(new Command.RaiseRevision(FLOOR));
+    cluster.finish();
+    assertWhole(cluster, "both recovered");
+  }
+
+  @Test
+  void aSourceThatIsRecoveredWhileFrozenMovesAgain() throws IOException {
+    MoveFixture cluster = after(0, frozen(), sealed());
+    cluster.groups.get("g1").apply(new Command.RaiseRevision(FLOOR));
+    cluster.finish();
+    assertThat(cluster.events.get(0).getAbort()).contains("g1 was recovered during the handover");
+    assertWhole(cluster, "source recovered");
+  }
+
+  /** The target may have served the shards before it lost them. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSourceThatGetsItsShardsBackIssuesNoRevisionTwice(boolean isCatalogRecovered)
+      throws IOException {
+    MoveFixture cluster = after(1, frozen(), sealed() - 1);
+    if (isCatalogRecovered) {
+      cluster.catalog.recover();
+    }
+    cluster.catalog.setFloor("g2", FLOOR);
+    if (isCatalogRecovered) {
+      repairAll(cluster);
+    } else {
+      cluster.runUntil(() -> owners(cluster).equals(List.of("g1")));
+    }
+    assertThat(cluster.put("g1", 0, new byte[1], Lifetime.FOREVER))
+        .isInstanceOfSatisfying(
+            Outcome.Written.class,
+            written -> assertThat(written.modRevision()).isGreaterThan(FLOOR));
+  }
+
+  @Test
+  void shardsWithoutAnyCopyAreAssignedOnlyWhenAllGroupsAreKnown() throws IOException {
+    MoveFixture cluster = after(2, log("g1").size(), 0);
+    assertThat(MoveWorks.needsCopy(cluster.catalog.view().getRoutes(0))).isTrue();
+    assertThat(repair(cluster, Set.of("g4")).claims()).isEmpty();
+    repairAll(cluster);
+    ShardRangeRecord route = cluster.catalog.view().getRoutes(0);
+    assertThat(route.getGroupId()).isEqualTo("g2");
+    assertThat(MoveWorks.needsCopy(route)).isFalse();
   }
 
   @Test

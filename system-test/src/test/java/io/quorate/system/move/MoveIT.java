@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.Admin;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.Page;
@@ -13,6 +14,7 @@ import io.quorate.client.ReadOptions;
 import io.quorate.client.ScanRequest;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchRequest;
+import io.quorate.client.admin.MemberRequests.AddMember;
 import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.proto.watch.Positions;
 import io.quorate.system.harness.AdminApi;
@@ -133,6 +135,17 @@ final class MoveIT {
                 .runInProcess("kv", "revert", "--prefix", "k", "--before", position, "--yes")
                 .err())
         .contains("can't reach back across a move");
+    try (KvApi http =
+        new KvApi(cluster.url(), new Session(cluster.url(), "history", "ann", PASSWORD))) {
+      JsonNode split =
+          http.send("GET", "/v1/watch?prefix=k&start_revision=" + etag, new byte[0]).json();
+      assertThat(split.required("detail").asText()).contains("in several groups");
+      assertThat(
+              events(
+                  WatchRequest.all().fromRevision(split.required("compact_revision").asLong() + 1),
+                  40))
+          .containsOnly("new");
+    }
 
     String inG3 = Positions.of(Map.of("g3", kv.get("k1").orElseThrow().modRevision())).text();
     assertThat(values(ScanRequest.all().withAsOf(inG3))).hasSize(40);
@@ -265,6 +278,41 @@ final class MoveIT {
     assertThat(cluster.awaitAgreement())
         .extracting(AdminApi.Group::groupId)
         .containsExactlyInAnyOrder("meta", "g1", "g2", "g3");
+  }
+
+  @Test
+  void aRevertThatCannotCrossAMoveNamesAWayThatCan() throws Exception {
+    create("undone");
+    putAll("kept");
+    String before = Positions.of(kv.page(ScanRequest.all(), 1, null).revisions()).text();
+    Cli ann = new Cli(cluster, new Session(cluster.url(), "undone", "ann", PASSWORD));
+    ann.runInProcess("kv", "delete", "--prefix", "k", "--yes").orFail();
+    moves.move("undone", "g2");
+    Path saved =
+        Files.writeString(
+            cluster.data().resolve("undone.jsonl"),
+            ann.runInProcess("kv", "scan", "--before", before, "-o", "jsonl").orFail().out());
+    ann.runInProcess("kv", "import", saved.toString()).orFail();
+    assertThat(values(ScanRequest.all())).hasSize(40).containsOnly("kept");
+  }
+
+  @Test
+  void aChangeThatIsRejectedWhileItIsPlannedIsAudited() throws Exception {
+    Admin admin = moves.staff().admin();
+    assertThatThrownBy(() -> moves.start("unknown", "g1", "0"))
+        .hasMessageContaining("no such tenant");
+    assertThatThrownBy(() -> admin.call(new AddMember("g1", "n9", false, false, null, null)))
+        .hasMessageContaining("n9");
+    Await.untilTrue(
+        "both are in the audit log",
+        () ->
+            admin.audit().page(Map.of("limit", "1000")).items().stream()
+                .map(line -> line.action() + " " + line.target() + " " + line.result())
+                .toList()
+                .containsAll(
+                    List.of(
+                        "tenant.move tenant/unknown not_found",
+                        "member.add group/g1 node_not_found")));
   }
 
   @ParameterizedTest

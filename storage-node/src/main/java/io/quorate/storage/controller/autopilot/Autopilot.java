@@ -168,7 +168,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
                           "%s; shards move when the cluster has been stable for another %s",
                           verdict.reason(), rounded(balanceAfterMs - observed.getStableMs())))
           .orElseGet(
-              () -> waiting("no move would spread the replicas better%s", obstacles(layout)));
+              () -> waiting("no move would spread replicas or shards better%s", obstacles(layout)));
     }
     if (observed.getStableMs() < balanceAfterMs) {
       return waiting(
@@ -183,7 +183,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   }
 
   /** Says which nodes and groups were left out, so that an empty node is no riddle. */
-  private static String obstacles(ReplicaLayout layout) {
+  private String obstacles(ReplicaLayout layout) {
     Stream<String> nodes =
         layout.hosts.values().stream()
             .flatMap(host -> obstacle(host).map(text -> host.id() + " " + text).stream());
@@ -191,7 +191,16 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         layout.groups.stream()
             .filter(group -> !group.isHealthy())
             .map(group -> group.id() + " has a member that is behind");
-    return Stream.concat(nodes, groups).limit(5).map("; "::concat).collect(Collectors.joining());
+    Stream<String> full =
+        layout.groups.stream()
+            .filter(group -> capacity.isExceededBy(group.observed()))
+            .map(
+                group ->
+                    group.id() + " has too much data or load, but none of its shards can move now");
+    return Stream.concat(full, Stream.concat(nodes, groups))
+        .limit(5)
+        .map("; "::concat)
+        .collect(Collectors.joining());
   }
 
   private static Optional<String> obstacle(Host host) {

@@ -119,6 +119,13 @@ public final class NodeBackups {
         .addAllRevertSteps(reverts.results(report.getGroupId()))
         .setArchiveBehind(archiver.isBehind(report.getGroupId()))
         .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
+    archiver
+        .archived(report.getGroupId())
+        .ifPresent(
+            end ->
+                report
+                    .setArchivedRevision(end.getRevision())
+                    .setArchivedHistoryId(end.getHistoryId()));
   }
 
   /** Adds findings and the progress of running steps to the node's status. */

@@ -12,6 +12,7 @@ import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.controller.JobSteps;
 import io.quorate.storage.health.NodeStates;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -86,17 +87,20 @@ class BackupFindingsTest {
   @Test
   void aGapCausesABackupAlsoUnderTheNextLeaders() {
     schedule("acme", 3, "g1").setNextAtMs(NOW + MINUTE).setLastAtMs(NOW - 5 * MINUTE);
-    assertThat(JobSteps.nextBackup(TenantDirectory.of(view.build()), leading("g1", 0), 1, NOW, 0))
+    assertThat(
+            JobSteps.nextBackup(
+                TenantDirectory.of(view.build()), leading("g1", 0), Set.of(), 1, NOW, 0))
         .isEmpty();
     long recordedMs =
         JobSteps.nextBackup(
-                TenantDirectory.of(view.build()), leading("g1", NOW - MINUTE), 1, NOW, 0)
+                TenantDirectory.of(view.build()), leading("g1", NOW - MINUTE), Set.of(), 1, NOW, 0)
             .orElseThrow()
             .getRecordArchiveGap()
             .getAtMs();
     view.getClusterBuilder().getBackupStoreBuilder().setArchiveGapAtMs(recordedMs);
     assertThat(
-            JobSteps.nextBackup(TenantDirectory.of(view.build()), leading("g1", 0), 1, NOW, 0)
+            JobSteps.nextBackup(
+                    TenantDirectory.of(view.build()), leading("g1", 0), Set.of(), 1, NOW, 0)
                 .orElseThrow()
                 .getCreateBackup()
                 .getTenant())
@@ -108,7 +112,8 @@ class BackupFindingsTest {
     schedule("stuck", 3, "g2").setLastAtMs(1);
     schedule("acme", 4, "g1").setLastAtMs(2);
     assertThat(
-            JobSteps.nextBackup(TenantDirectory.of(view.build()), leading("g1", 0), 1, NOW, 0)
+            JobSteps.nextBackup(
+                    TenantDirectory.of(view.build()), leading("g1", 0), Set.of(), 1, NOW, 0)
                 .orElseThrow()
                 .getCreateBackup()
                 .getTenant())
