@@ -1,8 +1,8 @@
 package io.quorate.gateway.batch;
 
-import io.netty.buffer.Unpooled;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Entry;
@@ -10,7 +10,6 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -116,12 +115,12 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   static Buffer encode(String groupId, boolean stale, List<ReadOperation> reads, int bytes) {
     ByteWriter out = new ByteWriter(bytes);
     ReadFrames.writeRequest(new ReadFrames.Request(groupId, stale, reads), out);
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(out.array(), 0, out.size()));
+    return CallFrames.message(out);
   }
 
   @Override
   public Reply<ReadResult> decode(Buffer frame) {
-    return ReadFrames.readReply(frame.getBytes());
+    return ReadFrames.readReply(CallFrames.reader(frame));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.quorate.gateway.batch;
 
-import io.netty.buffer.Unpooled;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.op.Limits;
@@ -10,7 +10,6 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
     for (PendingOperation<Operation, Outcome> pending : operations) {
       out.sized(pending.bytes, operation -> OperationCodec.write(pending.operation, operation));
     }
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(out.array(), 0, out.size()));
+    return CallFrames.message(out);
   }
 
   @Override

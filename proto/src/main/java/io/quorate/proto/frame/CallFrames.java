@@ -3,6 +3,7 @@ package io.quorate.proto.frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -47,6 +48,11 @@ public final class CallFrames {
         .put((byte) kind)
         .putLong(call)
         .array();
+  }
+
+  /** The written bytes as a message, without a copy. The writer must not be used again. */
+  public static Buffer message(ByteWriter written) {
+    return BufferInternal.buffer(Unpooled.wrappedBuffer(written.array(), 0, written.size()));
   }
 
   /** Reads a message in place. */

@@ -113,6 +113,10 @@ public final class ReadFrames {
   }
 
   public static Reply<ReadResult> readReply(byte[] frame) {
+    return readReply(new ByteReader(frame));
+  }
+
+  public static Reply<ReadResult> readReply(ByteReader frame) {
     return WriteFrames.readReply(frame, "results", ReadFrames::readResult);
   }
 

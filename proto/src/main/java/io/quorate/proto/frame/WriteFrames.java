@@ -61,7 +61,7 @@ public final class WriteFrames {
   }
 
   public static Reply<Outcome> readReply(byte[] frame) {
-    return readReply(frame, "outcomes", Outcomes::read);
+    return readReply(new ByteReader(frame), "outcomes", Outcomes::read);
   }
 
   static void version(ByteReader in) {
@@ -83,8 +83,7 @@ public final class WriteFrames {
     }
   }
 
-  static <T> Reply<T> readReply(byte[] frame, String what, Function<ByteReader, T> result) {
-    ByteReader in = new ByteReader(frame);
+  static <T> Reply<T> readReply(ByteReader in, String what, Function<ByteReader, T> result) {
     version(in);
     int error = in.u8();
     Reply<T> reply =

@@ -73,7 +73,7 @@ public final class DataService implements Service {
             handler.handle(
                 CallFrames.reader(message),
                 call.hasHeader(DataFrame.TIMES_HEADER),
-                reply -> call.reply(Buffer.buffer(reply.toByteArray()))));
+                reply -> call.reply(CallFrames.message(reply))));
   }
 
   private void write(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
