@@ -78,16 +78,18 @@ record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>
             read.tenantId(), read.shard(), layout.epoch(), adoptedAt, true, read.key());
     return send.apply(layout.groups().get(0).group(), atHandover)
         .compose(
-            probe ->
-                isRejection(probe)
-                    ? Future.succeededFuture(probe)
-                    : readAt(layout.previous(), read, adoptedAt))
-        .map(
-            result -> {
-              if (result instanceof ReadResult.VersionPage earlier) {
-                return joined(own, earlier, read.limit());
+            probe -> {
+              if (isRejection(probe)) {
+                // The caller retries what the current owner has rejected for another reason.
+                boolean isEnd = isCompacted(probe) || !layout.isCurrent();
+                return Future.succeededFuture(isEnd ? alone : probe);
               }
-              return isCompacted(result) ? alone : result;
+              return readAt(layout.previous(), read, adoptedAt)
+                  .map(
+                      result ->
+                          result instanceof ReadResult.VersionPage earlier
+                              ? joined(own, earlier, read.limit())
+                              : alone);
             });
   }
 

@@ -9,14 +9,11 @@ import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.IntBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,22 +33,11 @@ final class HistoryReads {
   /** Limit on the bytes of keys and values in one response. */
   static final int PAGE_BYTES = 64 << 10;
 
-  /** Far below a tenant's limit of operations, so that its other requests are still admitted. */
-  private static final int MAX_SENT_PER_TENANT = 256;
-
   private final Dispatcher dispatcher;
   private final long timeoutNanos;
   private final Map<Source, NavigableMap<Long, List<Waiter>>> inFlight = new HashMap<>();
 
-  private final Map<Integer, TenantReads> byTenant = new HashMap<>();
-
-  /**
-   * A tenant's reads. The queue is bounded by its watches, each of which has one read per group.
-   */
-  private static final class TenantReads {
-    int sent;
-    final Deque<Runnable> queued = new ArrayDeque<>(0);
-  }
+  private final ReadSlots slots;
 
   /** Changes of the same keys in the same shards of a group. */
   private record Source(WatchedKeys keys, String groupId, IntBuffer shards, long epoch) {}
@@ -111,6 +97,7 @@ final class HistoryReads {
   HistoryReads(Dispatcher dispatcher, long timeoutNanos) {
     this.dispatcher = dispatcher;
     this.timeoutNanos = timeoutNanos;
+    this.slots = new ReadSlots(dispatcher.timer(), timeoutNanos);
   }
 
   /** Reads the changes after a position; the response may start earlier. */
@@ -140,46 +127,21 @@ final class HistoryReads {
     List<Waiter> waiters = new ArrayList<>(List.of(first));
     inFlight.computeIfAbsent(source, none -> new TreeMap<>()).put(after, waiters);
     GroupShards route = first.route();
-    int tenantId = source.keys().tenantId();
-    long deadlineNanos = dispatcher.timer().nanoTime() + timeoutNanos;
-    admit(
-        tenantId,
-        () ->
-            dispatcher
-                .changes(
+    slots
+        .run(
+            source.keys().tenantId(),
+            source.groupId(),
+            () ->
+                dispatcher.changes(
                     route.group(),
                     source.keys().after(after, route.shards(), source.epoch(), PAGE_BYTES, 0),
-                    deadlineNanos)
-                .onComplete(
-                    (result, failure) -> {
-                      release(tenantId);
-                      remove(source, after);
-                      complete(
-                          source,
-                          waiters,
-                          result == null ? null : new Response(after, result),
-                          failure);
-                    }));
-  }
-
-  private void admit(int tenantId, Runnable read) {
-    TenantReads reads = byTenant.computeIfAbsent(tenantId, none -> new TenantReads());
-    if (reads.sent < MAX_SENT_PER_TENANT) {
-      reads.sent++;
-      read.run();
-    } else {
-      reads.queued.add(read);
-    }
-  }
-
-  private void release(int tenantId) {
-    TenantReads reads = Objects.requireNonNull(byTenant.get(tenantId));
-    if (!reads.queued.isEmpty()) {
-      // Reads that are rejected at once would otherwise nest as deeply as the queue is long.
-      dispatcher.timer().soon(reads.queued.remove());
-    } else if (--reads.sent == 0) {
-      byTenant.remove(tenantId);
-    }
+                    dispatcher.timer().nanoTime() + timeoutNanos))
+        .onComplete(
+            (result, failure) -> {
+              remove(source, after);
+              complete(
+                  source, waiters, result == null ? null : new Response(after, result), failure);
+            });
   }
 
   private void remove(Source source, long after) {

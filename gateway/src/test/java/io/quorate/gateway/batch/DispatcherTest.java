@@ -479,6 +479,7 @@ final class DispatcherTest {
       }
     }
     assertThat(written).filteredOn(bytes -> bytes > 0).containsExactly(1, 2, 3);
+    assertThat(valueBytes(nodes.last())).as("the writes that waited").containsExactly(2, 3);
     assertThat(batch.result()).allMatch(Outcome.Written.class::isInstance);
   }
 
@@ -492,6 +493,19 @@ final class DispatcherTest {
             loop.nanoTime() + SECOND_NANOS);
     loop.run();
     assertThat(valueBytes(nodes.last())).containsExactly(1, 2, 3);
+  }
+
+  /** The group may reject the older epoch and accept the newer one. */
+  @Test
+  void aWriteDoesNotShareTheFrameOfAPredecessorWithAnotherEpoch() {
+    Future<Outcome> first = put(dispatcher, "k", 1);
+    routing.table = table("g1", 2);
+    dispatcher.write(
+        WriteOrigin.of(2).after(first),
+        (KeyOperation.Write) write("k", 2),
+        loop.nanoTime() + SECOND_NANOS);
+    loop.run();
+    assertThat(valueBytes(nodes.last())).containsExactly(1);
   }
 
   @Test

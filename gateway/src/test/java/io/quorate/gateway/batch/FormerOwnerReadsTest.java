@@ -28,9 +28,14 @@ final class FormerOwnerReadsTest {
    * @param atHandover the owner's result for revision 200
    */
   private static ReadResult history(ReadResult ofOwner, ReadResult atHandover) {
+    return history(ofOwner, atHandover, versions(10));
+  }
+
+  private static ReadResult history(
+      ReadResult ofOwner, ReadResult atHandover, ReadResult ofFormer) {
     return new FormerOwnerReads(
             (group, read) ->
-                Future.succeededFuture(group.groupId().equals("g1") ? versions(10) : atHandover))
+                Future.succeededFuture(group.groupId().equals("g1") ? ofFormer : atHandover))
         .complete(
             new MovedRoutes().move(0, 1, "g1", "g2", 200).tenant().layout(0),
             new ReadOperation.Versions(TENANT, 0, 2, 0, 10, KEY),
@@ -59,5 +64,12 @@ final class FormerOwnerReadsTest {
   void anotherRejectionDoesNotShortenTheHistory() {
     ReadResult paused = new ReadResult.Refused(ErrorCode.STALE_EPOCH, "");
     assertThat(history(versions(220), paused)).isEqualTo(paused);
+  }
+
+  @Test
+  void theHistoryEndsAtAFormerOwnerThatARecoveryHasSetBack() {
+    ReadResult unknownShard = new ReadResult.Refused(ErrorCode.STALE_EPOCH, "");
+    assertThat(history(versions(220), new ReadResult.Absent(200), unknownShard))
+        .isEqualTo(versions(220));
   }
 }

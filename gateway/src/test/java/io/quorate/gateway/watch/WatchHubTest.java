@@ -431,6 +431,14 @@ final class WatchHubTest {
     }
     assertThat(wide.get(2, new byte[1], 0, false, false, loop.nanoTime(), () -> false).failed())
         .isFalse();
+    WatchCursor elsewhere =
+        WatchCursor.of(ALL.layout(Table.of("g2")), new WatchStart.Resume("g2:5"));
+    loop.run();
+    groups.isSlow = false;
+    Future<HistoryReads.Response> ofAnotherGroup = history.read(ALL, elsewhere, 0);
+    loop.run();
+    assertThat(ofAnotherGroup.succeeded()).isTrue();
+    groups.isSlow = true;
     do {
       loop.advance(20);
     } while (groups.answer() > 0);
