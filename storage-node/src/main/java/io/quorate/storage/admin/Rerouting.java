@@ -3,7 +3,6 @@ package io.quorate.storage.admin;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -79,12 +78,12 @@ final class Rerouting {
   }
 
   /** Records that a move has given its target long revisions, so that later plans know it. */
-  static void carryLongFloor(ShardMove move, CatalogTransaction catalog) {
-    GroupRecord source = group(move.getSource(), catalog);
-    GroupRecord target = group(move.getTarget(), catalog);
+  static void carryLongFloor(String sourceId, String targetId, CatalogTransaction catalog) {
+    GroupRecord source = group(sourceId, catalog);
+    GroupRecord target = group(targetId, catalog);
     if (MoveWorks.lengthensRevisions(source, target)) {
       catalog.put(
-          CatalogKeys.group(move.getTarget()),
+          CatalogKeys.group(targetId),
           target.toBuilder().setRevisionFloor(source.getRevisionFloor()).build());
     }
   }

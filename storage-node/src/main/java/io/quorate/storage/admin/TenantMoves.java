@@ -200,6 +200,7 @@ final class TenantMoves {
             .setTargetRevision(undone.getSourceRevision())
             .setAtMs(catalog.nowMs())
             .build();
+    Rerouting.carryLongFloor(move.getTarget(), move.getSource(), catalog);
     tenantOf(move, catalog)
         .ifPresent(
             tenant ->
@@ -229,7 +230,7 @@ final class TenantMoves {
       return;
     }
     long epoch = CatalogNumbers.nextEpoch(catalog);
-    Rerouting.carryLongFloor(move, catalog);
+    Rerouting.carryLongFloor(move.getSource(), move.getTarget(), catalog);
     Rerouting.apply(
         tenant.get(),
         move.getFirstShard(),

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,9 @@ public final class ShardAssigner {
 
   /** Whether a replica has applied the assignments of all shards routed to its group. */
   public static boolean ownsItsShards(Group group, CatalogView view) {
-    return missing(group, view.getRoutesList()).isEmpty();
+    Ownership ownership = ownership(group);
+    return missing(group, ownership, view.getRoutesList()).stream()
+        .allMatch(route -> isHidden(ownership, route));
   }
 
   void tick(Group group, CatalogView view) {
@@ -56,7 +59,9 @@ public final class ShardAssigner {
       return;
     }
     Owned wanted = new Owned(group.replica().status().term(), view.getRoutesList());
-    List<ShardRangeRecord> missing = missing(group, unchecked(owned.get(group.groupId()), wanted));
+    Ownership ownership = ownership(group);
+    List<ShardRangeRecord> missing =
+        missing(group, ownership, unchecked(owned.get(group.groupId()), wanted));
     if (missing.isEmpty()) {
       owned.put(group.groupId(), wanted);
       return;
@@ -64,7 +69,7 @@ public final class ShardAssigner {
     // Moved shards are assigned by their move, or else by the repair after a recovery.
     List<AssignShards> empty =
         missing.stream()
-            .filter(route -> !MoveWorks.needsCopy(route))
+            .filter(route -> !MoveWorks.needsCopy(route) && !isHidden(ownership, route))
             .limit(MAX_IN_FLIGHT)
             .map(
                 route ->
@@ -116,24 +121,28 @@ public final class ShardAssigner {
     return diff.added();
   }
 
-  private static List<ShardRangeRecord> missing(Group group, List<ShardRangeRecord> routes) {
+  private static Ownership ownership(Group group) {
     try (StateView state = group.machine().view()) {
-      Ownership ownership = state.ownership();
-      return routes.stream()
-          .filter(route -> route.getGroupId().equals(group.groupId()))
-          .filter(route -> !ownsAll(ownership, route))
-          .toList();
+      return state.ownership();
     }
   }
 
-  private static boolean ownsAll(Ownership ownership, ShardRangeRecord route) {
-    for (int shard = route.getFirstShard(); shard <= route.getLastShard(); shard++) {
-      // The decision of their move assigns hidden shards.
-      if (ownership.since(route.getTenantId(), shard) == 0
-          && !ownership.hides(route.getTenantId(), shard)) {
-        return false;
-      }
-    }
-    return true;
+  private static List<ShardRangeRecord> missing(
+      Group group, Ownership ownership, List<ShardRangeRecord> routes) {
+    return routes.stream()
+        .filter(route -> route.getGroupId().equals(group.groupId()))
+        .filter(
+            route ->
+                shards(route).anyMatch(shard -> ownership.since(route.getTenantId(), shard) == 0))
+        .toList();
+  }
+
+  /** Whether an unfinished move has yet to adopt or delete rows of the route's shards. */
+  private static boolean isHidden(Ownership ownership, ShardRangeRecord route) {
+    return shards(route).anyMatch(shard -> ownership.hides(route.getTenantId(), shard));
+  }
+
+  private static IntStream shards(ShardRangeRecord route) {
+    return IntStream.rangeClosed(route.getFirstShard(), route.getLastShard());
   }
 }

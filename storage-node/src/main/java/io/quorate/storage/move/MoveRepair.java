@@ -1,6 +1,7 @@
 package io.quorate.storage.move;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
@@ -250,18 +251,31 @@ record MoveRepair(
     }
     MoveDecision.Builder decision = decision(isStaging(status) ? own : List.of());
     if (status.getPhase() == MovePhase.MOVE_PHASE_FROZEN) {
-      // The target may have served the shards before its recovery, and the status doesn't name it.
-      decision.setRevisionFloor(highestFloor());
+      decision.setRevisionFloor(floorOfTarget(groupId, move));
     }
     return Optional.of(command.setResolveTarget(decision));
   }
 
-  private long highestFloor() {
-    return tenants.view().getGroupsList().stream()
-        .filter(group -> !group.getGroupId().equals(CatalogKeys.GROUP))
-        .mapToLong(Memberships::revisionFloor)
-        .max()
-        .orElse(0);
+  /**
+   * A revision above those that a move's target may have issued before its recovery; 0 if it was
+   * not recovered during the move. If no other group lists the move, any may have been the target.
+   */
+  private long floorOfTarget(String source, ShardMove move) {
+    long highest = 0;
+    for (GroupRecord group : tenants.view().getGroupsList()) {
+      String groupId = group.getGroupId();
+      if (groupId.equals(source) || groupId.equals(CatalogKeys.GROUP)) {
+        continue;
+      }
+      long floor = Memberships.revisionFloor(group);
+      for (MoveStatus side : inventory(groupId).getMovesList()) {
+        if (side.getMove().getMoveId() == move.getMoveId()) {
+          return floor > side.getRevision() ? floor : 0;
+        }
+      }
+      highest = Math.max(highest, floor);
+    }
+    return highest;
   }
 
   /** A commit at the oldest epoch of some routes; an abort if there are none. */

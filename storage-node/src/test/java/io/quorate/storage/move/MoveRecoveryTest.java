@@ -181,6 +181,16 @@ final class MoveRecoveryTest {
   }
 
   @Test
+  void anAbortAfterTheCatalogsRecoveryTakesNoFloorOfAnotherGroup() throws IOException {
+    MoveFixture cluster = after(0, frozen(), sealed());
+    cluster.catalog.recover();
+    cluster.catalog.setFloor("g2", 0);
+    cluster.catalog.setFloor("g3", FLOOR);
+    repairAll(cluster);
+    assertThat(cluster.groups.get("g1").machine().position().revision()).isLessThan(FLOOR);
+  }
+
+  @Test
   void shardsWithoutAnyCopyAreAssignedOnlyWhenAllGroupsAreKnown() throws IOException {
     MoveFixture cluster = after(2, log("g1").size(), 0);
     assertThat(MoveWorks.needsCopy(cluster.catalog.view().getRoutes(0))).isTrue();
