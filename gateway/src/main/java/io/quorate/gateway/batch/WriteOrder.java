@@ -6,7 +6,6 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +29,8 @@ final class WriteOrder {
       return taken;
     }
     List<PendingOperation<O, R>> frame = new ArrayList<>(taken.size());
-    Map<Future<?>, PendingOperation<O, R>> inFrame = new IdentityHashMap<>();
-    Map<Future<?>, List<PendingOperation<O, R>>> waiting = new IdentityHashMap<>();
+    IdentityHashMap<Future<?>, PendingOperation<O, R>> inFrame = new IdentityHashMap<>();
+    IdentityHashMap<Future<?>, List<PendingOperation<O, R>>> waiting = new IdentityHashMap<>();
     for (PendingOperation<O, R> pending : taken) {
       Future<?> predecessor = pending.predecessor;
       if (predecessor == null

@@ -77,13 +77,13 @@ final class Rerouting {
         .summaryStatistics();
   }
 
-  /** Records that a move has given its target long revisions, so that later plans know it. */
-  static void carryLongFloor(String sourceId, String targetId, CatalogTransaction catalog) {
-    GroupRecord source = group(sourceId, catalog);
-    GroupRecord target = group(targetId, catalog);
+  /** Records that shards have brought long revisions to a group, so that later plans know it. */
+  static void carryLongFloor(String from, String to, CatalogTransaction catalog) {
+    GroupRecord source = group(from, catalog);
+    GroupRecord target = group(to, catalog);
     if (MoveWorks.lengthensRevisions(source, target)) {
       catalog.put(
-          CatalogKeys.group(targetId),
+          CatalogKeys.group(to),
           target.toBuilder().setRevisionFloor(source.getRevisionFloor()).build());
     }
   }
