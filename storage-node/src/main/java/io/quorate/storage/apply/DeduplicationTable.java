@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -121,10 +123,11 @@ final class DeduplicationTable {
     }
     return ids.find(
         requestId,
-        bits -> {
-          AppliedRequest own = find(tenants.get(tenantId), bits, requestId);
-          return own != null ? own : find(tenants.get(importedOf(tenantId)), bits, requestId);
-        });
+        bits ->
+            requestsAt(tenantId, bits).stream()
+                .filter(request -> request.requestId().equals(requestId))
+                .findFirst()
+                .orElse(null));
   }
 
   /**
@@ -135,18 +138,36 @@ final class DeduplicationTable {
     return tenantId | Integer.MIN_VALUE;
   }
 
-  /** Adds a request that another group has applied, unless the table has it. */
-  void addImported(int tenantId, AppliedRequest request) {
-    if (find(tenantId, request.requestId()) == null) {
-      add(importedOf(tenantId), request);
+  /**
+   * Adds the requests that another group has applied, and that the table lacks. After earlier moves
+   * it has most of them, in rows of thousands, so each row is read only once.
+   */
+  void addImported(int tenantId, List<AppliedRequest> requests) {
+    Map<RequestId, AppliedRequest> missing = new LinkedHashMap<>();
+    Set<Integer> entries = new TreeSet<>();
+    for (AppliedRequest request : requests) {
+      if (!addedById.containsKey(request.requestId())) {
+        missing.putIfAbsent(request.requestId(), request);
+        ids.forEachCandidate(request.requestId(), entries::add);
+      }
     }
+    for (int bits : entries) {
+      requestsAt(tenantId, bits).forEach(known -> missing.remove(known.requestId()));
+    }
+    missing.values().forEach(request -> add(importedOf(tenantId), request));
   }
 
-  /** Searches a tenant's rows of the log entries whose index has these low 32 bits. */
-  private @Nullable AppliedRequest find(
-      @Nullable Tenant tenant, int indexBits, RequestId requestId) {
+  /** A tenant's own and imported requests of the log entries whose index has these low 32 bits. */
+  private List<AppliedRequest> requestsAt(int tenantId, int indexBits) {
+    List<AppliedRequest> requests = new ArrayList<>();
+    collect(tenants.get(tenantId), indexBits, requests);
+    collect(tenants.get(importedOf(tenantId)), indexBits, requests);
+    return requests;
+  }
+
+  private void collect(@Nullable Tenant tenant, int indexBits, List<AppliedRequest> requests) {
     if (tenant == null) {
-      return null;
+      return;
     }
     long last = tenant.newest.key().index();
     for (long index = last - Integer.toUnsignedLong((int) last - indexBits);
@@ -155,15 +176,9 @@ final class DeduplicationTable {
       byte[] start = new RequestRow.Key(tenant.id, index, 0).storeKey();
       byte[] end = new RequestRow.Key(tenant.id, index + 1, 0).storeKey();
       for (byte[] storeKey : store.latestKeys(start, end, MAX_PARTS)) {
-        for (AppliedRequest request :
-            RequestRow.read(storeKey, stored(storeKey).value()).requests()) {
-          if (request.requestId().equals(requestId)) {
-            return request;
-          }
-        }
+        requests.addAll(RequestRow.read(storeKey, stored(storeKey).value()).requests());
       }
     }
-    return null;
   }
 
   private Version stored(byte[] storeKey) {

@@ -127,14 +127,16 @@ final class MoveRun {
     advanceAbove(page.getSourceRevision());
     moves.set(state.after(page));
     stageKeys(tenantId, page);
-    for (MovePage.Request request : page.getRequestsList()) {
-      requests.addImported(
-          tenantId,
-          new RequestRow.AppliedRequest(
-              new RequestId(request.getIdHigh(), request.getIdLow()),
-              request.getFingerprint(),
-              request.getOutcome().toByteArray()));
-    }
+    requests.addImported(
+        tenantId,
+        page.getRequestsList().stream()
+            .map(
+                request ->
+                    new RequestRow.AppliedRequest(
+                        new RequestId(request.getIdHigh(), request.getIdLow()),
+                        request.getFingerprint(),
+                        request.getOutcome().toByteArray()))
+            .toList());
     leases.stage(tenantId, page.getLeasesList(), stampMs, revision);
     if (page.getLast()) {
       seal(moves.of(tenantId), page);

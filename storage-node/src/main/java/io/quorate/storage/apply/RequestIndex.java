@@ -4,6 +4,7 @@ import io.quorate.proto.op.RequestId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,17 @@ final class RequestIndex {
       }
     }
     return null;
+  }
+
+  /** Passes on the low 32 bits of each candidate's log index. */
+  void forEachCandidate(RequestId id, IntConsumer candidate) {
+    var unused =
+        find(
+            id,
+            bits -> {
+              candidate.accept(bits);
+              return null;
+            });
   }
 
   void add(RequestId id, long logIndex) {

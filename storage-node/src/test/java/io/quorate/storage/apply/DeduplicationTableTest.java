@@ -10,9 +10,13 @@ import io.quorate.storage.apply.RequestRow.AppliedRequest;
 import io.quorate.storage.mvcc.InMemoryStores;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Position;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -253,5 +257,35 @@ class DeduplicationTableTest {
     assertThat(store.latest(start, end, 100)).as("but for what was too much").hasSize(1);
     assertThat(isKnown(1, 11)).isTrue();
     assertThat(requests.find(1, id(1, 9))).isNull();
+  }
+
+  private static List<AppliedRequest> page(int size) {
+    return IntStream.range(0, size).mapToObj(i -> AppliedRequest.of(id(1, i), i, ANSWER)).toList();
+  }
+
+  @Test
+  void aPageOfAMoveAddsTheMissingRequestsAndReadsEachRowOnce() {
+    reload();
+    add(1, 0, 0);
+    requests.addImported(1, page(1_000));
+    write(0);
+    AtomicInteger calls = new AtomicInteger();
+    InvocationHandler counting =
+        (proxy, method, arguments) -> {
+          calls.incrementAndGet();
+          return method.invoke(store, arguments);
+        };
+    Class<?>[] types = {MvccStore.class};
+    MvccStore counted =
+        (MvccStore) Proxy.newProxyInstance(types[0].getClassLoader(), types, counting);
+    requests = new DeduplicationTable(counted, writer, 1_000 * TEN);
+    calls.set(0);
+
+    requests.addImported(1, page(1_001));
+
+    assertThat(calls).hasValueBetween(1, 4);
+    write(0);
+    assertThat(requests.count()).isEqualTo(1_001);
+    assertThat(isKnown(1, 1_000)).isTrue();
   }
 }
