@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Moves shards under checked load until {@code -Dmoves} (50) jobs have succeeded. Each job is
  * cancelled, or one of its leaders is killed, as soon as a node has logged one of its phases.
  */
-@LongTest(seconds = 1200)
+@LongTest(seconds = 600)
 final class MoveFaultIT {
   private static final int MOVES = Integer.getInteger("moves", 50);
   private static final List<String> PHASES =
@@ -64,7 +64,7 @@ final class MoveFaultIT {
     try (QuorateClient owner = cluster.client("default")) {
       TenantContents.fill(owner, 0, 10_000, 256);
     }
-    LoadKeys keys = LoadKeys.of(cluster, "moves", 2);
+    LoadKeys keys = LoadKeys.of(cluster, "moves", 2).movable();
     RegisterLoad registers = new RegisterLoad(cluster.url(), cluster.session(), keys, seed);
     registers.pace(Duration.ofMillis(40));
     try (registers;

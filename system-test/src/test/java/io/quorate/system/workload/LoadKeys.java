@@ -5,6 +5,7 @@ import io.quorate.system.harness.KvApi;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The keys of a workload, spread over all groups by routing tags. The tag in braces decides the
@@ -24,6 +25,14 @@ public record LoadKeys(String run, Map<String, String> groupByTag) {
     try (KvApi kv = new KvApi(cluster)) {
       return new LoadKeys(run, kv.tagsOfGroups(cluster.admin().dataGroups().size(), tagsPerGroup));
     }
+  }
+
+  /**
+   * These keys for a run in which shards move. Each tag counts as a group of its own, since only
+   * the revisions of one shard stay comparable.
+   */
+  public LoadKeys movable() {
+    return new LoadKeys(run, tags().stream().collect(Collectors.toMap(tag -> tag, tag -> tag)));
   }
 
   public List<String> tags() {

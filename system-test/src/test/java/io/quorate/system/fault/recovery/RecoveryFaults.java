@@ -265,6 +265,7 @@ final class RecoveryFaults {
       }
       other.pause();
       clone.discard();
+      sequence.judge.cloneRan();
     }
   }
 

@@ -43,12 +43,13 @@ final class RecoveryJudge {
   /** A backup that the cluster lists, with what its files hold. */
   record Listed(String id, boolean isScheduled, Claim content) {}
 
-  private record Listing(List<Listed> backups, Set<String> manualBackups) {}
+  private record Listing(List<Listed> backups, Set<String> manualBackups, boolean followsClone) {}
 
   private final TenantHistory history;
   private final IssuedNumbers numbers = new IssuedNumbers();
   private final List<Claim> claims = new ArrayList<>();
   private final List<Listing> listings = new ArrayList<>();
+  private boolean hasCloneRun;
   private final Set<String> manualBackups = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
   private final Map<Success, Integer> successes = new TreeMap<>();
@@ -114,9 +115,15 @@ final class RecoveryJudge {
     }
   }
 
+  /** A clone's schedule may delete the scheduled backups from before the cloning. */
+  synchronized void cloneRan() {
+    hasCloneRun = true;
+  }
+
   /** Records all backups of the store at one time. */
   synchronized void listed(List<Listed> backups) {
-    listings.add(new Listing(List.copyOf(backups), Set.copyOf(manualBackups)));
+    listings.add(new Listing(List.copyOf(backups), Set.copyOf(manualBackups), hasCloneRun));
+    hasCloneRun = false;
     backups.forEach(backup -> claims.add(backup.content()));
     if (backups.stream().anyMatch(Listed::isScheduled)) {
       succeeded(Success.SCHEDULED_BACKUP);
@@ -141,7 +148,7 @@ final class RecoveryJudge {
       boolean hasScheduled =
           listing.backups().stream()
               .anyMatch(backup -> backup.isScheduled() && backup.content().holdsIn(history));
-      if (hadScheduled && !hasScheduled) {
+      if (hadScheduled && !hasScheduled && !listing.followsClone()) {
         all.add("retention has deleted the last good scheduled backup");
       }
       hadScheduled = hasScheduled;
