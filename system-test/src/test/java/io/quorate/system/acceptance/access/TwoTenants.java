@@ -62,7 +62,8 @@ final class TwoTenants implements AutoCloseable {
             "POST",
             "/admin/v1/tenants",
             tokens.good(SYSTEM, "admin"),
-            "{\"name\":\"" + OTHER.name() + "\"}",
+            // Naming the shards spreads them, so both tenants share all groups.
+            "{\"name\":\"" + OTHER.name() + "\",\"shards\":16}",
             "Content-Type",
             "application/json");
     if (!made.body().contains("\"tenant_id\":" + OTHER.id() + ",")) {
