@@ -126,10 +126,13 @@ final class SilentStreamsTest {
   /** Over HTTP/1, which has no pings. */
   @Test
   void aResponseMayTakeLongerThanTheIdleTimeout() {
-    edge.cluster().nodes().forEach(node -> node.delayMs = 2 * IDLE_TIMEOUT_MS);
-    try {
-      assertThat(RawHttp.once(edge.port(), "GET", "/v1/kv/absent", EdgeFixture.OWNER, null))
-          .extracting(RawHttp.Answer::status)
+    try (RawHttp http = new RawHttp(edge.port())) {
+      // The connection's event loop learns the leader first, since each redirect would be delayed
+      // too.
+      assertThat(http.send("GET", "/v1/kv/absent", EdgeFixture.OWNER, null).status())
+          .isEqualTo(404);
+      edge.cluster().nodes().forEach(node -> node.delayMs = 2 * IDLE_TIMEOUT_MS);
+      assertThat(http.send("GET", "/v1/kv/absent", EdgeFixture.OWNER, null).status())
           .isEqualTo(404);
     } finally {
       edge.cluster().nodes().forEach(node -> node.delayMs = 0);
