@@ -20,14 +20,19 @@ public final class SharedMap<K, V> extends AbstractMap<K, V> {
 
   private final List<Map<K, V>> buckets;
 
-  private SharedMap(List<Map<K, V>> buckets) {
+  /** Stored, because every read and write of a key checks whether a map of moves is empty. */
+  private final int size;
+
+  private SharedMap(List<Map<K, V>> buckets, int size) {
     this.buckets = buckets;
+    this.size = size;
   }
 
   public static <K, V> SharedMap<K, V> copyOf(Map<K, V> map) {
     return map instanceof SharedMap<K, V> shared
         ? shared
-        : new SharedMap<K, V>(Collections.nCopies(1 << BUCKET_BITS, Map.of())).with(List.of(), map);
+        : new SharedMap<K, V>(Collections.nCopies(1 << BUCKET_BITS, Map.of()), 0)
+            .with(List.of(), map);
   }
 
   /** A copy from which some keys are removed, and to which some entries are then added. */
@@ -38,8 +43,11 @@ public final class SharedMap<K, V> extends AbstractMap<K, V> {
     removed.forEach(key -> copyFor.apply(key).remove(key));
     added.forEach((key, value) -> copyFor.apply(key).put(key, value));
     List<Map<K, V>> changed = new ArrayList<>(buckets);
-    copies.forEach(changed::set);
-    return new SharedMap<>(changed);
+    int changedSize = size;
+    for (Map.Entry<Integer, Map<K, V>> copy : copies.entrySet()) {
+      changedSize += copy.getValue().size() - changed.set(copy.getKey(), copy.getValue()).size();
+    }
+    return new SharedMap<>(changed, changedSize);
   }
 
   /** Mixes the hash, because the bucket's own map uses its low bits. */
@@ -59,7 +67,7 @@ public final class SharedMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public int size() {
-    return buckets.stream().mapToInt(Map::size).sum();
+    return size;
   }
 
   @Override
