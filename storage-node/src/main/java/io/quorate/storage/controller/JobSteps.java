@@ -54,7 +54,7 @@ public final class JobSteps {
           || GroupRemoval.isInUse(groupId, view.getJobsList())) {
         continue;
       }
-      Optional<LedGroup> report = states.lastReport(groupId);
+      Optional<LedGroup> report = states.recentReport(groupId, monotonicMs);
       // A group without a leader can be removed too, unless restores need its archive to be whole.
       if (report.isPresent()
           ? !report.get().getArchiveBehind()

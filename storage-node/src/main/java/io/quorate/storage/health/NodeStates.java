@@ -167,14 +167,15 @@ public final class NodeStates {
     return Optional.ofNullable(atMs != null && nowMs - atMs < FRESH_MS ? nodes.get(nodeId) : null);
   }
 
-  /** What a leader of a group has reported last in this term. */
-  public synchronized Optional<LedGroup> lastReport(String groupId) {
-    return led(groupId).map(Led::group);
+  /** What a leader of a group has reported recently. */
+  public synchronized Optional<LedGroup> recentReport(String groupId, long nowMs) {
+    return recent(groupId, nowMs);
   }
 
-  /** Whether this term has lasted long enough for every running node to report. */
+  /** Whether reports arrive, and have done so for long enough to include every running node. */
   public synchronized boolean hasHadTimeForReports(long nowMs) {
-    return !nodes.isEmpty() && nowMs - firstReportAtMs >= FRESH_MS;
+    return nowMs - firstReportAtMs >= FRESH_MS
+        && nodes.keySet().stream().anyMatch(nodeId -> recentNode(nodeId, nowMs).isPresent());
   }
 
   /** When the archive of any group was last restarted, after a gap; 0: none was. */

@@ -24,8 +24,8 @@ final class GroupRemovalStepTest {
     view.addJobsBuilder().getMoveBuilder().setRemovedGroup("g3").setEmptiedAtMs(1);
   }
 
-  private void report(LedGroup... groups) {
-    states.report(1, NodeState.newBuilder().addAllGroups(List.of(groups)).build(), 0);
+  private void reportAt(long monotonicMs, LedGroup... groups) {
+    states.report(1, NodeState.newBuilder().addAllGroups(List.of(groups)).build(), monotonicMs);
   }
 
   private Optional<MoveDecision> removalAt(long monotonicMs) {
@@ -36,9 +36,11 @@ final class GroupRemovalStepTest {
   @Test
   void itWaitsForTheArchiveAndRecordsItsEnd() {
     LedGroup.Builder group = LedGroup.newBuilder().setGroupId("g3");
-    report(group.setArchiveBehind(true).build());
+    reportAt(MINUTE_MS, group.setArchiveBehind(true).build());
     assertThat(removalAt(MINUTE_MS)).isEmpty();
-    report(group.setArchiveBehind(false).setArchivedRevision(7).setArchivedHistoryId(9).build());
+    reportAt(
+        MINUTE_MS,
+        group.setArchiveBehind(false).setArchivedRevision(7).setArchivedHistoryId(9).build());
     assertThat(removalAt(MINUTE_MS))
         .contains(MoveDecision.newBuilder().setSourceRevision(7).setSourceHistoryId(9).build());
   }
@@ -46,15 +48,24 @@ final class GroupRemovalStepTest {
   @Test
   void aNewLeaderWaitsForReportsBeforeItTakesTheGroupForDead() {
     assertThat(removalAt(MINUTE_MS)).isEmpty();
-    report();
+    reportAt(0);
     assertThat(removalAt(1_000)).isEmpty();
+    reportAt(MINUTE_MS);
     assertThat(removalAt(MINUTE_MS)).contains(MoveDecision.getDefaultInstance());
   }
 
   @Test
   void aDeadGroupStaysIfRestoresOfMovedShardsMayNeedItsChanges() {
     view.addRoutesBuilder().addHandoversBuilder().setSource("g3").setTarget("g1");
-    report();
+    reportAt(0);
+    reportAt(MINUTE_MS);
+    assertThat(removalAt(MINUTE_MS)).isEmpty();
+  }
+
+  /** As when this node leads again, and has received no report in its new term. */
+  @Test
+  void oldReportsProveNothing() {
+    reportAt(0, LedGroup.newBuilder().setGroupId("g3").setArchivedRevision(7).build());
     assertThat(removalAt(MINUTE_MS)).isEmpty();
   }
 }
