@@ -35,10 +35,13 @@ public enum FormatLevel {
   SELF_SERVICE(8),
 
   /** Moves of shards between groups, and the removal of groups. */
-  MOVES(9);
+  MOVES(9),
+
+  /** Lost shards that do not serve, reverts across moves, and the autopilot's stored memory. */
+  MOVE_CONTINUITY(10);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = MOVES;
+  public static final FormatLevel SUPPORTED = MOVE_CONTINUITY;
 
   private final int number;
 
