@@ -123,6 +123,20 @@ tests:
               runbook: docs/OPERATIONS.md#a-replica-is-damaged
   - interval: 1m
     input_series:
+      - {series: 'quorate_damaged_tenants{instance="n1"}', values: '0x4 1x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorateShardsLost
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: QuorateShardsLost
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: 'A recovery has lost shards of tenants, which do not serve'
+              runbook: docs/OPERATIONS.md#a-tenant-has-lost-shards
+  - interval: 1m
+    input_series:
       - {series: 'quorate_failed_replicas{instance="n1"}', values: '1x20'}
     alert_rule_test:
       - eval_time: 15m

@@ -53,6 +53,12 @@ groups:
         annotations:
           summary: 'Replicas on {{ $labels.instance }} have stopped serving'
           runbook: docs/OPERATIONS.md#a-replica-is-damaged
+      - alert: QuorateShardsLost
+        expr: 'max by (cluster, namespace) (quorate_damaged_tenants) > 0'
+        labels: {severity: critical}
+        annotations:
+          summary: 'A recovery has lost shards of tenants, which do not serve'
+          runbook: docs/OPERATIONS.md#a-tenant-has-lost-shards
       - alert: QuorateDamageFound
         expr: 'increase(quorate_damage_found_total[1h]) > 0'
         labels: {severity: warning}

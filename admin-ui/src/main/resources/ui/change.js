@@ -94,16 +94,17 @@ class ChangeDialog extends LitElement {
     if (!preview || json === this.previewed) return;
     this.previewed = json;
     this.foreseen = null;
+    this.planId = null;
     this.problem = null;
     this.previewing = body !== null;
     clearTimeout(this.previewTimer);
     if (!body) return;
     this.previewTimer = setTimeout(async () => {
       const outcome = await request('POST', preview.path, body).then(
-        (foreseen) => ({ foreseen, problem: null }),
+        (foreseen) => ({ foreseen, problem: this.problem }),
         (failure) => ({ foreseen: null, problem: asApiError(failure) }),
       );
-      if (json === this.previewed) Object.assign(this, outcome, { previewing: false });
+      if (json === this.previewed) Object.assign(this, outcome, { previewing: false, planId: outcome.foreseen?.plan_id ?? null });
     }, PREVIEW_DELAY_MS);
   }
 
@@ -122,6 +123,15 @@ class ChangeDialog extends LitElement {
     } catch (failure) {
       this.problem = asApiError(failure);
     }
+  }
+
+  /** Shows the current plan beside the reason why the last one was rejected. */
+  async planAgain() {
+    if (!this.action.preview) return this.ask();
+    const { problem } = this;
+    this.previewed = 'null';
+    this.foresee();
+    this.problem = problem;
   }
 
   /** @param {SubmitEvent} event */
@@ -150,7 +160,7 @@ class ChangeDialog extends LitElement {
         this.querySelector('dialog')?.close();
         this.dispatchEvent(new CustomEvent('outdated', { detail: this.problem }));
       }
-      if (this.planId) await this.ask(); // It may be void, since members have changed.
+      if (this.planId) await this.planAgain(); // The plan may be void, since the cluster has changed.
     } finally {
       this.busy = false;
     }

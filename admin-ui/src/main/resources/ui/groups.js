@@ -65,7 +65,7 @@ class Groups extends LitElement {
 export function groupTable(groups) {
   return table('groups', [
     ['Group', (group) => html`<a href="${ROOT}/ui/groups/${group.group_id}">${group.group_id}</a>`],
-    ['State', (group) => badge(group.state)],
+    ['State', (group) => html`${badge(group.state)}${use(group)}`],
     ['Leader', (group) => (group.leader ? html`<span class="leader">${icon('leader')}${group.leader}</span>` : 'none')],
     ['Replicas', (group) => replicas(group), 'whole'],
     ['Term', (group) => count(group.term), 'num'],
@@ -75,6 +75,12 @@ export function groupTable(groups) {
     ['Keys', (group) => count(group.keys), 'num'],
     ['Size', (group) => bytes(group.size_bytes), 'num'],
   ], groups);
+}
+
+/** Says so if a group does not take the shards of all tenants. @param {Group} group */
+function use({ removal_job_id: job, dedicated_to: tenants = [] }) {
+  if (job) return html` <small>Job ${job} is removing it</small>`;
+  return tenants.length > 0 ? html` <small>Dedicated to ${tenants.join(', ')}</small>` : nothing;
 }
 
 /** One mark per replica, and the count in words. @param {Group} group */

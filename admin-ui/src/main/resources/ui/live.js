@@ -13,7 +13,8 @@ import { ApiError, UI_HEADERS, errorOf } from './api.js';
  * @typedef {{group_id: string, state: string, leader: string | null, term: number, committed_index: number,
  *   applied_index: number, revision: number, compact_revision: number, keys: number, size_bytes: number,
  *   log_first_index: number, log_last_index: number, log_bytes: number, snapshot_index: number,
- *   max_lag_entries: number, failures_tolerated: number, members: Member[], findings: Finding[]}} Group
+ *   max_lag_entries: number, failures_tolerated: number, members: Member[], findings: Finding[],
+ *   dedicated_to?: string[], removal_job_id?: string | null}} Group
  * @typedef {{node_id: string, address: string, state: string, version: string, uptime_ms: number, leaders: number,
  *   replicas: number, disk_free_bytes: number, disk_total_bytes: number, metrics_address: string, zone: string,
  *   maintenance: boolean, certificate_expires_at?: string | null, findings: Finding[]}} Node

@@ -24,6 +24,7 @@ const STATES = {
   passed: { tone: 'ok', icon: 'check', words: 'Passed' },
   cancelled: { tone: 'off', icon: 'stop', words: 'Cancelled' },
   active: { tone: 'ok', icon: 'check', words: 'Active' },
+  damaged: { tone: 'bad', icon: 'stop', words: 'Damaged' },
   suspended: { tone: 'warn', icon: 'pause', words: 'Suspended' },
   deleted: { tone: 'off', icon: 'stop', words: 'Deleted' },
   warning: { tone: 'warn', icon: 'warn', words: 'Near quota' },

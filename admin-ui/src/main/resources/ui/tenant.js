@@ -82,12 +82,25 @@ class TenantPage extends Page {
   }
 
   /** @param {Tenant} tenant */
+  askToAcceptLoss(tenant) {
+    this.open({
+      ...plainAction(`Accept the loss of ${tenant.name}`, `Shards ${tenant.lost_shards} serve again, without their lost keys. To bring the keys back instead, restore the tenant in place.`,
+        'POST', this.path(':accept-loss'), `tenant accept-loss ${tenant.name}`, { body: {} }),
+      word: tenant.name,
+    });
+  }
+
+  /** @param {Tenant} tenant */
   actions(tenant) {
     const simple = (/** @type {string} */ words, /** @type {string} */ effect, /** @type {string} */ verb) => html`<button @click=${() =>
       this.open(plainAction(`${words} ${tenant.name}`, effect, 'POST', this.path(`:${verb}`), `tenant ${verb} ${tenant.name}`, { body: {} }))}>${words}…</button>`;
     return html`<div class="maker">
       ${tenant.state === 'active' ? html`<a class="button" href="${ROOT}/ui/keys?tenant=${tenant.name}">Browse keys</a>` : nothing}
       <button @click=${() => this.limit(tenant)}>Set limits…</button>
+      ${tenant.lost_shards ? html`<button @click=${() => this.askToAcceptLoss(tenant)}>Accept the loss…</button>` : nothing}
+      ${tenant.allowed_groups.length > 0 ? html`<button @click=${() => this.open(plainAction(`Share the groups of ${tenant.name}`,
+        `Other tenants can get shards in ${tenant.allowed_groups.join(', ')} again. Its shards stay where they are.`,
+        'POST', this.path(':share-groups'), `tenant share-groups ${tenant.name}`, { body: {} }))}>Share its groups…</button>` : nothing}
       ${tenant.state === 'deleted' ? simple('Undelete', 'Its users can sign in again.', 'undelete')
         : tenant.state === 'suspended' ? simple('Resume', 'It is served again.', 'resume')
         : simple('Suspend', 'Its data stays, and nobody can read or write it.', 'suspend')}
@@ -106,6 +119,8 @@ class TenantPage extends Page {
     return html`${above}
       <div class="title"><h1>${tenant.name}</h1>${tenantState(tenant, report.usage?.quota_state)}</div>
       ${this.notices()}
+      ${tenant.lost_shards ? html`<p class="notice bad">A recovery has lost the keys of shards ${tenant.lost_shards}. They don't serve until you restore the
+        tenant in place from an older backup, or accept the loss.</p>` : nothing}
       ${tenant.shards > 0 ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing}
         ${usageSections(report)}${this.figures(tenant)}
         <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>` : html`<p>The tenant of the cluster's staff. It has no keys.</p>`}

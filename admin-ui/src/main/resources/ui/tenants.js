@@ -13,7 +13,8 @@ import { tenantState } from './usage.js';
 /**
  * @typedef {{max_bytes: number | null, max_keys: number | null, warn_percent: number | null}} Quota
  * @typedef {{name: string, tenant_id: number, state: string, shards: number, created_at: string, history_window: string | null,
- *   quota: Quota | null, rates: Record<string, number>, allowed_groups: string[], groups: string[], removed_at: string | null, expires_at: string | null}} Tenant
+ *   quota: Quota | null, rates: Record<string, number>, allowed_groups: string[], groups: string[], removed_at: string | null, expires_at: string | null,
+ *   lost_shards?: string | null}} Tenant
  * @typedef {{name: string, keys: number, bytes: number, quota_state: string, requests_per_second: number, bytes_per_second: number, settled: boolean}} Activity
  */
 

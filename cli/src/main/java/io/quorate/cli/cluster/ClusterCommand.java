@@ -120,8 +120,18 @@ public final class ClusterCommand extends CommandGroup {
             .number("COMPACTED", GroupInfo::compactRevision)
             .number("KEYS", GroupInfo::keys)
             .text("SIZE", group -> Units.bytes(group.sizeBytes()))
-            .text("LOG", group -> Units.bytes(group.logBytes()));
+            .text("LOG", group -> Units.bytes(group.logBytes()))
+            .text("USE", ClusterCommand::use);
     options.print(table, options.admin().groups());
+  }
+
+  private static String use(GroupInfo group) {
+    if (group.removalJobId() != null) {
+      return "being removed by job " + group.removalJobId();
+    } else if (!group.dedicatedTo().isEmpty()) {
+      return "dedicated to " + String.join(", ", group.dedicatedTo());
+    }
+    return group.groupId().equals("meta") ? "catalog" : "shared";
   }
 
   @Command(

@@ -31,7 +31,7 @@ public abstract class MoveCommand extends ResultCommand {
   @Mixin WaitOption waitOption = new WaitOption();
   @Mixin PriorityOption priority = new PriorityOption();
 
-  abstract AdminRequest<MovePlan> request(boolean planOnly);
+  abstract AdminRequest<MovePlan> request(boolean planOnly, @Nullable String planId);
 
   abstract String emptyPlanText();
 
@@ -41,13 +41,13 @@ public abstract class MoveCommand extends ResultCommand {
   @Override
   public Integer call() {
     Admin admin = admin();
-    MovePlan plan = admin.call(request(true));
+    MovePlan plan = admin.call(request(true, null));
     if (dryRun) {
       print(plan, this::summary);
       return ExitCode.OK;
     }
     shell.say(summary(plan));
-    JobInfo job = confirm(plan) ? admin.call(request(false)).job() : null;
+    JobInfo job = confirm(plan) ? admin.call(request(false, plan.planId())).job() : null;
     return job == null
         ? ExitCode.OK
         : new JobWait(shell, admin).report(this, JobCommand.table(), job, waitOption.waits);
@@ -106,8 +106,8 @@ public abstract class MoveCommand extends ResultCommand {
     @Nullable String shards;
 
     @Override
-    AdminRequest<MovePlan> request(boolean planOnly) {
-      return new MoveTenant(tenant, to, shards, planOnly, priority.name);
+    AdminRequest<MovePlan> request(boolean planOnly, @Nullable String planId) {
+      return new MoveTenant(tenant, to, shards, planOnly, priority.name, planId);
     }
 
     @Override
@@ -144,8 +144,8 @@ public abstract class MoveCommand extends ResultCommand {
     @Nullable String to;
 
     @Override
-    AdminRequest<MovePlan> request(boolean planOnly) {
-      return new RemoveGroup(group, to, planOnly, priority.name);
+    AdminRequest<MovePlan> request(boolean planOnly, @Nullable String planId) {
+      return new RemoveGroup(group, to, planOnly, priority.name, planId);
     }
 
     @Override

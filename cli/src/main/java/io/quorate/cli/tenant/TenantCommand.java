@@ -10,7 +10,9 @@ import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.MoveRequests.ListShards;
 import io.quorate.client.admin.MoveRequests.ShardRange;
+import io.quorate.client.admin.MoveRequests.ShareGroups;
 import io.quorate.client.admin.TenantInfo;
+import io.quorate.client.admin.TenantRequests.AcceptLoss;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +132,40 @@ public final class TenantCommand extends CommandGroup {
   }
 
   @Command(
+      name = "accept-loss",
+      header = "Let a damaged tenant's lost shards serve without their keys.",
+      description = {
+        "A shard whose keys a recovery has lost does not serve. To bring the keys back instead,",
+        "restore the tenant in place from a backup."
+      },
+      footer = "  quorate tenant accept-loss acme")
+  void acceptLoss(
+      @Mixin ResultOptions options,
+      @Mixin Confirmation confirmation,
+      @Mixin TenantArgument tenant) {
+    Admin admin = options.admin();
+    String lost = admin.tenant(tenant.name).lostShards();
+    if (lost != null) {
+      confirmation.ask(
+          shell,
+          "Shards %s of %s will serve without their lost keys.".formatted(lost, tenant.name),
+          tenant.name);
+    }
+    options.print(admin.call(new AcceptLoss(tenant.name)), TenantCommand::state);
+  }
+
+  @Command(
+      name = "share-groups",
+      header = "Lift the reservation of a tenant's dedicated groups.",
+      description = "Its shards stay where they are. Other tenants can then get shards there.",
+      footer = "  quorate tenant share-groups acme")
+  void shareGroups(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(
+        options.admin().call(new ShareGroups(tenant.name)),
+        info -> info.name() + " has no dedicated groups");
+  }
+
+  @Command(
       name = "delete",
       header = "Delete a tenant with its data, users and name.",
       description = {
@@ -185,7 +221,13 @@ public final class TenantCommand extends CommandGroup {
   }
 
   private static String state(TenantInfo tenant) {
-    String state = tenant.name() + " is " + tenant.state();
+    String state =
+        tenant.name()
+            + " is "
+            + tenant.state()
+            + (tenant.lostShards() == null
+                ? ""
+                : "; a recovery has lost shards " + tenant.lostShards());
     return tenant.removedAt() == null ? state : state + "; purged at " + tenant.removedAt();
   }
 
@@ -206,7 +248,10 @@ public final class TenantCommand extends CommandGroup {
             state(tenant),
             tenant.shards(),
             tenant.etcd() ? "on" : "off",
-            tenant.groups().isEmpty() ? "-" : String.join(", ", tenant.groups()),
+            (tenant.groups().isEmpty() ? "-" : String.join(", ", tenant.groups()))
+                + (tenant.allowedGroups().isEmpty()
+                    ? ""
+                    : "; dedicated: " + String.join(", ", tenant.allowedGroups())),
             window(tenant),
             Quantities.text(tenant.quota()),
             Objects.requireNonNullElse(tenant.createdAt(), "-"));

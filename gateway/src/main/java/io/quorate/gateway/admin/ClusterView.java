@@ -161,6 +161,7 @@ record ClusterView(
               .formatted(String.join(", ", outdated), String.join(" ", outdated)));
     }
     findings.addAll(AgreementAssessment.assess(observation));
+    findings.addAll(LossAssessment.assess(observation.catalog()));
     findings.addAll(merged(groups));
     return findings.worstFirst();
   }

@@ -5,6 +5,7 @@ import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
@@ -67,7 +68,16 @@ final class GroupAssessment {
         members.stream().mapToLong(MemberInfo::lagEntries).max().orElse(0),
         Math.max(0, votersUp - quorum),
         members,
-        found);
+        found,
+        observation.catalog().getTenantsList().stream()
+            .filter(tenant -> tenant.getAllowedGroupsList().contains(groupId))
+            .map(TenantRecord::getName)
+            .toList(),
+        observation.catalog().getJobsList().stream()
+            .filter(job -> job.getMove().getRemovedGroup().equals(groupId))
+            .map(job -> Long.toUnsignedString(job.getJobId()))
+            .findFirst()
+            .orElse(null));
   }
 
   private HealthState state(List<Finding> found) {

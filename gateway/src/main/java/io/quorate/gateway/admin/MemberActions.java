@@ -42,6 +42,7 @@ import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
 import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.internal.v1.UpdateNodeRequest;
+import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
@@ -127,12 +128,27 @@ record MemberActions(
     return replacement == null ? request : request.setReplacement(replacement);
   }
 
-  private Future<PlanReply> plan(MembersPlanRequest.Builder request) {
-    return newestViews.get().compose(view -> planner.members(request, view));
+  /** What a plan shows, and the change that executes it. */
+  private record Planned(List<GroupPlan> groups, CatalogChange change) {
+    static Planned of(PlanReply reply, ClusterView view) {
+      List<GroupPlan> groups = ApiJson.decode(reply.getPlan(), MembershipPlan.class).groups();
+      return new Planned(
+          reply.getChange().getChangeMembers().getStepsList().stream()
+              .map(WantedMembers::getSurvivor)
+              .filter(survivor -> !survivor.isEmpty())
+              .findFirst()
+              .map(
+                  survivor ->
+                      List.of(LossAssessment.warned(groups.get(0), survivor, view.observation())))
+              .orElse(groups),
+          reply.getChange());
+    }
   }
 
-  private static List<GroupPlan> groupsOf(PlanReply reply) {
-    return ApiJson.decode(reply.getPlan(), MembershipPlan.class).groups();
+  private Future<Planned> plan(MembersPlanRequest.Builder request) {
+    return newestViews
+        .get()
+        .compose(view -> planner.members(request, view).map(reply -> Planned.of(reply, view)));
   }
 
   private Future<MembershipPlan> change(
@@ -148,13 +164,13 @@ record MemberActions(
         .onFailure(call.auditRejection(trail, request.getKind(), target))
         .compose(
             reply -> {
-              List<GroupPlan> plans = groupsOf(reply);
-              String current = idOf(reply.getChange().getChangeMembers());
+              List<GroupPlan> plans = reply.groups();
+              String current = idOf(reply.change().getChangeMembers());
               if (planId != null && !planId.equals(current)) {
                 throw ErrorCode.CONFLICT.error(
                     "invalid plan_id: members or nodes have changed since the plan was shown, and nothing was done; repeat the command");
               }
-              CatalogChange.Builder change = reply.getChange().toBuilder();
+              CatalogChange.Builder change = reply.change().toBuilder();
               change
                   .getChangeMembersBuilder()
                   .setPriority(JobPriorities.parse(priority))
@@ -218,8 +234,8 @@ record MemberActions(
         .onFailure(call.auditRejection(trail, "group.create", "group"))
         .compose(
             reply ->
-                changed(call, reply.getChange().toBuilder())
-                    .map(created -> named(groupsOf(reply).get(0), created.getGroup().getGroupId())))
+                changed(call, reply.change().toBuilder())
+                    .map(created -> named(reply.groups().get(0), created.getGroup().getGroupId())))
         .map(plan -> new MembershipPlan(List.of(plan), null));
   }
 

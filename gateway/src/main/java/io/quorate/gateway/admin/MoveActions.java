@@ -80,6 +80,7 @@ record MoveActions(
         MoveTenantRequest.newBuilder()
             .setTenant(wanted.tenant())
             .setTarget(wanted.to())
+            .setPlanId(Objects.requireNonNullElse(wanted.planId(), ""))
             .setPriority(JobPriorities.parse(wanted.priority()));
     if (wanted.shards() != null) {
       Matcher range = SHARDS.matcher(wanted.shards());
@@ -114,6 +115,7 @@ record MoveActions(
         RemoveGroupRequest.newBuilder()
             .setGroupId(wanted.group())
             .setTarget(Objects.requireNonNullElse(wanted.to(), ""))
+            .setPlanId(Objects.requireNonNullElse(wanted.planId(), ""))
             .setPriority(JobPriorities.parse(wanted.priority()));
     return plan(
             call,
@@ -136,6 +138,7 @@ record MoveActions(
     FormatLevel.MOVES.require(catalogs.current(), "moving shards");
     return client
         .dryRun(call.actor(), change)
+        .compose(checked -> client.catchUp().map(checked))
         .compose(
             checked -> {
               MoveWork work = checked.getJob().getMove();
@@ -166,6 +169,7 @@ record MoveActions(
                         plan.totalMoves(),
                         plan.copyBytes(),
                         plan.warnings(),
-                        JobAssessment.info(begun.getJob())));
+                        JobAssessment.info(begun.getJob()),
+                        plan.planId()));
   }
 }

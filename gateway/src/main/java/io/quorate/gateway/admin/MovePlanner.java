@@ -38,8 +38,6 @@ record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotal
       warnings.add(
           "each tenant that has been in %s loses its history up to the time when it left; disconnected watchers must read their keys again"
               .formatted(removedGroup));
-    } else if (!moves.isEmpty()) {
-      warnings.add("a revert can't undo the changes from before the move");
     }
     for (ShardMove move : moves) {
       TenantRecord tenant = tenants.find(move.getTenantId()).orElseThrow();
@@ -65,7 +63,8 @@ record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotal
         planned.size(),
         planned.stream().mapToLong(PlannedShards::sizeBytes).sum(),
         warnings.stream().limit(MAX_LISTED).toList(),
-        null);
+        null,
+        MoveWorks.planId(moves));
   }
 
   private void addWarnings(ShardMove move, TenantRecord tenant, Set<String> warnings) {

@@ -2,12 +2,14 @@ package io.quorate.gateway.admin;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.quorate.client.admin.MoveRequests.ShareGroups;
 import io.quorate.client.admin.NewTenant;
 import io.quorate.client.admin.RetainedHistory;
 import io.quorate.client.admin.StorageQuota;
 import io.quorate.client.admin.TenantActivity;
 import io.quorate.client.admin.TenantInfo;
 import io.quorate.client.admin.TenantRates;
+import io.quorate.client.admin.TenantRequests.AcceptLoss;
 import io.quorate.client.admin.TenantRequests.CreateTenant;
 import io.quorate.client.admin.TenantRequests.DeleteTenant;
 import io.quorate.client.admin.TenantRequests.GetTenant;
@@ -40,6 +42,7 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
@@ -102,6 +105,12 @@ record TenantActions(
     routes.serve(UndeleteTenant.class, this::undelete);
     routes.serve(SuspendTenant.class, call -> suspend(call, call.request().tenant(), true));
     routes.serve(ResumeTenant.class, call -> suspend(call, call.request().tenant(), false));
+    routes.serve(
+        AcceptLoss.class,
+        call -> change(call, CatalogChange.newBuilder().setAcceptLoss(call.request().tenant())));
+    routes.serve(
+        ShareGroups.class,
+        call -> change(call, CatalogChange.newBuilder().setShareGroups(call.request().tenant())));
   }
 
   /** Owners see their tenant, and those that they have restored from its backups. */
@@ -270,7 +279,7 @@ record TenantActions(
     return new TenantInfo(
         tenant.getName(),
         tenant.getTenantId(),
-        removeAtMs > 0 ? "deleted" : tenant.getSuspended() ? "suspended" : "active",
+        state(tenant),
         tenant.getShards(),
         Timestamps.of(tenant.getCreatedAtMs()),
         windowMs == 0 ? null : TimeSpan.text(windowMs),
@@ -280,7 +289,17 @@ record TenantActions(
         Timestamps.orNull(removeAtMs),
         Timestamps.orNull(tenant.getExpiresAtMs()),
         catalogs.tenants().groups(tenant.getTenantId()),
-        EtcdTenants.isServed(tenant));
+        EtcdTenants.isServed(tenant),
+        LostShards.isDamaged(tenant) ? LostShards.text(tenant) : null);
+  }
+
+  private static String state(TenantRecord tenant) {
+    if (tenant.getRemoveAtMs() > 0) {
+      return "deleted";
+    } else if (tenant.getSuspended()) {
+      return "suspended";
+    }
+    return LostShards.isDamaged(tenant) ? "damaged" : "active";
   }
 
   private static @Nullable StorageQuota quota(TenantRecord tenant) {

@@ -29,10 +29,57 @@ public record GroupInfo(
     @Schema("How many more voters can fail before the group loses its quorum")
         int failuresTolerated,
     List<MemberInfo> members,
-    List<Finding> findings) {
+    List<Finding> findings,
+    @Schema("The tenants that have reserved it; no others get new shards there")
+        List<String> dedicatedTo,
+    @Schema("The id of the job that is removing it") @Nullable String removalJobId) {
   public GroupInfo {
+    dedicatedTo = Lists.copyOrEmpty(dedicatedTo);
     members = Lists.copyOrEmpty(members);
     findings = Lists.copyOrEmpty(findings);
+  }
+
+  /** Without a reservation or removal. */
+  public GroupInfo(
+      String groupId,
+      String state,
+      @Nullable String leader,
+      long term,
+      long committedIndex,
+      long appliedIndex,
+      long revision,
+      long compactRevision,
+      long keys,
+      long sizeBytes,
+      long logFirstIndex,
+      long logLastIndex,
+      long logBytes,
+      long snapshotIndex,
+      long maxLagEntries,
+      int failuresTolerated,
+      List<MemberInfo> members,
+      List<Finding> findings) {
+    this(
+        groupId,
+        state,
+        leader,
+        term,
+        committedIndex,
+        appliedIndex,
+        revision,
+        compactRevision,
+        keys,
+        sizeBytes,
+        logFirstIndex,
+        logLastIndex,
+        logBytes,
+        snapshotIndex,
+        maxLagEntries,
+        failuresTolerated,
+        members,
+        findings,
+        List.of(),
+        null);
   }
 
   /** Without findings. */

@@ -32,8 +32,27 @@ public interface MoveRequests {
       @Schema(
               value = JobInfo.PRIORITY,
               values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
-      implements AdminRequest<MovePlan> {}
+          @Nullable String priority,
+      @Schema(MemberRequests.PLAN_ID) @Nullable String planId)
+      implements AdminRequest<MovePlan> {
+    /** Creates a request without a plan id, so the current plan is used. */
+    public MoveTenant(
+        String tenant,
+        String to,
+        @Nullable String shards,
+        boolean dryRun,
+        @Nullable String priority) {
+      this(tenant, to, shards, dryRun, priority, null);
+    }
+  }
+
+  @RequiredPermission(Permission.TENANT_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/tenants/{tenant}:share-groups",
+      summary = "Lift the reservation of a tenant's dedicated groups",
+      description = "Its shards stay where they are. Other tenants can then get shards there.")
+  record ShareGroups(@Schema(example = "default") String tenant)
+      implements AdminRequest<TenantInfo> {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
@@ -48,8 +67,15 @@ public interface MoveRequests {
       @Schema(
               value = JobInfo.PRIORITY,
               values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
-      implements AdminRequest<MovePlan> {}
+          @Nullable String priority,
+      @Schema(MemberRequests.PLAN_ID) @Nullable String planId)
+      implements AdminRequest<MovePlan> {
+    /** Creates a request without a plan id, so the current plan is used. */
+    public RemoveGroup(
+        String group, @Nullable String to, boolean dryRun, @Nullable String priority) {
+      this(group, to, dryRun, priority, null);
+    }
+  }
 
   /** What a job will move. */
   record MovePlan(
@@ -57,7 +83,18 @@ public interface MoveRequests {
       int totalMoves,
       @Schema("An estimate of the keys and values that are copied") long copyBytes,
       List<String> warnings,
-      @Schema("null for a dry run, and if the shards are already there") @Nullable JobInfo job) {}
+      @Schema("null for a dry run, and if the shards are already there") @Nullable JobInfo job,
+      @Schema("Pass it as `plan_id` to run exactly this plan or nothing") @Nullable String planId) {
+    /** Creates a plan without an id. */
+    public MovePlan(
+        List<PlannedShards> moves,
+        int totalMoves,
+        long copyBytes,
+        List<String> warnings,
+        @Nullable JobInfo job) {
+      this(moves, totalMoves, copyBytes, warnings, job, null);
+    }
+  }
 
   /** Shards that are handed over together. */
   record PlannedShards(

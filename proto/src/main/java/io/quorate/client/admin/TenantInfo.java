@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public record TenantInfo(
     String name,
     int tenantId,
-    @Schema(values = {"active", "suspended", "deleted"}) String state,
+    @Schema(values = {"active", "damaged", "suspended", "deleted"}) String state,
     @Schema("0 for the tenant `system`, which holds no data") int shards,
     @Schema(format = "date-time") String createdAt,
     @Schema("How far back its users can read; null: as far as the cluster keeps history")
@@ -23,12 +23,46 @@ public record TenantInfo(
             format = "date-time")
         @Nullable String expiresAt,
     @Schema("The groups that have its keys") List<String> groups,
-    @Schema("Whether etcd's API serves it") Boolean etcd) {
+    @Schema("Whether etcd's API serves it") Boolean etcd,
+    @Schema("The shards, such as `0-3,7`, that don't serve because a recovery has lost their keys")
+        @Nullable String lostShards) {
   public TenantInfo {
     allowedGroups = Lists.copyOrEmpty(allowedGroups);
     groups = Lists.copyOrEmpty(groups);
     // An older gateway does not report it.
     etcd = Objects.requireNonNullElse(etcd, shards == 1);
+  }
+
+  /** Without lost shards. */
+  public TenantInfo(
+      String name,
+      int tenantId,
+      String state,
+      int shards,
+      String createdAt,
+      @Nullable String historyWindow,
+      @Nullable StorageQuota quota,
+      @Nullable TenantRates rates,
+      List<String> allowedGroups,
+      @Nullable String removedAt,
+      @Nullable String expiresAt,
+      List<String> groups,
+      Boolean etcd) {
+    this(
+        name,
+        tenantId,
+        state,
+        shards,
+        createdAt,
+        historyWindow,
+        quota,
+        rates,
+        allowedGroups,
+        removedAt,
+        expiresAt,
+        groups,
+        etcd,
+        null);
   }
 
   /** With the default of {@code etcd}. */

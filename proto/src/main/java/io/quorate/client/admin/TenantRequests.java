@@ -172,4 +172,12 @@ public interface TenantRequests {
       description = "Changes nothing for one that is not suspended.")
   record ResumeTenant(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantInfo> {}
+
+  @RequiredPermission(Permission.TENANT_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/tenants/{tenant}:accept-loss",
+      summary = "Let a damaged tenant's lost shards serve without their keys",
+      description =
+          "409 if the tenant has no lost shards. A restore in place brings the keys back instead.")
+  record AcceptLoss(@Schema(example = "acme") String tenant) implements AdminRequest<TenantInfo> {}
 }

@@ -59,7 +59,7 @@ public record GroupChoice(
     Map<String, Integer> shards = new HashMap<>(tenants.shardsByGroup());
     List<String> shared = new ArrayList<>(target.isEmpty() ? shared() : List.of(target));
     shared.remove(groupId);
-    Map<Integer, List<String>> dedicated = new HashMap<>();
+    Map<Integer, String> chosenFor = new HashMap<>();
     List<ShardMove> moves = new ArrayList<>();
     for (ShardRangeRecord route : tenants.view().getRoutesList()) {
       TenantRecord tenant = tenants.find(route.getTenantId()).orElse(null);
@@ -67,11 +67,14 @@ public record GroupChoice(
         continue;
       }
       List<String> own = tenants.groups(tenant.getTenantId());
+      // All ranges of a tenant get one target, so that a plan needs one entry for each tenant.
+      String earlier = chosenFor.get(tenant.getTenantId());
       List<String> candidates =
-          target.isEmpty() && tenant.getAllowedGroupsCount() > 0
-              ? dedicated.computeIfAbsent(
-                  tenant.getTenantId(), id -> dedicate(tenant, groupId, shared, shards))
-              : shared;
+          earlier != null
+              ? List.of(earlier)
+              : target.isEmpty() && tenant.getAllowedGroupsCount() > 0
+                  ? dedicate(tenant, groupId, shared, shards)
+                  : shared;
       String chosen =
           candidates.stream()
               .min(
@@ -90,6 +93,7 @@ public record GroupChoice(
               .setSource(groupId)
               .setTarget(chosen)
               .build();
+      chosenFor.put(tenant.getTenantId(), chosen);
       shards.merge(chosen, MoveWorks.shards(move), Integer::sum);
       moves.add(move);
     }

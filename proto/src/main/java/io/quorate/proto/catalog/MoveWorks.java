@@ -7,11 +7,15 @@ import io.quorate.internal.v1.MoveWorkOrBuilder;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.bytes.Sha256;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.RevisionLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +23,8 @@ import java.util.Optional;
 public final class MoveWorks {
   /** How many handovers of a shard a reader can follow back. */
   public static final int KEPT_HANDOVERS = 16;
+
+  private static final int PLAN_ID_BYTES = 16;
 
   private MoveWorks() {}
 
@@ -70,9 +76,28 @@ public final class MoveWorks {
         : route.getHandovers(route.getHandoversCount() - 1);
   }
 
-  /** Whether a route's group must get the shards from their move, and never starts them empty. */
-  public static boolean needsCopy(ShardRangeRecord route) {
-    return !lastHandover(route).getSource().isEmpty();
+  /**
+   * Whether a route's shards may have keys that its group lacks, so that the group must not start
+   * them empty. That holds after a move, and after a recovery of the group.
+   */
+  public static boolean needsCopy(ShardRangeRecord route, GroupRecord group) {
+    return route.getEpoch() < group.getRecoveredEpoch()
+        || (route.getHandoversCount() > 0 && !lastHandover(route).getLost());
+  }
+
+  /** The id of a plan: a hash of its moves, which have no ids. */
+  public static String planId(List<ShardMove> moves) {
+    ByteWriter all = new ByteWriter(64);
+    moves.forEach(move -> all.bytes(move.toByteArray()));
+    return HexFormat.of().formatHex(Sha256.of(all.toByteArray()), 0, PLAN_ID_BYTES);
+  }
+
+  /** Throws CONFLICT unless the moves are those of the plan that was confirmed, if any was. */
+  public static void requirePlanned(String planId, List<ShardMove> moves) {
+    if (!planId.isEmpty() && !planId.equals(planId(moves))) {
+      throw ErrorCode.CONFLICT.error(
+          "invalid plan_id: shards or groups have changed since the plan was shown, and nothing was done; repeat the command");
+    }
   }
 
   /**

@@ -99,6 +99,8 @@ public enum ErrorCode {
   NOT_ELECTED(58, 409, GrpcStatus.ABORTED, "Not elected"),
   /** The lease is not a candidate in the election. */
   NOT_A_CANDIDATE(59, 404, GrpcStatus.NOT_FOUND, "Not a candidate"),
+  /** A recovery has lost the shard's keys, and nobody has restored them or accepted the loss. */
+  SHARD_LOST(60, 503, GrpcStatus.UNAVAILABLE, "Shard lost"),
   NODE_NOT_FOUND(100, 404, GrpcStatus.NOT_FOUND, "No such node"),
   /** A node that must receive a copy of the state is unreachable. */
   NODE_UNREACHABLE(101, 503, GrpcStatus.UNAVAILABLE, true, "Node unreachable"),
@@ -200,7 +202,7 @@ public enum ErrorCode {
    */
   public boolean precedesDeduplication() {
     return switch (this) {
-      case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED, TOO_MANY_LEASES -> true;
+      case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED, TOO_MANY_LEASES, SHARD_LOST -> true;
       default -> retryable || httpStatus == 401 || httpStatus == 403;
     };
   }

@@ -30,13 +30,15 @@ public final class Refusals {
       case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED ->
           code.title()
               + "; delete keys, or ask an operator to raise the tenant's quota, which `quorate quota show TENANT` prints with the usage";
+      case SHARD_LOST ->
+          "a recovery has lost the keys of this shard; restore the tenant in place from a backup, or ask an operator to accept the loss";
       default -> code.title();
     };
   }
 
   public static QuorateException of(ReadResult result) {
     if (result instanceof ReadResult.Refused refused) {
-      String detail = refused.detail().isEmpty() ? refused.code().title() : refused.detail();
+      String detail = refused.detail().isEmpty() ? detail(refused.code()) : refused.detail();
       return refused.code().error(detail);
     }
     if (result instanceof ReadResult.Compacted moved) {

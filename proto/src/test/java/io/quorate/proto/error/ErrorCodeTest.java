@@ -116,6 +116,7 @@ class ErrorCodeTest {
             "57 lock_not_held",
             "58 not_elected",
             "59 not_a_candidate",
+            "60 shard_lost",
             "100 node_not_found",
             "101 node_unreachable",
             "102 node_exists",

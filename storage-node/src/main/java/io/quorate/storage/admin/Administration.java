@@ -142,6 +142,10 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case MOVE_TENANT -> answer.setJob(TenantMoves.begin(change.getMoveTenant(), catalog));
       case REMOVE_GROUP -> answer.setJob(GroupRemoval.begin(change.getRemoveGroup(), catalog));
       case CLAIM_SHARDS -> Rerouting.claim(change.getClaimShards(), catalog);
+      case FORGET_GROUP -> GroupRemoval.forget(change.getForgetGroup(), catalog);
+      case ACCEPT_LOSS -> answer.setTenant(Rerouting.acceptLoss(change.getAcceptLoss(), catalog));
+      case SHARE_GROUPS ->
+          answer.setTenant(Rerouting.shareGroups(change.getShareGroups(), catalog));
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();

@@ -19,6 +19,7 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
@@ -41,6 +42,7 @@ final class Backups {
   static JobRecord create(CreateBackupRequest request, CatalogTransaction catalog) {
     TenantRecord tenant =
         idleTenant("backup.create", request.getTenant(), request.getGroup(), catalog);
+    requireWhole(tenant, request.getGroup(), catalog);
     if (request.getScheduled()) {
       BackupSchedule.Builder next =
           BackupSchedules.next(tenant.getBackupSchedule(), catalog).toBuilder();
@@ -64,6 +66,25 @@ final class Backups {
       work.addGroups(BackupWorks.NEWER);
     }
     return begin(job.setBackup(work), catalog);
+  }
+
+  /**
+   * A backup of lost shards would look complete, and a schedule would replace good ones by it. A
+   * cluster backup continues, because it records which tenants are damaged.
+   */
+  private static void requireWhole(TenantRecord tenant, String group, CatalogTransaction catalog) {
+    Stream<TenantRecord> copied =
+        group.isEmpty()
+            ? Stream.of(tenant)
+            : catalog.tenants().stream()
+                .filter(one -> catalog.placement().groups(one.getTenantId()).contains(group));
+    Optional<String> damaged =
+        copied.filter(LostShards::isDamaged).map(TenantRecord::getName).findFirst();
+    if (damaged.isPresent()) {
+      throw conflict(
+          "tenant %s has lost shards, so the backup would be incomplete. %s"
+              .formatted(damaged.get(), LostShards.remedy(damaged.get())));
+    }
   }
 
   /** Returns the job's tenant ({@code system} for a group); fails if another job is copying it. */
@@ -357,6 +378,11 @@ final class Backups {
     }
     if (work.getTrial() && others.isEmpty()) {
       remove(work, catalog);
+    } else if (work.getOverwrite() && work.getPrefix().isEmpty() && others.isEmpty()) {
+      // A later loss would have failed this job.
+      Rerouting.tenant(work.getTenant().getTenantId(), catalog)
+          .filter(LostShards::isDamaged)
+          .ifPresent(whole -> catalog.put(whole.toBuilder().clearLostShards().build()));
     } else if (work.getRestore() && !work.getOverwrite() && others.isEmpty()) {
       restored(work, catalog)
           .filter(tenant -> !work.getSuspendedList().contains(tenant.getName()))

@@ -7,6 +7,8 @@ import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.MoveWorkOrBuilder;
+import io.quorate.internal.v1.PlannedTarget;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.TenantRecord;
@@ -14,8 +16,14 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Removes a data group, as a job that first moves its shards away. The catalog keeps its id, which
@@ -46,6 +54,7 @@ public final class GroupRemoval {
     TenantDirectory tenants = catalog.placement();
     List<ShardMove> moves =
         catalog.groupChoice(tenants).evacuation(groupId, request.getTarget(), Integer.MAX_VALUE);
+    MoveWorks.requirePlanned(request.getPlanId(), moves);
     if (!request.getTarget().isEmpty()) {
       TenantMoves.requireTarget(
           moves.stream().flatMap(move -> tenants.find(move.getTenantId()).stream()).toList(),
@@ -57,9 +66,57 @@ public final class GroupRemoval {
     job.getMoveBuilder()
         .setRemovedGroup(groupId)
         .setTarget(request.getTarget())
+        .addAllPlanned(request.getTarget().isEmpty() ? targets(moves) : List.of())
         .setTotalShards(moves.stream().mapToInt(MoveWorks::shards).sum());
     proceed(job, catalog);
     return Jobs.save(job, catalog);
+  }
+
+  /** The job stores the plan by target, which takes two bytes for each tenant. */
+  private static List<PlannedTarget> targets(List<ShardMove> moves) {
+    Map<String, Set<Integer>> tenants = new TreeMap<>();
+    moves.forEach(
+        move ->
+            tenants
+                .computeIfAbsent(move.getTarget(), id -> new TreeSet<>())
+                .add(move.getTenantId()));
+    return tenants.entrySet().stream()
+        .map(
+            one ->
+                PlannedTarget.newBuilder()
+                    .setGroupId(one.getKey())
+                    .addAllTenantIds(one.getValue())
+                    .build())
+        .toList();
+  }
+
+  /**
+   * The planned target of the next tenant; empty if it has none, so that one is chosen now.
+   *
+   * @throws QuorateException if the tenant may no longer move there
+   */
+  private static String nextTarget(MoveWorkOrBuilder work, CatalogTransaction catalog) {
+    TenantDirectory tenants = catalog.placement();
+    Optional<TenantRecord> next =
+        tenants.view().getRoutesList().stream()
+            .filter(route -> route.getGroupId().equals(work.getRemovedGroup()))
+            .flatMap(route -> tenants.find(route.getTenantId()).stream())
+            .findFirst();
+    for (PlannedTarget planned : work.getPlannedList()) {
+      if (next.isPresent() && planned.getTenantIdsList().contains(next.get().getTenantId())) {
+        TenantMoves.requireTarget(List.of(next.get()), planned.getGroupId(), catalog);
+        return planned.getGroupId();
+      }
+    }
+    return work.getTarget();
+  }
+
+  /** Fails a removal that has waited too long. The group stays, without shards. */
+  static void giveUp(String reason, JobRecord.Builder job) {
+    job.setResult(ErrorCode.UNAVAILABLE.code())
+        .setError(reason)
+        .getMoveBuilder()
+        .clearEmptiedAtMs();
   }
 
   /** Begins the next move, or the wait before the removal. */
@@ -68,7 +125,7 @@ public final class GroupRemoval {
     try {
       catalog
           .groupChoice(catalog.placement())
-          .evacuation(work.getRemovedGroup(), work.getTarget(), 1)
+          .evacuation(work.getRemovedGroup(), nextTarget(work, catalog), 1)
           .stream()
           .findFirst()
           .ifPresentOrElse(
@@ -100,9 +157,27 @@ public final class GroupRemoval {
     TenantDirectory tenants = catalog.placement();
     if (tenants.shardsByGroup().getOrDefault(groupId, 0) > 0) {
       proceed(job, catalog);
-      return;
+    } else {
+      delete(groupId, archiveEnd, catalog);
     }
-    for (TenantRecord listed : tenants.view().getTenantsList()) {
+  }
+
+  /** Repeats a removal that a recovery of the catalog has lost. */
+  static void forget(String groupId, CatalogTransaction catalog) {
+    catalog.describe("group.recover_removal", "group/" + groupId);
+    if (Rerouting.group(groupId, catalog).getKnownEpoch() == 0
+        || catalog.placement().shardsByGroup().getOrDefault(groupId, 0) > 0) {
+      throw conflict("the group is in use again");
+    }
+    MemberChanges.giveUp(groupId, catalog);
+    Rerouting.failJobs(
+        job -> isInUse(groupId, List.of(job)), "group " + groupId + " was removed", catalog);
+    TenantMoves.groupIsGone(groupId, catalog);
+    delete(groupId, MoveDecision.getDefaultInstance(), catalog);
+  }
+
+  private static void delete(String groupId, MoveDecision archiveEnd, CatalogTransaction catalog) {
+    for (TenantRecord listed : catalog.placement().view().getTenantsList()) {
       if (listed.getAllowedGroupsList().contains(groupId)) {
         catalog.put(
             catalog.tenant(listed.getName()).toBuilder()

@@ -11,6 +11,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import java.util.ArrayList;
@@ -92,6 +93,11 @@ final class MemberChanges {
       catalog.put(
           CatalogKeys.group(groupId), group(groupId, catalog).toBuilder().clearChange().build());
     }
+  }
+
+  /** Takes a group that no longer exists out of the jobs that change its members. */
+  static void giveUp(String groupId, CatalogTransaction catalog) {
+    runningJobs(catalog).forEach(job -> takeOver(Set.of(groupId), job, catalog));
   }
 
   /** Unlike {@link Jobs#running}, this sees what the transaction has done to them. */
@@ -180,6 +186,11 @@ final class MemberChanges {
       change.setOther(wanted);
     }
     GroupRecord.Builder next = group.toBuilder().setChange(change);
+    // Below this level, no repair of routes would assign the shards that the survivor lacks.
+    if (!wanted.getSurvivor().isEmpty()
+        && catalog.cluster().getFormatLevel() >= FormatLevel.MOVES.number()) {
+      next.setRecoveredEpoch(epoch);
+    }
     // A node deletes a replica that is older than its joined epoch. It must keep one from the lost
     // epochs, which may have a vote, and a survivor must keep whichever it has.
     long joinedEpoch = group.getKnownEpoch() == 0 ? epoch : group.getKnownEpoch();
@@ -239,6 +250,7 @@ final class MemberChanges {
         .addAllLearners(members.getLearnersList())
         .putAllJoined(joined)
         .setRevisionFloor(Memberships.revisionFloor(group))
+        .setRecoveredEpoch(group.getRecoveredEpoch())
         .setHotTenantId(group.getHotTenantId())
         .build();
   }

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
@@ -99,16 +100,26 @@ final class Rerouting {
       int lastShard,
       Handover handover,
       CatalogTransaction catalog) {
-    apply(tenant, firstShard, lastShard, handover, catalog);
+    apply(
+        handover.getLost() ? LostShards.with(tenant, firstShard, lastShard) : tenant,
+        firstShard,
+        lastShard,
+        handover,
+        catalog);
+    failJobs(
+        job -> MoveWorks.blocker(List.of(job), tenant.getTenantId()).isPresent(),
+        "a recovery has changed the groups of tenant " + tenant.getName(),
+        catalog);
+  }
+
+  /** Fails some of the running backups, restores and reverts. */
+  static void failJobs(Predicate<JobRecord> chosen, String reason, CatalogTransaction catalog) {
     for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
-      if (MoveWorks.blocker(List.of(running), tenant.getTenantId()).isPresent()) {
+      if (chosen.test(running)) {
         JobRecord.Builder job =
             running.toBuilder()
                 .setResult(ErrorCode.CONFLICT.code())
-                .setError(
-                    "a recovery has changed the groups of tenant "
-                        + tenant.getName()
-                        + "; start the job again");
+                .setError(reason + "; start the job again");
         Backups.abandon(job, catalog);
         Reverts.abandon(job, catalog);
         var unused = Jobs.save(job, catalog);
@@ -116,9 +127,19 @@ final class Rerouting {
     }
   }
 
-  /** Records a route that a group has applied and the catalog has lost. Newer routes stay. */
+  /** Records a route that the repair after a recovery has found. Newer routes stay. */
   static void claim(ShardRangeRecord claim, CatalogTransaction catalog) {
-    catalog.describe("tenant.recover_route", "group/" + claim.getGroupId());
+    Handover found = MoveWorks.lastHandover(claim);
+    catalog.describe(
+        found.getLost() ? "tenant.lose_shards" : "tenant.recover_route",
+        "group/" + claim.getGroupId());
+    catalog.detail("shards", claim.getFirstShard() + "-" + claim.getLastShard());
+    if (claim.getHandoversCount() == 0) {
+      catalog.audit().setAction(AuditLog.NO_LINE);
+    }
+    long epoch = CatalogNumbers.nextEpoch(catalog);
+    // A node that knows the epoch of a lost route then also knows of the loss.
+    Handover handover = found.getLost() ? found.toBuilder().setEpoch(epoch).build() : found;
     for (ShardRangeRecord route : routes(claim.getTenantId(), catalog)) {
       int first = Math.max(route.getFirstShard(), claim.getFirstShard());
       int last = Math.min(route.getLastShard(), claim.getLastShard());
@@ -127,10 +148,30 @@ final class Rerouting {
             .ifPresent(
                 tenant -> {
                   catalog.audit().setTenant(tenant.getName());
-                  correct(tenant, first, last, claim.getHandovers(0), catalog);
+                  correct(tenant, first, last, handover, catalog);
+                  TenantMoves.routesChanged(tenant.getTenantId(), catalog);
                 });
       }
     }
-    var unused = CatalogNumbers.nextEpoch(catalog);
+  }
+
+  /** Lets a tenant's lost shards serve, with the keys that they have. */
+  static TenantRecord acceptLoss(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.accept_loss", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    if (!LostShards.isDamaged(tenant)) {
+      throw ErrorCode.CONFLICT.error("tenant " + name + " has no lost shards");
+    }
+    Backups.requireNoJob(tenant, true, catalog);
+    catalog.detail("shards", LostShards.text(tenant));
+    return catalog.update(tenant, tenant.toBuilder().clearLostShards().build());
+  }
+
+  /** Lifts a tenant's reservations, so that other tenants can get shards in its groups. */
+  static TenantRecord shareGroups(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.share_groups", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    catalog.detail("groups", String.join(",", tenant.getAllowedGroupsList()));
+    return catalog.update(tenant, tenant.toBuilder().clearAllowedGroups().build());
   }
 }

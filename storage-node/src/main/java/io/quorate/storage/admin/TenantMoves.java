@@ -18,6 +18,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
@@ -86,8 +87,9 @@ final class TenantMoves {
             .setFirstShard(first)
             .setLastShard(last)
             .setTarget(request.getTarget());
-    work.setTotalShards(
-        MoveWorks.remaining(work, routes).stream().mapToInt(MoveWorks::shards).sum());
+    List<ShardMove> moves = MoveWorks.remaining(work, routes);
+    MoveWorks.requirePlanned(request.getPlanId(), moves);
+    work.setTotalShards(moves.stream().mapToInt(MoveWorks::shards).sum());
     beginNext(tenant.getTenantId(), work, catalog);
     return Jobs.save(job, catalog);
   }
@@ -111,7 +113,7 @@ final class TenantMoves {
               .orElseThrow()
               .getName();
       throw conflict(
-          "group %s is dedicated to tenant %s; choose another group, or move that tenant out of it first"
+          "group %s is dedicated to tenant %s; choose another group, or lift the reservation: quorate tenant share-groups %2$s"
               .formatted(groupId, owner));
     }
   }
@@ -155,15 +157,15 @@ final class TenantMoves {
     }
     switch (event.getEventCase()) {
       case COMMIT -> commit(event.getCommit(), job, catalog);
-      case ABORT -> abort(event.getAbort(), job, catalog);
-      case TAKE_BACK -> takeBack(job, catalog);
-      case LOSE_COPY -> {
-        job.getMoveBuilder().getDecisionBuilder().clearTargetRevision();
-        job.setResult(ErrorCode.OUTCOME_UNKNOWN.code())
-            .setError(
-                "the recovery of group %s has lost keys that had moved there; restore the tenant from a backup"
-                    .formatted(job.getMove().getCurrent().getTarget()));
+      case ABORT -> {
+        if (job.getMove().hasCurrent()) {
+          abort(event.getAbort(), job, catalog);
+        } else {
+          GroupRemoval.giveUp(event.getAbort(), job);
+        }
       }
+      case TAKE_BACK -> takeBack(job, catalog);
+      case LOSE_COPY -> loseCopy(job, catalog);
       case CLEANED -> {
         MoveWork.Builder work = job.getMoveBuilder();
         int tenantId = work.getCurrent().getTenantId();
@@ -186,6 +188,39 @@ final class TenantMoves {
         && ((event.hasTakeBack() || event.hasLoseCopy())
             ? work.getDecision().getTargetRevision() != 0
             : event.hasCleaned() == work.hasDecision());
+  }
+
+  /** Routes the shards to the target once more, as lost. It keeps what it has of them. */
+  private static void loseCopy(JobRecord.Builder job, CatalogTransaction catalog) {
+    ShardMove move = job.getMove().getCurrent();
+    long epoch = CatalogNumbers.nextEpoch(catalog);
+    job.getMoveBuilder().getDecisionBuilder().setEpoch(epoch).clearTargetRevision();
+    job.setResult(ErrorCode.SHARD_LOST.code())
+        .setError(
+            "the recovery of group " + move.getTarget() + " has lost keys that had moved there");
+    Handover.Builder lost =
+        Handover.newBuilder().setEpoch(epoch).setTarget(move.getTarget()).setLost(true);
+    tenantOf(move, catalog)
+        .ifPresent(
+            tenant -> {
+              catalog.audit().setTenant(tenant.getName());
+              catalog.detail("lost_shards", move.getFirstShard() + "-" + move.getLastShard());
+              job.setError(job.getError() + ". " + LostShards.remedy(tenant.getName()));
+              Rerouting.correct(
+                  tenant, move.getFirstShard(), move.getLastShard(), lost.build(), catalog);
+            });
+  }
+
+  /** Aborts a tenant's undecided move, whose source may no longer have the shards. */
+  static void routesChanged(int tenantId, CatalogTransaction catalog) {
+    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
+      MoveWork work = running.getMove();
+      if (work.hasCurrent() && work.getCurrent().getTenantId() == tenantId && !work.hasDecision()) {
+        JobRecord.Builder job = running.toBuilder();
+        abort("a recovery has changed the tenant's groups", job, catalog);
+        var unused = Jobs.save(job, catalog);
+      }
+    }
   }
 
   /** Turns a commit into an abort. The target has not kept any write to the shards. */
@@ -313,6 +348,29 @@ final class TenantMoves {
         && work.getMovedShards() == work.getTotalShards();
   }
 
+  /**
+   * Ends the jobs that wait for a group which no longer exists. The repair finishes their moves.
+   */
+  static void groupIsGone(String groupId, CatalogTransaction catalog) {
+    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
+      MoveWork work = running.getMove();
+      JobRecord.Builder job = running.toBuilder();
+      if (List.of(work.getCurrent().getSource(), work.getCurrent().getTarget()).contains(groupId)
+          && !work.getRemovedGroup().equals(groupId)) {
+        end(
+            job.setResult(ErrorCode.CONFLICT.code()).setError("group " + groupId + " was removed"),
+            catalog);
+      } else if (work.getRemovedGroup().equals(groupId)) {
+        end(job, catalog);
+      }
+    }
+  }
+
+  private static void end(JobRecord.Builder job, CatalogTransaction catalog) {
+    job.getMoveBuilder().clearCurrent().clearDecision().clearEmptiedAtMs();
+    var unused = Jobs.save(job, catalog);
+  }
+
   /** Ends all moves of a catalog that has gone back, since it may have lost their decisions. */
   static void catalogWentBack(CatalogTransaction catalog) {
     for (JobRecord running : Jobs.running(catalog)) {
@@ -322,8 +380,7 @@ final class TenantMoves {
                 .setResult(ErrorCode.OUTCOME_UNKNOWN.code())
                 .setError(
                     "the catalog was recovered; check where the shards are, and start the job again");
-        job.getMoveBuilder().clearCurrent().clearDecision().clearEmptiedAtMs();
-        var unused = Jobs.save(job, catalog);
+        end(job, catalog);
       }
     }
   }

@@ -20,6 +20,7 @@ import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -62,11 +63,17 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   private record Leadership(long term, long stampMs) {}
 
-  /** The state visible to readers. Acquiring the handle keeps its store open. */
+  /**
+   * The state visible to readers. Acquiring the handle keeps its store open.
+   *
+   * @param moving the usage of tenants with an unfinished move. The store's counts run ahead of the
+   *     publication, so they would include rows that are being staged.
+   */
   private record Published(
       StoreHandle handle,
       Position position,
       Ownership ownership,
+      Map<Integer, Usage> moving,
       long nextExpiryMs,
       @Nullable Checkpoint lastCheckpoint,
       @Nullable TimeMark lastTimeMark) {}
@@ -157,8 +164,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   /** A tenant's storage usage in this group, as of the last applied entry. */
   public Usage usage(int tenantId) {
+    return share(tenantId).usage();
+  }
+
+  /** As {@link #usage}, with the last handover that it includes. */
+  public UsageShare share(int tenantId) {
     Published now = published;
-    return now.ownership().move(tenantId).counted(now.handle().usage().of(tenantId));
+    Usage moving = now.moving().get(tenantId);
+    return new UsageShare(
+        moving == null ? now.handle().usage().of(tenantId) : moving,
+        now.ownership().handoverEpoch(tenantId));
   }
 
   /** The revision to which a tenant has last raised this replica since it was opened; 0 if none. */
@@ -169,6 +184,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** A tenant's revision record in this group, as of the last applied entry. */
   public TenantRevision tenantRevision(int tenantId) {
     return applier.tenantRevision(tenantId);
+  }
+
+  /** The group's shards, as of the last applied entry. */
+  public Ownership ownership() {
+    return published.ownership();
   }
 
   public HistoryHolds historyHolds() {
@@ -192,15 +212,21 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   /** The {@link #usage} of every tenant that has keys in this group. */
   public SortedMap<Integer, Usage> usageByTenant() {
+    return usageByTenant(published);
+  }
+
+  public UsageShares shares() {
     Published now = published;
+    return new UsageShares(usageByTenant(now), now.ownership().handoverEpochs());
+  }
+
+  private static SortedMap<Integer, Usage> usageByTenant(Published now) {
     SortedMap<Integer, Usage> stored = now.handle().usage().byTenant();
-    List<MoveState> moves = now.ownership().unfinishedMoves();
-    if (moves.isEmpty()) {
+    if (now.moving().isEmpty()) {
       return stored;
     }
     SortedMap<Integer, Usage> counted = new TreeMap<>(stored);
-    moves.forEach(
-        move -> counted.computeIfPresent(move.tenantId(), (id, all) -> move.counted(all)));
+    counted.putAll(now.moving());
     counted.values().removeIf(usage -> usage.keys() == 0);
     return counted;
   }
@@ -322,6 +348,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         handle,
         applier.position(),
         applier.ownership(),
+        applier.ownership().usageOfMoving(handle.usage()),
         applier.nextExpiryMs(),
         applier.lastCheckpoint(),
         applier.lastTimeMark());

@@ -127,9 +127,9 @@ record MoveState(
     return covers(shard) && (isTarget() || phase == MovePhase.MOVE_PHASE_DROPPING);
   }
 
-  /** Subtracts from the tenant's stored rows those that the other group counts for quotas. */
+  /** Subtracts from the tenant's stored rows those of the shards that the group does not own. */
   Usage counted(Usage stored) {
-    return isDone() || isSource()
+    return !hides(move.getFirstShard())
         ? stored
         : new Usage(less(stored.keys(), digest.keys()), less(stored.bytes(), digest.bytes()));
   }

@@ -1,16 +1,21 @@
 package io.quorate.storage.apply;
 
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.SharedMap;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.command.Command.AssignShards;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which shards the group owns, and since which routing epoch. Immutable: changes are rare, and
@@ -32,6 +37,9 @@ public final class Ownership {
   // Per tenant and shard: 0 never assigned, n owned since epoch n, -n released at epoch n.
   private final Map<Integer, long[]> epochs;
   private final Map<Integer, MoveState> moves;
+
+  /** Computed on first use, since each publication needs it. */
+  private volatile @Nullable List<MoveState> unfinished;
 
   Ownership(Map<Integer, long[]> epochs, Map<Integer, MoveState> moves) {
     this.epochs = epochs;
@@ -76,14 +84,40 @@ public final class Ownership {
         : owns(write.tenantId(), write.shard(), write.epoch());
   }
 
-  /** Whether the group has given a route's shards away since, or has only a part of their rows. */
-  public boolean contradicts(ShardRangeRecord route) {
+  /**
+   * Whether the group lacks keys that a route says it has. Only a recovery causes that, until the
+   * routes are repaired.
+   */
+  public boolean contradicts(ShardRangeRecord route, GroupRecord group) {
+    return hasReleased(route) || (MoveWorks.needsCopy(route, group) && lacks(route));
+  }
+
+  /** Whether the group has given some of a route's shards away since the route was written. */
+  public boolean hasReleased(ShardRangeRecord route) {
+    return IntStream.rangeClosed(route.getFirstShard(), route.getLastShard())
+        .anyMatch(shard -> -epochOf(route.getTenantId(), shard) > route.getEpoch());
+  }
+
+  /** Whether the group neither owns some of a route's shards, nor has a verified copy of them. */
+  public boolean lacks(ShardRangeRecord route) {
     MoveState move = move(route.getTenantId());
     return IntStream.rangeClosed(route.getFirstShard(), route.getLastShard())
         .anyMatch(
             shard ->
-                -epochOf(route.getTenantId(), shard) > route.getEpoch()
-                    || (move.hides(shard) && !move.isPaused()));
+                since(route.getTenantId(), shard) == 0 && !(move.isPaused() && move.hides(shard)));
+  }
+
+  /** The epoch of the last move that has brought or taken shards of the tenant; 0 if none has. */
+  public long handoverEpoch(int tenantId) {
+    return move(tenantId).fence().minEpoch();
+  }
+
+  /** The {@link #handoverEpoch} of each tenant that has one. */
+  Map<Integer, Long> handoverEpochs() {
+    Map<Integer, Long> all = new HashMap<>();
+    moves.forEach((tenantId, move) -> all.put(tenantId, move.fence().minEpoch()));
+    all.values().removeIf(epoch -> epoch == 0);
+    return all;
   }
 
   /** Whether any move of the tenant has begun in this group. */
@@ -141,7 +175,22 @@ public final class Ownership {
   }
 
   List<MoveState> unfinishedMoves() {
-    return moves.values().stream().filter(move -> !move.isDone()).toList();
+    List<MoveState> known = unfinished;
+    if (known == null) {
+      known = moves.values().stream().filter(move -> !move.isDone()).toList();
+      unfinished = known;
+    }
+    return known;
+  }
+
+  /** What the tenants with an unfinished move have in the shards that the group owns. */
+  Map<Integer, Usage> usageOfMoving(UsageCounts stored) {
+    return unfinishedMoves().isEmpty()
+        ? Map.of()
+        : unfinishedMoves().stream()
+            .collect(
+                Collectors.toMap(
+                    MoveState::tenantId, move -> move.counted(stored.of(move.tenantId()))));
   }
 
   MoveState move(int tenantId) {

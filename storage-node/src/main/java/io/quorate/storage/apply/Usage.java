@@ -13,7 +13,12 @@ public record Usage(long keys, long bytes) {
     return plus(more.keys, more.bytes);
   }
 
-  Usage plus(long moreKeys, long moreBytes) {
+  public Usage plus(long moreKeys, long moreBytes) {
     return new Usage(keys + moreKeys, bytes + moreBytes);
+  }
+
+  /** What is left without a part; never negative. */
+  public Usage beyond(Usage part) {
+    return new Usage(Math.max(0, keys - part.keys), Math.max(0, bytes - part.bytes));
   }
 }

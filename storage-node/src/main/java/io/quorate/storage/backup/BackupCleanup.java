@@ -7,6 +7,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -91,7 +92,11 @@ record BackupCleanup(BackupStore store, BackupRecords records, Supplier<CatalogV
             .filter(one -> one.getTenantId() == tenant.getTenantId() && one.hasBackupSchedule())
             .map(TenantRecord::getBackupSchedule)
             .findFirst();
-    if (work.getKeep() == 0 || schedule.isEmpty()) {
+    // The older backups of the cluster may have the only copy of a damaged tenant's keys.
+    boolean isIncomplete =
+        tenant.getShards() == 0
+            && catalog.get().getTenantsList().stream().anyMatch(LostShards::isDamaged);
+    if (work.getKeep() == 0 || schedule.isEmpty() || isIncomplete) {
       return List.of();
     }
     List<ScheduledBackup> made = new ArrayList<>(ofEarlierVersions(tenant, present));

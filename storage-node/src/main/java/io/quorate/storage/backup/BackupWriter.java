@@ -5,10 +5,12 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.apply.StateView;
@@ -87,12 +89,14 @@ public record BackupWriter(
   /** After a recovery, routes can be wrong until they are repaired. */
   private static void requireShards(
       TenantRecord tenant, String groupId, StateView view, CatalogView catalog) {
+    GroupRecord group =
+        Memberships.group(catalog, groupId).orElse(GroupRecord.getDefaultInstance());
     if (catalog.getRoutesList().stream()
         .filter(
             route ->
                 route.getGroupId().equals(groupId)
                     && (tenant.getShards() == 0 || route.getTenantId() == tenant.getTenantId()))
-        .anyMatch(view.ownership()::contradicts)) {
+        .anyMatch(route -> view.ownership().contradicts(route, group))) {
       throw ErrorCode.CONFLICT.error(
           "the group lacks shards that are routed to it: back up again when the recovery has ended");
     }

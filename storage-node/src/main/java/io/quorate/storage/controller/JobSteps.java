@@ -17,6 +17,7 @@ import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.admin.GroupRemoval;
 import io.quorate.storage.health.NodeStates;
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +39,30 @@ public final class JobSteps {
    */
   private static final long EMPTY_GROUP_MS = 30_000;
 
+  /** How long the removal of an emptied group waits for its archive, and for other jobs. */
+  static final long REMOVAL_DEADLINE_MS = TimeUnit.HOURS.toMillis(1);
+
   private JobSteps() {}
+
+  /** The failure of a removal that waits for too long, since it keeps all other moves waiting. */
+  static Optional<CatalogChange.Builder> overdueRemoval(CatalogView view, long nowMs) {
+    return view.getJobsList().stream()
+        .filter(job -> job.getMove().getEmptiedAtMs() != 0)
+        .filter(job -> nowMs - job.getMove().getEmptiedAtMs() > REMOVAL_DEADLINE_MS)
+        .findFirst()
+        .map(
+            job ->
+                event(
+                    job,
+                    MoveEvent.newBuilder()
+                        .setAbort(
+                            "the group has no shards, but has waited an hour for its archive, another job or the recovery of a group; check quorate cluster health, and remove it again")));
+  }
+
+  private static CatalogChange.Builder event(JobRecord job, MoveEvent.Builder event) {
+    return CatalogChange.newBuilder()
+        .setAdvanceJob(AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setMove(event));
+  }
 
   /**
    * The removal of an emptied group, once its readers have had their time and its archive is
@@ -76,11 +101,7 @@ public final class JobSteps {
         MoveDecision.newBuilder()
             .setSourceRevision(report.getArchivedRevision())
             .setSourceHistoryId(report.getArchivedHistoryId());
-    return CatalogChange.newBuilder()
-        .setAdvanceJob(
-            AdvanceJobRequest.newBuilder()
-                .setJobId(job.getJobId())
-                .setMove(MoveEvent.newBuilder().setRemoveGroup(archiveEnd)));
+    return event(job, MoveEvent.newBuilder().setRemoveGroup(archiveEnd));
   }
 
   static Optional<CatalogChange.Builder> next(
@@ -132,6 +153,7 @@ public final class JobSteps {
     }
     return view.getTenantsList().stream()
         .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
+        .filter(tenant -> !LostShards.isDamaged(tenant))
         .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, nowMs))
         .filter(
             tenant ->

@@ -119,6 +119,7 @@ public final class MetaLeader {
                     JobSteps.nextRemoval(
                             catalog.view(), states, config.raft().historyMs(), nowMs, monotonicMs)
                         .filter(removal -> !moves.isRepairPending(catalog.view())))
+            .or(() -> JobSteps.overdueRemoval(catalog.view(), nowMs))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
             .or(() -> AutomaticRepair.next(catalog.view(), states, observed, monotonicMs))
             .or(() -> nextOfAutopilot(catalog.view()))

@@ -7,7 +7,7 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.GroupMembers;
-import io.quorate.storage.apply.Usage;
+import io.quorate.storage.apply.UsageShares;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.group.Group;
@@ -18,7 +18,6 @@ import io.quorate.storage.rpc.client.UsageReporter;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -57,12 +56,12 @@ public final class NodeReporter implements UsageReporter.Node {
   }
 
   @Override
-  public Map<String, SortedMap<Integer, Usage>> usage() {
-    Map<String, SortedMap<Integer, Usage>> usages = new TreeMap<>();
+  public Map<String, UsageShares> usage() {
+    Map<String, UsageShares> usages = new TreeMap<>();
     replicas
         .led()
         .filter(group -> !group.isMeta())
-        .forEach(group -> usages.put(group.groupId(), group.machine().usageByTenant()));
+        .forEach(group -> usages.put(group.groupId(), group.machine().shares()));
     return usages;
   }
 

@@ -151,7 +151,7 @@ public final class Reconciler {
     if (floors.tick(group, record)) {
       members.tick(group.replica(), record);
     }
-    assigner.tick(group, view);
+    assigner.tick(group, record, view);
     purger.tick(group, view);
     backups.tick(group, view);
     snapshots.tick(group.replica(), System.currentTimeMillis());
@@ -249,5 +249,6 @@ public final class Reconciler {
     String clusterId = view.getCluster().getClusterId();
     peers.learn(clusterId, addresses.keySet(), incarnations);
     directory.recordCatalog(clusterId, incarnations, addresses);
+    directory.recordRemovals(view);
   }
 }

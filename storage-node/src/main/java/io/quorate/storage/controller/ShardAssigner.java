@@ -1,11 +1,11 @@
 package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.ListDiff;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.apply.Ownership;
-import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command.AssignShards;
 import io.quorate.storage.group.Group;
 import java.util.HashMap;
@@ -44,12 +44,12 @@ public final class ShardAssigner {
 
   /** Whether a replica has applied the assignments of all shards routed to its group. */
   public static boolean ownsItsShards(Group group, CatalogView view) {
-    Ownership ownership = ownership(group);
+    Ownership ownership = group.machine().ownership();
     return missing(group, ownership, view.getRoutesList()).stream()
         .allMatch(route -> isHidden(ownership, route));
   }
 
-  void tick(Group group, CatalogView view) {
+  void tick(Group group, GroupRecord record, CatalogView view) {
     CompletableFuture<Void> before = inFlight.get(group.groupId());
     if (!group.replica().isLeader()) {
       owned.remove(group.groupId());
@@ -59,17 +59,17 @@ public final class ShardAssigner {
       return;
     }
     Owned wanted = new Owned(group.replica().status().term(), view.getRoutesList());
-    Ownership ownership = ownership(group);
+    Ownership ownership = group.machine().ownership();
     List<ShardRangeRecord> missing =
         missing(group, ownership, unchecked(owned.get(group.groupId()), wanted));
     if (missing.isEmpty()) {
       owned.put(group.groupId(), wanted);
       return;
     }
-    // Moved shards are assigned by their move, or else by the repair after a recovery.
+    // Shards that may have keys are assigned by their move, or by the repair after a recovery.
     List<AssignShards> empty =
         missing.stream()
-            .filter(route -> !MoveWorks.needsCopy(route) && !isHidden(ownership, route))
+            .filter(route -> !MoveWorks.needsCopy(route, record) && !isHidden(ownership, route))
             .limit(MAX_IN_FLIGHT)
             .map(
                 route ->
@@ -119,12 +119,6 @@ public final class ShardAssigner {
       diff = ListDiff.of(known.routes(), wanted.routes());
     }
     return diff.added();
-  }
-
-  private static Ownership ownership(Group group) {
-    try (StateView state = group.machine().view()) {
-      return state.ownership();
-    }
   }
 
   private static List<ShardRangeRecord> missing(

@@ -2,6 +2,7 @@ package io.quorate.storage.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.apply.GroupStateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,11 @@ public interface Admission {
   /** Why a tenant may not read; null: it may. */
   default @Nullable ErrorCode refusalOfRead(int tenantId) {
     return null;
+  }
+
+  /** Why a tenant may not make this read; null: it may. */
+  default @Nullable ErrorCode refusalOfRead(ReadOperation read) {
+    return refusalOfRead(read.tenantId());
   }
 
   /** Why not all replicas could apply a write; null: they can. It binds restores too. */

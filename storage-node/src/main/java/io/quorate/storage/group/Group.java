@@ -248,7 +248,7 @@ public final class Group implements AutoCloseable {
     Consumer<Reply<ReadResult>> done = replies(callback);
     if (request.operations().size() == 1
         && request.operations().get(0) instanceof ReadOperation.Changes asked) {
-      ErrorCode refused = admission.refusalOfRead(asked.tenantId());
+      ErrorCode refused = admission.refusalOfRead(asked);
       if (refused == null) {
         changeReads.ask(asked, done);
       } else {

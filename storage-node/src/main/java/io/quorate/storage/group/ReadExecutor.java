@@ -76,7 +76,7 @@ final class ReadExecutor {
   }
 
   private ReadResult read(ReadOperation operation, int maxBytes) {
-    ErrorCode refused = admission.refusalOfRead(operation.tenantId());
+    ErrorCode refused = admission.refusalOfRead(operation);
     if (refused != null) {
       return refused(refused, "");
     }

@@ -146,6 +146,35 @@ public final class NodeStates {
         .collect(Collectors.toSet());
   }
 
+  /**
+   * A removal that the catalog has lost.
+   *
+   * @param epoch of a catalog that had it
+   * @param hasReplica whether a running member has missed it too, and so still has its replica
+   */
+  public record LostRemoval(long epoch, boolean hasReplica) {}
+
+  /** By group, the removals that a node has seen in epochs that the catalog has lost. */
+  public synchronized Map<String, LostRemoval> lostRemovals(CatalogView view) {
+    Map<String, LostRemoval> removals = new HashMap<>();
+    for (GroupRecord group : view.getGroupsList()) {
+      String groupId = group.getGroupId();
+      long epoch =
+          nodes.values().stream()
+              .mapToLong(state -> state.getRemovedGroupsOrDefault(groupId, 0))
+              .max()
+              .orElse(0);
+      if (epoch != 0) {
+        boolean hasReplica =
+            group.getReplicasList().stream()
+                .map(nodes::get)
+                .anyMatch(state -> state != null && !state.containsRemovedGroups(groupId));
+        removals.put(groupId, new LostRemoval(epoch, hasReplica));
+      }
+    }
+    return removals;
+  }
+
   /** A group's Raft configuration, if its leader has reported it recently. */
   public synchronized Optional<WantedMembers> members(String groupId, long nowMs) {
     return recent(groupId, nowMs)

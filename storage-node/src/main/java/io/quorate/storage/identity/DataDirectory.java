@@ -1,5 +1,6 @@
 package io.quorate.storage.identity;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -103,6 +104,14 @@ public final class DataDirectory implements AutoCloseable {
     }
     NodeIdentity next = present.withCatalog(clusterId, incarnations, addresses);
     if (!next.equals(present)) {
+      store(next);
+    }
+  }
+
+  /** Durably records which groups the catalog has removed. */
+  public synchronized void recordRemovals(CatalogView view) {
+    NodeIdentity next = identity.withRemovalsOf(view);
+    if (!next.equals(identity)) {
       store(next);
     }
   }

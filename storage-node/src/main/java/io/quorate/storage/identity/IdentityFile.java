@@ -110,17 +110,23 @@ final class IdentityFile {
     JsonObject replicas = new JsonObject();
     identity.replicas().forEach((group, voters) -> replicas.put(group, new JsonArray(voters)));
 
-    return new JsonObject()
-        .put("format", FORMAT)
-        .put("node_id", identity.nodeId())
-        .put("incarnation", identity.incarnation())
-        .put("cluster_name", identity.clusterName())
-        .put("cluster_id", identity.clusterId())
-        .put("replicas", replicas)
-        .put("joined", new JsonObject(new TreeMap<String, Object>(identity.joined())))
-        .put("peers", new JsonObject(new TreeMap<String, Object>(identity.peers())))
-        .put("addresses", new JsonObject(new TreeMap<String, Object>(identity.addresses())))
-        .put("left_epoch", identity.leftEpoch());
+    JsonObject json =
+        new JsonObject()
+            .put("format", FORMAT)
+            .put("node_id", identity.nodeId())
+            .put("incarnation", identity.incarnation())
+            .put("cluster_name", identity.clusterName())
+            .put("cluster_id", identity.clusterId())
+            .put("replicas", replicas)
+            .put("joined", new JsonObject(new TreeMap<String, Object>(identity.joined())))
+            .put("peers", new JsonObject(new TreeMap<String, Object>(identity.peers())))
+            .put("addresses", new JsonObject(new TreeMap<String, Object>(identity.addresses())))
+            .put("left_epoch", identity.leftEpoch());
+    return identity.removedGroups().isEmpty()
+        ? json
+        : json.put(
+            "removed_groups",
+            new JsonObject(new TreeMap<String, Object>(identity.removedGroups())));
   }
 
   NodeIdentity decode(JsonObject json) {
@@ -134,20 +140,23 @@ final class IdentityFile {
     for (String group : groups.fieldNames()) {
       replicas.put(group, groups.getJsonArray(group).stream().map(IdentityFile::text).toList());
     }
-    SortedMap<String, Long> joined = new TreeMap<>();
-    JsonObject epochs = json.getJsonObject("joined", new JsonObject());
-    epochs.fieldNames().forEach(group -> joined.put(group, epochs.getLong(group)));
-
     return new NodeIdentity(
         text(json.getValue("node_id")),
         text(json.getValue("incarnation")),
         text(json.getValue("cluster_name")),
         text(json.getValue("cluster_id")),
         replicas,
-        joined,
+        epochs(json.getJsonObject("joined", new JsonObject())),
         texts(json.getJsonObject("peers")),
         texts(json.getJsonObject("addresses", new JsonObject())),
-        json.getLong("left_epoch", 0L));
+        json.getLong("left_epoch", 0L),
+        epochs(json.getJsonObject("removed_groups", new JsonObject())));
+  }
+
+  private static SortedMap<String, Long> epochs(JsonObject json) {
+    SortedMap<String, Long> epochs = new TreeMap<>();
+    json.fieldNames().forEach(group -> epochs.put(group, json.getLong(group)));
+    return epochs;
   }
 
   private static SortedMap<String, String> texts(JsonObject json) {

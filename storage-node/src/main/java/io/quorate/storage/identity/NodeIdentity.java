@@ -1,7 +1,9 @@
 package io.quorate.storage.identity;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -21,6 +23,8 @@ import java.util.UUID;
  *     joined later and are needed for the quorum of the catalog
  * @param leftEpoch the catalog's epoch when a replica was last deleted here since it had left its
  *     group; 0: none was
+ * @param removedGroups the groups that were removed last, each with the epoch of a catalog that
+ *     said so. A recovered catalog may have lost that
  */
 public record NodeIdentity(
     String nodeId,
@@ -31,13 +35,17 @@ public record NodeIdentity(
     SortedMap<String, Long> joined,
     SortedMap<String, String> peers,
     SortedMap<String, String> addresses,
-    long leftEpoch) {
+    long leftEpoch,
+    SortedMap<String, Long> removedGroups) {
+  /** A recovered catalog is not expected to lack more removals. */
+  private static final int KEPT_REMOVALS = 100;
 
   public NodeIdentity {
     replicas = new TreeMap<>(replicas);
     joined = new TreeMap<>(joined);
     peers = new TreeMap<>(peers);
     addresses = new TreeMap<>(addresses);
+    removedGroups = new TreeMap<>(removedGroups);
   }
 
   static NodeIdentity fresh(String nodeId, String clusterName) {
@@ -51,7 +59,8 @@ public record NodeIdentity(
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
-        0);
+        0,
+        new TreeMap<>());
   }
 
   /**
@@ -75,7 +84,46 @@ public record NodeIdentity(
 
   NodeIdentity withLeftEpoch(long epoch) {
     return new NodeIdentity(
-        nodeId, incarnation, clusterName, clusterId, replicas, joined, peers, addresses, epoch);
+        nodeId,
+        incarnation,
+        clusterName,
+        clusterId,
+        replicas,
+        joined,
+        peers,
+        addresses,
+        epoch,
+        removedGroups);
+  }
+
+  /** Adds a catalog's removals, and drops those of groups that it has put to use again. */
+  NodeIdentity withRemovalsOf(CatalogView view) {
+    NodeIdentity next = withLeftEpoch(leftEpoch);
+    List<String> removed = view.getCluster().getRemovedGroupsList();
+    List<String> last =
+        removed.subList(Math.max(0, removed.size() - KEPT_REMOVALS), removed.size());
+    Map<String, Long> lost = removalsLostBy(view);
+    next.removedGroups
+        .entrySet()
+        .removeIf(
+            one ->
+                one.getValue() < view.getEpoch()
+                    && !last.contains(one.getKey())
+                    && !lost.containsKey(one.getKey()));
+    last.forEach(groupId -> next.removedGroups.putIfAbsent(groupId, view.getEpoch()));
+    return next;
+  }
+
+  /** The {@link #removedGroups} that a catalog lists because it went back to an earlier epoch. */
+  public Map<String, Long> removalsLostBy(CatalogView view) {
+    Map<String, Long> lost = new TreeMap<>();
+    for (GroupRecord group : view.getGroupsList()) {
+      long removedEpoch = removedGroups.getOrDefault(group.getGroupId(), 0L);
+      if (group.getKnownEpoch() != 0 && group.getKnownEpoch() < removedEpoch) {
+        lost.put(group.getGroupId(), removedEpoch);
+      }
+    }
+    return lost;
   }
 
   /**
@@ -120,6 +168,7 @@ public record NodeIdentity(
         joined,
         knownPeers,
         knownAddresses,
-        leftEpoch);
+        leftEpoch,
+        removedGroups);
   }
 }

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.health.DamageCounts;
 import io.quorate.storage.memory.MemoryBudget;
@@ -74,6 +75,17 @@ public final class NodeMetrics implements AutoCloseable {
         "quorate_backup_failed_schedules",
         "Tenants whose last scheduled backup, or its trial, failed",
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
+  }
+
+  public void bindTenants(Supplier<Optional<CatalogView>> catalog) {
+    gauge(
+        "quorate_damaged_tenants",
+        "Tenants with shards that don't serve because a recovery has lost their keys",
+        () ->
+            catalog.get().stream()
+                .flatMap(view -> view.getTenantsList().stream())
+                .filter(tenant -> LostShards.isDamaged(tenant) && tenant.getRemoveAtMs() == 0)
+                .count());
   }
 
   /** Adds the meters of the memory budget. */

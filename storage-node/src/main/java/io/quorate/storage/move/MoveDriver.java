@@ -13,11 +13,13 @@ import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.rpc.GrpcFailure;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,9 @@ public final class MoveDriver {
    * source's history.
    */
   private static final long STALLED_MS = 120_000;
+
+  /** A complete copy waits this long for the tenant's other jobs, for the same reason. */
+  static final long WAITING_MS = TimeUnit.MINUTES.toMillis(10);
 
   /** A backlog counts as shrinking when it has lost a fiftieth, so catching up has a bound. */
   private static final long LEAST_GAIN_DIVISOR = 50;
@@ -58,11 +63,6 @@ public final class MoveDriver {
     THROTTLED,
     /** The move waits until it may pause the tenant. */
     LATER,
-    /**
-     * The target counts the shards for quotas from the next step on, so the source must first
-     * report without them.
-     */
-    AFTER_USAGE_REPORT,
     /** The move has ended. */
     NEVER
   }
@@ -76,7 +76,10 @@ public final class MoveDriver {
   private @Nullable MoveStatus source;
   private @Nullable MoveStatus target;
   private boolean isCaughtUp;
-  private boolean hasCaughtUp;
+
+  /** When the copy first caught up. */
+  private OptionalLong caughtUpMs = OptionalLong.empty();
+
   private long progressMs;
 
   /** The number of revisions that were left to copy at the last progress. */
@@ -112,7 +115,7 @@ public final class MoveDriver {
 
   /** Whether only the handover is left, which takes moments once no other job prevents it. */
   boolean isReadyToHandOver() {
-    return hasCaughtUp && decision == null && abortReason == null;
+    return caughtUpMs.isPresent() && decision == null && abortReason == null;
   }
 
   private void learn(MoveWork work) {
@@ -209,16 +212,34 @@ public final class MoveDriver {
         MoveCall.newBuilder()
             .setExport(MoveCall.Export.newBuilder().setMove(move).setCursor(cursor));
     return call(move.getSource(), export)
-        .thenApply(MoveReply::getPage)
         .thenCompose(
-            page ->
-                prepareTarget(MoveCommand.newBuilder().setStage(page))
-                    .thenApply(staged -> copied(page, mayPause)));
+            reply ->
+                prepareTarget(MoveCommand.newBuilder().setStage(reply.getPage()))
+                    .thenApply(staged -> copied(reply, mayPause)));
   }
 
-  private Pace copied(MovePage page, boolean mayPause) {
+  /** A full disk does not end the copy itself, which may be meant to relieve that disk. */
+  private void limitWaiting(boolean isSourceDiskFull) {
+    if (isSourceDiskFull) {
+      abortReason =
+          "the handover waits for another job of the tenant, and the disk of group %s is too full to keep the history meanwhile"
+              .formatted(move.getSource());
+    } else if (ports.monotonicMs() - caughtUpMs.orElseThrow() > WAITING_MS) {
+      abortReason =
+          "the handover has waited for %s for the tenant's backups, restores or reverts"
+              .formatted(TimeSpan.text(WAITING_MS));
+    }
+  }
+
+  private Pace copied(MoveReply reply, boolean mayPause) {
+    MovePage page = reply.getPage();
     isCaughtUp = page.getCaughtUp();
-    hasCaughtUp |= isCaughtUp;
+    if (isCaughtUp && caughtUpMs.isEmpty()) {
+      caughtUpMs = OptionalLong.of(ports.monotonicMs());
+    }
+    if (caughtUpMs.isPresent() && !mayPause) {
+      limitWaiting(reply.getDiskFull());
+    }
     if (page.getInitial() || isCaughtUp) {
       progressMs = ports.monotonicMs();
       backlog = Long.MAX_VALUE;
@@ -306,24 +327,22 @@ public final class MoveDriver {
     CompletionStage<MoveStatus> atTarget =
         send(move.getTarget(), MoveCommand.newBuilder().setResolveTarget(decided));
     if (decided.getEpoch() == 0) {
-      return send(move.getSource(), release)
-          .thenCombine(
-              atTarget, (ofSource, ofTarget) -> resolved(ofSource, ofTarget, Pace.AT_ONCE));
+      return send(move.getSource(), release).thenCombine(atTarget, this::resolved);
     }
     return atTarget.thenCompose(
         ofTarget ->
             ofTarget.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED
                 ? reportLostCopy()
                 : send(move.getSource(), release)
-                    .thenApply(ofSource -> resolved(ofSource, ofTarget, Pace.AFTER_USAGE_REPORT)));
+                    .thenApply(ofSource -> resolved(ofSource, ofTarget)));
   }
 
-  private Pace resolved(MoveStatus ofSource, MoveStatus ofTarget, Pace pace) {
+  private Pace resolved(MoveStatus ofSource, MoveStatus ofTarget) {
     source = ofSource;
     target = ofTarget;
     pausedMs.ifPresent(since -> pauseMs = ports.monotonicMs() - since);
     pausedMs = OptionalLong.empty();
-    return pace;
+    return Pace.AT_ONCE;
   }
 
   private CompletionStage<Pace> reportLostCopy() {

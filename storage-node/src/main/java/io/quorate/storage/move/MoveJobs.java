@@ -1,6 +1,7 @@
 package io.quorate.storage.move;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.AbsentShards;
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
@@ -13,11 +14,13 @@ import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
-import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.storage.apply.Ownership;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.quota.ClusterUsage;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -43,13 +46,12 @@ public final class MoveJobs {
   private static final long RETRY_MS = 100;
   private static final long WAIT_MS = 500;
   private static final long CATALOG_TIMEOUT_MS = 5_000;
-
-  /** Nodes report their usage, and learn the totals, once a second. */
-  private static final long USAGE_REPORT_MS = 2_500;
+  private static final int MAX_ABSENT_RANGES = 10_000;
 
   private final MoveCalls calls;
   private final CatalogFeed feed;
   private final CatalogService catalog;
+  private final ClusterUsage usage;
   private final BackgroundThrottle throttle;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(new DefaultThreadFactory("moves", true));
@@ -61,10 +63,12 @@ public final class MoveJobs {
       CatalogFeed feed,
       CatalogService catalog,
       NodeStates states,
+      ClusterUsage usage,
       BackgroundThrottle throttle) {
     this.calls = calls;
     this.feed = feed;
     this.catalog = catalog;
+    this.usage = usage;
     this.throttle = throttle;
     this.repairs = new MoveRepairs(calls, feed, catalog, states, threads);
   }
@@ -84,7 +88,7 @@ public final class MoveJobs {
 
   /** Whether a group may own shards that the catalog has lost in a recovery. */
   public boolean isRepairPending(CatalogView view) {
-    return repairs.isPending(view);
+    return repairs.blocksRemoval(view);
   }
 
   /** The ids of the tenants whose moves are ready for their handover. */
@@ -105,6 +109,32 @@ public final class MoveJobs {
                     .setGroupId(run.move.getTarget())
                     .setKeys(run.staged.getKeys())
                     .setBytesDone(run.staged.getBytes())
+                    .build())
+        .toList();
+  }
+
+  /**
+   * The routed shards that a local replica lacks, for the plan of a recovery. Thread-safe, and
+   * empty unless a recovery may be needed.
+   */
+  public List<AbsentShards> absentShards(Group group) {
+    CatalogView view = view();
+    boolean isNeeded =
+        group.replica().leaderId() == null
+            || (group.replica().isLeader() && view.getCluster().getRecoveredAtMs() != 0);
+    if (!isNeeded) {
+      return List.of();
+    }
+    Ownership ownership = group.machine().ownership();
+    return view.getRoutesList().stream()
+        .filter(route -> route.getGroupId().equals(group.groupId()) && ownership.lacks(route))
+        .limit(MAX_ABSENT_RANGES)
+        .map(
+            route ->
+                AbsentShards.newBuilder()
+                    .setTenantId(route.getTenantId())
+                    .setFirstShard(route.getFirstShard())
+                    .setLastShard(route.getLastShard())
                     .build())
         .toList();
   }
@@ -175,7 +205,6 @@ public final class MoveJobs {
             throttle.withPriority(job::getPriority).passReplicated(0, () -> false);
             yield 0;
           }
-          case AFTER_USAGE_REPORT -> hasQuota() ? USAGE_REPORT_MS : 0;
           case LATER, NEVER -> WAIT_MS;
         };
       } catch (RuntimeException e) {
@@ -192,15 +221,12 @@ public final class MoveJobs {
       }
     }
 
-    private boolean hasQuota() {
-      return view().getTenantsList().stream()
-          .filter(tenant -> tenant.getTenantId() == move.getTenantId())
-          .map(TenantRecord::getStorageQuota)
-          .anyMatch(quota -> quota.getMaxBytes() != 0 || quota.getMaxKeys() != 0);
-    }
-
     @Override
     public CompletionStage<MoveReply> call(MoveCall call, long timeoutMs) {
+      // Older nodes don't report which handover their usage includes.
+      if (call.getCommand().hasResolveTarget() && FormatLevel.MOVE_CONTINUITY.isActiveIn(view())) {
+        usage.decided(move, call.getCommand().getResolveTarget(), monotonicMs());
+      }
       return calls
           .call(call, timeoutMs)
           .thenApply(

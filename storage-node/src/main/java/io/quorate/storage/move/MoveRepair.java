@@ -1,8 +1,8 @@
 package io.quorate.storage.move;
 
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MoveDecision;
@@ -12,188 +12,227 @@ import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.health.NodeStates.LostRemoval;
+import io.quorate.storage.move.ShardCopies.Listing;
+import io.quorate.storage.move.ShardCopies.Staged;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes routes and groups agree again after a recovery, in which the catalog or a group may have
- * lost steps of moves. For each shard, the highest epoch wins. Pure.
+ * One round of making routes and groups agree after a recovery, in which the catalog or a group may
+ * have lost moves. The first row that fits decides where shards are routed. Pure.
  *
- * @param ledGroups whose leaders report to {@code meta}, even if the catalog has lost them
+ * <pre>
+ * a group owns them since a later epoch than the route's  to that group
+ * a job is handing them over, or they are new             unchanged
+ * another group owns a newer copy than the routed one     to that group
+ * the routed group owns them, or has a verified copy      unchanged
+ * a group has not listed its shards                       unchanged, and not served, until it has
+ * another group has a verified copy                       to that group
+ * otherwise                                               marked as lost
+ * </pre>
+ *
+ * <p>Rows are deleted only in a round that changes no route.
  */
-record MoveRepair(
-    TenantDirectory tenants, Map<String, ShardInventory> inventories, Set<String> ledGroups) {
-  /** Shards that a group has listed, within one of the catalog's routes. */
-  private record Overlap(String groupId, ShardInventory.Owned listed, ShardRangeRecord route) {
-    /** All shards of a route, as if its group had listed them. */
-    static Overlap of(ShardRangeRecord route) {
-      return new Overlap(
-          route.getGroupId(),
-          ShardInventory.Owned.newBuilder().setLastShard(route.getLastShard()).build(),
-          route);
-    }
+final class MoveRepair {
+  private final TenantDirectory tenants;
+  private final CatalogView view;
+  private final Map<String, ShardInventory> inventories;
+  private final Map<String, GroupRecord> groups = new TreeMap<>();
+  private final Set<String> gone = new TreeSet<>();
+  private final Set<String> missing = new TreeSet<>();
+  private final List<ShardCopies> shards = new ArrayList<>();
 
-    int first() {
-      return Math.max(listed.getFirstShard(), route.getFirstShard());
-    }
+  /**
+   * @param ledGroups whose leaders report to {@code meta}, even if the catalog has lost them
+   */
+  MoveRepair(
+      TenantDirectory tenants,
+      Map<String, ShardInventory> inventories,
+      Set<String> ledGroups,
+      Map<String, LostRemoval> lostRemovals) {
+    this.tenants = tenants;
+    this.view = tenants.view();
+    this.inventories = inventories;
+    view.getGroupsList().forEach(group -> groups.put(group.getGroupId(), group));
+    groups.remove(CatalogKeys.GROUP);
+    divideRoutes();
+    // A replica that has missed the removal may have the only copy of shards, and can be recovered.
+    boolean areAllFound =
+        shards.stream().allMatch(copies -> copies.areServed() || copies.newerRoute().isPresent());
+    lostRemovals.forEach(
+        (groupId, removal) -> {
+          if (!ledGroups.contains(groupId)
+              && isUnusedSince(groupId, removal.epoch())
+              && (areAllFound || !removal.hasReplica())) {
+            gone.add(groupId);
+          }
+        });
+    missing.addAll(ledGroups);
+    missing.addAll(groups.keySet());
+    view.getCluster().getRemovedGroupsList().forEach(missing::remove);
+    missing.remove(CatalogKeys.GROUP);
+    missing.removeAll(inventories.keySet());
+    missing.removeAll(gone);
+  }
 
-    int last() {
-      return Math.min(listed.getLastShard(), route.getLastShard());
-    }
+  private boolean isUnusedSince(String groupId, long epoch) {
+    GroupRecord group = groups.get(groupId);
+    return group != null
+        && group.getKnownEpoch() != 0
+        && group.getRecoveredEpoch() <= epoch
+        && !inventories.containsKey(groupId)
+        && view.getRoutesList().stream()
+            .noneMatch(route -> route.getGroupId().equals(groupId) && route.getEpoch() > epoch);
+  }
 
-    boolean isRouted() {
-      return route.getGroupId().equals(groupId);
-    }
-
-    boolean isNewer() {
-      return listed.getEpoch() > route.getEpoch();
-    }
-
-    ShardRangeRecord claim(long epoch) {
-      return ShardRangeRecord.newBuilder()
-          .setTenantId(route.getTenantId())
-          .setFirstShard(first())
-          .setLastShard(last())
-          .setGroupId(groupId)
-          .setEpoch(epoch)
-          .addHandovers(
-              Handover.newBuilder()
-                  .setEpoch(epoch)
-                  .setTarget(groupId)
-                  .setTargetRevision(listed.getAdoptedRevision()))
-          .build();
+  private void divideRoutes() {
+    Map<Integer, List<Listing>> listings = new HashMap<>();
+    Map<Integer, List<Staged>> staged = new HashMap<>();
+    inventories.forEach(
+        (groupId, inventory) -> {
+          for (ShardInventory.Owned owned : inventory.getOwnedList()) {
+            listings
+                .computeIfAbsent(owned.getTenantId(), id -> new ArrayList<>())
+                .add(new Listing(groupId, owned));
+          }
+          for (MoveStatus status : inventory.getMovesList()) {
+            if (isStaging(status) && isOrphan(status)) {
+              staged
+                  .computeIfAbsent(status.getMove().getTenantId(), id -> new ArrayList<>())
+                  .add(new Staged(groupId, status));
+            }
+          }
+        });
+    for (ShardRangeRecord route : view.getRoutesList()) {
+      shards.addAll(
+          ShardCopies.of(
+              route,
+              listings.getOrDefault(route.getTenantId(), List.of()),
+              staged.getOrDefault(route.getTenantId(), List.of())));
     }
   }
 
   /** The data groups that may own shards, and have not listed them. */
   Set<String> missing() {
-    Set<String> missing = new TreeSet<>(ledGroups);
-    tenants.view().getGroupsList().forEach(group -> missing.add(group.getGroupId()));
-    tenants.view().getCluster().getRemovedGroupsList().forEach(missing::remove);
-    missing.remove(CatalogKeys.GROUP);
-    missing.removeAll(inventories.keySet());
     return missing;
   }
 
   /** Whether nothing is unknown. A running move may still leave work for a repair. */
   boolean isConclusive() {
-    return missing().isEmpty() && running().allMatch(move -> move.getMoveId() == 0);
+    return missing.isEmpty() && running().allMatch(move -> move.getMoveId() == 0);
+  }
+
+  /** Whether all shards are accounted for without the groups that are being removed. */
+  boolean allowsRemoval() {
+    Set<String> removed =
+        view.getJobsList().stream()
+            .map(job -> job.getMove().getRemovedGroup())
+            .collect(Collectors.toSet());
+    return removed.containsAll(missing)
+        && shards.stream().allMatch(copies -> copies.areServed() || isNew(copies));
   }
 
   /**
    * Whether a move may have advanced while the groups listed their shards, which voids the lists.
    */
   boolean hasChangedSince(CatalogView before) {
-    return before.getEpoch() != tenants.view().getEpoch()
+    return before.getEpoch() != view.getEpoch()
         || !running()
             .toList()
             .equals(before.getJobsList().stream().map(job -> job.getMove().getCurrent()).toList());
   }
 
-  /** The routes that the catalog has lost. */
-  List<ShardRangeRecord> claims() {
-    List<Overlap> newer = overlaps().filter(Overlap::isNewer).toList();
-    List<ShardRangeRecord> claims =
-        newer.stream()
-            .filter(one -> !one.listed().getReleased())
-            .map(one -> one.claim(one.listed().getEpoch()))
+  /** The corrections of the catalog: its routes first, and then the removals that it has lost. */
+  List<CatalogChange.Builder> changes() {
+    List<CatalogChange.Builder> claims =
+        shards.stream()
+            .flatMap(copies -> claim(copies).stream())
+            .map(claim -> CatalogChange.newBuilder().setClaimShards(claim))
             .toList();
-    Set<ShardRangeRecord> lost = lostMoves();
-    if (claims.isEmpty()) {
-      claims =
-          overlaps()
-              .filter(one -> isOnlyCopy(one, lost))
-              // Of several claims with one epoch, the first counts.
-              .sorted(Comparator.comparingLong(one -> -one.listed().getEpoch()))
-              .map(one -> one.claim(one.route().getEpoch() + 1))
-              .toList();
+    return !claims.isEmpty()
+        ? claims
+        : gone.stream()
+            .filter(groupId -> tenants.shardsByGroup().getOrDefault(groupId, 0) == 0)
+            .map(groupId -> CatalogChange.newBuilder().setForgetGroup(groupId))
+            .toList();
+  }
+
+  private Optional<ShardRangeRecord> claim(ShardCopies copies) {
+    ShardRangeRecord route = copies.route();
+    if (isAhead(copies)) {
+      return Optional.empty();
     }
-    if (!claims.isEmpty() || !missing().isEmpty()) {
-      return claims;
+    Optional<ShardRangeRecord> newer = copies.newerRoute();
+    if (newer.isPresent()
+        || missing.contains(route.getGroupId())
+        || isHandedOver(route)
+        || isNew(copies)) {
+      return newer;
     }
-    return Stream.concat(
-            // The source has released these shards, and the target has lost their adoption.
-            newer.stream()
-                .filter(Overlap::isRouted)
-                .map(
-                    one ->
-                        new Overlap(
-                                stagingGroup(one).orElse(one.groupId()), one.listed(), one.route())
-                            .claim(one.listed().getEpoch() + 1)),
-            // No copy of these is left, so their group starts them empty.
-            lost.stream().map(route -> Overlap.of(route).claim(route.getEpoch() + 1)))
-        .toList();
+    // A group that is still missing must be able to win with a later epoch.
+    long epoch = 1 + (missing.isEmpty() ? view.getEpoch() : route.getEpoch());
+    Optional<ShardRangeRecord> former =
+        copies.routeToFormerOwner(epoch).filter(any -> missing.isEmpty() || !copies.haveLeft());
+    if (former.isEmpty() && copies.areServed() && copies.haveLeft() && missing.isEmpty()) {
+      // The group that has released them rejects all requests of the tenant with an earlier epoch.
+      return copies.renewedRoute(epoch);
+    } else if (former.isPresent()
+        || copies.areServed()
+        || copies.ownWholeCopy().isPresent()
+        || !missing.isEmpty()) {
+      return former;
+    }
+    return fallback(route).map(groupId -> copies.routeWithoutOwner(epoch, groupId));
   }
 
-  /** The routes whose groups have lost the whole move that brought them the shards. */
-  private Set<ShardRangeRecord> lostMoves() {
-    Set<ShardRangeRecord> known =
-        overlaps()
-            .filter(one -> one.isRouted() && (one.isNewer() || !one.listed().getReleased()))
-            .map(Overlap::route)
-            .collect(Collectors.toSet());
-    return tenants.view().getRoutesList().stream()
-        .filter(route -> MoveWorks.needsCopy(route) && !known.contains(route))
-        .filter(route -> inventories.containsKey(route.getGroupId()))
-        .filter(route -> staging(route.getGroupId(), Overlap.of(route)).findAny().isEmpty())
-        .filter(
-            route ->
-                tenants.view().getJobsList().stream()
-                    .noneMatch(job -> job.getMove().getDecision().getEpoch() == route.getEpoch()))
-        .collect(Collectors.toSet());
+  /** Whether a group is ahead of a catalog that was rolled back, and has not skipped epochs yet. */
+  private boolean isAhead(ShardCopies copies) {
+    return copies.listings().stream().anyMatch(listed -> listed.epoch() > view.getEpoch());
   }
 
-  /** Whether a source still has shards of which their new owner has lost all or a part. */
-  private boolean isOnlyCopy(Overlap one, Set<ShardRangeRecord> lost) {
-    return !one.listed().getReleased()
-        && !one.isRouted()
-        && (lost.contains(one.route())
-            || staging(one.route().getGroupId(), one)
-                .anyMatch(
-                    status ->
-                        isOrphan(status) && status.getPhase() != MovePhase.MOVE_PHASE_SEALED));
+  private boolean isHandedOver(ShardRangeRecord route) {
+    return view.getJobsList().stream()
+        .anyMatch(job -> job.getMove().getDecision().getEpoch() == route.getEpoch());
   }
 
-  private Optional<String> stagingGroup(Overlap shards) {
-    return inventories.keySet().stream()
-        .filter(groupId -> staging(groupId, shards).findAny().isPresent())
+  /** Whether the routed group starts the shards by itself, as it does those of a new tenant. */
+  private boolean isNew(ShardCopies copies) {
+    GroupRecord group = groups.get(copies.route().getGroupId());
+    return group != null
+        && !gone.contains(group.getGroupId())
+        && !MoveWorks.needsCopy(copies.route(), group)
+        && !copies.haveLeft();
+  }
+
+  /** The group in which lost shards start again. */
+  private Optional<String> fallback(ShardRangeRecord route) {
+    return Stream.of(
+            List.of(route.getGroupId()),
+            tenants.groups(route.getTenantId()),
+            new GroupChoice(tenants, view.getGroupsList(), view.getJobsList()).shared(),
+            groups.keySet())
+        .flatMap(Collection::stream)
+        .filter(groupId -> !gone.contains(groupId))
         .findFirst();
   }
 
-  private Stream<MoveStatus> staging(String groupId, Overlap shards) {
-    return inventory(groupId).getMovesList().stream()
-        .filter(
-            status ->
-                isStaging(status)
-                    && status.getMove().getTenantId() == shards.route().getTenantId()
-                    && status.getMove().getFirstShard() <= shards.first()
-                    && status.getMove().getLastShard() >= shards.last());
-  }
-
-  private ShardInventory inventory(String groupId) {
-    return inventories.getOrDefault(groupId, ShardInventory.getDefaultInstance());
-  }
-
-  private static boolean isStaging(MoveStatus status) {
-    return status.getPhase() == MovePhase.MOVE_PHASE_IMPORTING
-        || status.getPhase() == MovePhase.MOVE_PHASE_SEALED;
-  }
-
-  /** The next steps of the groups. They delete rows, so they wait until the routes are certain. */
+  /** The next steps of the groups, for a round without {@link #changes}. */
   List<MoveCall> commands() {
-    if (!claims().isEmpty()) {
-      return List.of();
-    }
     List<MoveCall> calls = new ArrayList<>();
     inventories.forEach(
         (groupId, inventory) ->
@@ -201,18 +240,17 @@ record MoveRepair(
                 .filter(this::isOrphan)
                 .flatMap(status -> finish(groupId, status).stream())
                 .forEach(command -> calls.add(call(groupId, command))));
-    if (calls.isEmpty()) {
-      overlaps()
-          .filter(this::isLeftBehind)
-          .forEach(stale -> calls.add(call(stale.groupId(), release(stale))));
-    }
     return calls;
   }
 
   private boolean isOrphan(MoveStatus status) {
     long moveId = status.getMove().getMoveId();
-    return moveId <= tenants.view().getEpoch()
-        && running().noneMatch(move -> move.getMoveId() == moveId);
+    return moveId <= view.getEpoch() && running().noneMatch(move -> move.getMoveId() == moveId);
+  }
+
+  private static boolean isStaging(MoveStatus status) {
+    return status.getPhase() == MovePhase.MOVE_PHASE_IMPORTING
+        || status.getPhase() == MovePhase.MOVE_PHASE_SEALED;
   }
 
   /**
@@ -221,39 +259,54 @@ record MoveRepair(
   private Optional<MoveCommand.Builder> finish(String groupId, MoveStatus status) {
     ShardMove move = status.getMove();
     MoveCommand.Builder command = MoveCommand.newBuilder().setMove(move);
+    List<ShardCopies> moved = shards.stream().filter(copies -> copies.areOf(move)).toList();
     if (MoveDriver.isCleaning(status)) {
       return Optional.of(command.setClean(true));
-    }
-    List<ShardRangeRecord> routes =
-        tenants.routes(move.getTenantId()).stream()
-            .filter(
-                route ->
-                    route.getFirstShard() <= move.getLastShard()
-                        && route.getLastShard() >= move.getFirstShard())
-            .toList();
-    List<ShardRangeRecord> own =
-        routes.stream().filter(route -> route.getGroupId().equals(groupId)).toList();
-    boolean isSource =
-        status.getPhase() == MovePhase.MOVE_PHASE_EXPORTING
-            || status.getPhase() == MovePhase.MOVE_PHASE_FROZEN;
-    boolean hasLeft = isSource && own.isEmpty();
-    if (hasLeft && routes.stream().allMatch(this::isAdopted)) {
-      return Optional.of(command.setResolveSource(decision(routes)));
-    }
-    List<MoveStatus> sides =
-        inventories.values().stream()
-            .flatMap(inventory -> inventory.getMovesList().stream())
-            .filter(side -> side.getMove().getMoveId() == move.getMoveId())
-            .toList();
-    if ((sides.size() < 2 && !missing().isEmpty())
-        || (hasLeft && sides.stream().anyMatch(MoveRepair::isStaging))) {
+    } else if (moved.stream().anyMatch(this::isAhead)) {
       return Optional.empty();
+    } else if (isStaging(status)) {
+      return decideAtTarget(groupId, status, moved).map(command::setResolveTarget);
+    } else if (status.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED) {
+      return Optional.of(command.setResolveTarget(MoveDecision.getDefaultInstance()));
     }
-    MoveDecision.Builder decision = decision(isStaging(status) ? own : List.of());
+    if (!moved.isEmpty() && moved.stream().noneMatch(copies -> copies.areRoutedTo(groupId))) {
+      // The source stays frozen until the new owner has the shards.
+      return moved.stream().allMatch(ShardCopies::areServed)
+          ? Optional.of(command.setResolveSource(commit(moved)))
+          : Optional.empty();
+    }
+    MoveDecision.Builder abort = MoveDecision.newBuilder();
     if (status.getPhase() == MovePhase.MOVE_PHASE_FROZEN) {
-      decision.setRevisionFloor(floorOfTarget(groupId, move));
+      abort.setRevisionFloor(floorOfTarget(groupId, move));
     }
-    return Optional.of(command.setResolveTarget(decision));
+    return isOtherSideKnown(move) ? Optional.of(command.setResolveTarget(abort)) : Optional.empty();
+  }
+
+  /** A target adopts an incomplete copy only when the catalog keeps its shards from serving. */
+  private Optional<MoveDecision> decideAtTarget(
+      String groupId, MoveStatus status, List<ShardCopies> moved) {
+    if (!moved.isEmpty() && moved.stream().allMatch(copies -> copies.areRoutedTo(groupId))) {
+      boolean isUsable =
+          status.getPhase() == MovePhase.MOVE_PHASE_SEALED
+              || moved.stream()
+                  .allMatch(copies -> MoveWorks.lastHandover(copies.route()).getLost());
+      return isUsable && isOtherSideKnown(status.getMove())
+          ? Optional.of(commit(moved))
+          : Optional.empty();
+    }
+    return missing.isEmpty() || moved.stream().allMatch(ShardCopies::areServed)
+        ? Optional.of(MoveDecision.getDefaultInstance())
+            .filter(any -> isOtherSideKnown(status.getMove()))
+        : Optional.empty();
+  }
+
+  private boolean isOtherSideKnown(ShardMove move) {
+    return missing.isEmpty()
+        || inventories.values().stream()
+                .flatMap(inventory -> inventory.getMovesList().stream())
+                .filter(side -> side.getMove().getMoveId() == move.getMoveId())
+                .count()
+            >= 2;
   }
 
   /**
@@ -262,13 +315,14 @@ record MoveRepair(
    */
   private long floorOfTarget(String source, ShardMove move) {
     long highest = 0;
-    for (GroupRecord group : tenants.view().getGroupsList()) {
+    for (GroupRecord group : view.getGroupsList()) {
       String groupId = group.getGroupId();
       if (groupId.equals(source) || groupId.equals(CatalogKeys.GROUP)) {
         continue;
       }
       long floor = Memberships.revisionFloor(group);
-      for (MoveStatus side : inventory(groupId).getMovesList()) {
+      for (MoveStatus side :
+          inventories.getOrDefault(groupId, ShardInventory.getDefaultInstance()).getMovesList()) {
         if (side.getMove().getMoveId() == move.getMoveId()) {
           return floor > side.getRevision() ? floor : 0;
         }
@@ -278,41 +332,78 @@ record MoveRepair(
     return highest;
   }
 
-  /** A commit at the oldest epoch of some routes; an abort if there are none. */
-  private static MoveDecision.Builder decision(List<ShardRangeRecord> routes) {
+  /** A commit at the oldest epoch of some routes. */
+  private static MoveDecision commit(List<ShardCopies> moved) {
     return MoveDecision.newBuilder()
-        .setEpoch(routes.stream().mapToLong(ShardRangeRecord::getEpoch).min().orElse(0));
+        .setEpoch(moved.stream().mapToLong(copies -> copies.route().getEpoch()).min().orElseThrow())
+        .build();
   }
 
   /**
-   * A former owner keeps its rows if the new one has lost the whole move: they are the only copy.
+   * Makes former owners give up shards that their new owner serves, for a round without {@link
+   * #commands}. A group accepts only rising move ids, so each has the catalog's epoch as its id,
+   * and the epoch must rise before the next round.
    */
-  private boolean isLeftBehind(Overlap one) {
-    return !one.listed().getReleased()
-        && !one.isRouted()
-        && running().noneMatch(move -> move.getTenantId() == one.route().getTenantId())
-        && isAdopted(one.route());
+  List<MoveCall> releases() {
+    Map<String, MoveCall> oneForEachTenant = new TreeMap<>();
+    for (ShardCopies copies : shards) {
+      int tenantId = copies.route().getTenantId();
+      if (copies.areServed()
+          && !isAhead(copies)
+          && running().noneMatch(move -> move.getTenantId() == tenantId)) {
+        copies
+            .owners()
+            .filter(owner -> owner.epoch() < copies.route().getEpoch())
+            .map(Listing::groupId)
+            .filter(groupId -> !copies.areRoutedTo(groupId) && !isMoving(groupId, tenantId))
+            .forEach(
+                groupId ->
+                    oneForEachTenant.putIfAbsent(
+                        groupId + "/" + tenantId, release(groupId, copies)));
+      }
+    }
+    return List.copyOf(oneForEachTenant.values());
   }
 
-  private boolean isAdopted(ShardRangeRecord route) {
-    return inventory(route.getGroupId()).getOwnedList().stream()
-        .anyMatch(
-            owner ->
-                owner.getTenantId() == route.getTenantId()
-                    && owner.getEpoch() == route.getEpoch()
-                    && owner.getAdoptedRevision() > 0);
+  private boolean isMoving(String groupId, int tenantId) {
+    return inventories
+        .getOrDefault(groupId, ShardInventory.getDefaultInstance())
+        .getMovesList()
+        .stream()
+        .anyMatch(status -> status.getMove().getTenantId() == tenantId);
   }
 
-  private static MoveCommand.Builder release(Overlap stale) {
-    long epoch = stale.route().getEpoch();
-    return MoveCommand.newBuilder()
-        .setMove(
-            ShardMove.newBuilder()
-                .setMoveId(epoch)
-                .setTenantId(stale.route().getTenantId())
-                .setFirstShard(stale.first())
-                .setLastShard(stale.last()))
-        .setResolveSource(MoveDecision.newBuilder().setEpoch(epoch));
+  private MoveCall release(String groupId, ShardCopies copies) {
+    return call(
+        groupId,
+        MoveCommand.newBuilder()
+            .setMove(
+                ShardMove.newBuilder()
+                    .setMoveId(view.getEpoch())
+                    .setTenantId(copies.route().getTenantId())
+                    .setFirstShard(copies.first())
+                    .setLastShard(copies.last()))
+            .setResolveSource(commit(List.of(copies))));
+  }
+
+  /**
+   * Takes this round's steps.
+   *
+   * @return whether there were none
+   */
+  boolean run(Consumer<CatalogChange.Builder> catalog, Consumer<MoveCall> leaders) {
+    List<CatalogChange.Builder> changes = changes();
+    changes.forEach(catalog);
+    List<MoveCall> commands = changes.isEmpty() ? commands() : List.of();
+    commands.forEach(leaders);
+    List<MoveCall> releases = changes.isEmpty() && commands.isEmpty() ? releases() : List.of();
+    releases.forEach(leaders);
+    if (!releases.isEmpty()) {
+      // A claim without shards only raises the epoch.
+      catalog.accept(
+          CatalogChange.newBuilder().setClaimShards(ShardRangeRecord.getDefaultInstance()));
+    }
+    return changes.isEmpty() && commands.isEmpty() && releases.isEmpty();
   }
 
   private static MoveCall call(String groupId, MoveCommand.Builder command) {
@@ -320,24 +411,6 @@ record MoveRepair(
   }
 
   private Stream<ShardMove> running() {
-    return tenants.view().getJobsList().stream().map(job -> job.getMove().getCurrent());
-  }
-
-  /** In the order of the routes' epochs, since a group accepts only rising ids of moves. */
-  private Stream<Overlap> overlaps() {
-    List<Overlap> all = new ArrayList<>();
-    inventories.forEach(
-        (groupId, inventory) -> {
-          for (ShardInventory.Owned listed : inventory.getOwnedList()) {
-            if (listed.getEpoch() <= tenants.view().getEpoch()) {
-              tenants
-                  .routes(listed.getTenantId())
-                  .forEach(route -> all.add(new Overlap(groupId, listed, route)));
-            }
-          }
-        });
-    return all.stream()
-        .filter(one -> one.first() <= one.last())
-        .sorted(Comparator.comparingLong(one -> one.route().getEpoch()));
+    return view.getJobsList().stream().map(job -> job.getMove().getCurrent());
   }
 }

@@ -4,24 +4,23 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MoveCall;
-import io.quorate.internal.v1.MovePhase;
-import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.internal.CatalogService;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +39,10 @@ final class MoveRepairs {
   private final Executor threads;
   private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
   private volatile long repaired;
+
+  /** The catalog of the last round, if that has found all shards outside the removed groups. */
+  private volatile @Nullable CatalogView removalAllowedAt;
+
   private volatile Set<String> awaited = Set.of();
 
   MoveRepairs(
@@ -63,7 +66,16 @@ final class MoveRepairs {
             .sum();
   }
 
-  boolean isPending(CatalogView view) {
+  /** Whether a group that is being removed may own shards that the catalog has lost. */
+  boolean blocksRemoval(CatalogView view) {
+    CatalogView checked = removalAllowedAt;
+    return isPending(view)
+        && (checked == null
+            || checked.getEpoch() != view.getEpoch()
+            || recoveries(checked) != recoveries(view));
+  }
+
+  private boolean isPending(CatalogView view) {
     return recoveries(view) != repaired && FormatLevel.MOVES.isActiveIn(view);
   }
 
@@ -91,11 +103,13 @@ final class MoveRepairs {
   /** Returns whether routes and groups agree. */
   private boolean repair(Group meta, CatalogView view) {
     Map<String, ShardInventory> inventories = inventories(view);
+    long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     MoveRepair repair =
         new MoveRepair(
             feed.tenants(),
             inventories,
-            states.ledGroups(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+            states.ledGroups(nowMs),
+            states.hasHadTimeForReports(nowMs) ? states.lostRemovals(view) : Map.of());
     if (repair.hasChangedSince(view)) {
       return false;
     }
@@ -106,28 +120,30 @@ final class MoveRepairs {
           missing);
     }
     awaited = missing;
-    List<ShardRangeRecord> claims = repair.claims();
-    for (ShardRangeRecord claim : claims) {
+    boolean isIdle =
+        repair.run(
+            change -> correct(meta, change),
+            command -> {
+              var unused = calls.call(command, CALL_MS).toCompletableFuture().join();
+            });
+    removalAllowedAt = isIdle && repair.allowsRemoval() ? view : null;
+    return isIdle && repair.isConclusive();
+  }
+
+  private void correct(Group meta, CatalogChange.Builder change) {
+    ShardRangeRecord claim = change.getClaimShards();
+    if (change.hasForgetGroup()) {
+      LOG.warn("repeating a removal that the catalog has lost group={}", change.getForgetGroup());
+    } else if (claim.getHandoversCount() > 0) {
       LOG.warn(
-          "restoring a route that the catalog has lost tenant={} shards={}-{} group={}",
+          "correcting a route after a recovery tenant={} shards={}-{} group={} keys_lost={}",
           claim.getTenantId(),
           claim.getFirstShard(),
           claim.getLastShard(),
-          claim.getGroupId());
-      var unused =
-          catalog
-              .change(meta, CatalogChange.newBuilder().setClaimShards(claim))
-              .toCompletableFuture()
-              .join();
+          claim.getGroupId(),
+          MoveWorks.lastHandover(claim).getLost());
     }
-    boolean isSettled = claims.isEmpty() && repair.isConclusive();
-    for (MoveCall command : repair.commands()) {
-      MoveStatus status = calls.call(command, CALL_MS).toCompletableFuture().join().getStatus();
-      // A group ignores a release that is older than its last move; repeating it would not help.
-      isSettled &=
-          command.getCommand().hasResolveSource() && status.getPhase() == MovePhase.MOVE_PHASE_DONE;
-    }
-    return isSettled;
+    var unused = catalog.change(meta, change).toCompletableFuture().join();
   }
 
   private Map<String, ShardInventory> inventories(CatalogView view) {

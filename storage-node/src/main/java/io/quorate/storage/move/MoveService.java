@@ -1,6 +1,7 @@
 package io.quorate.storage.move;
 
 import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
@@ -10,6 +11,7 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.ShardExport;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
+import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.group.Group;
@@ -22,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code quorate.internal.v1.Moves}: a data group's side of moves, at its leader. Thread-safe. */
-public record MoveService(Groups groups) implements Service {
+public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   private static final int PAGE_ROWS = 2_000;
 
   @Override
@@ -31,6 +33,13 @@ public record MoveService(Groups groups) implements Service {
   }
 
   CompletionStage<MoveReply> call(MoveCall call) {
+    MoveDecision adoption = call.getCommand().getResolveTarget();
+    if (adoption.getTargetRevision() == 0
+        && adoption.getEpoch() > feed.tenants().view().getEpoch()) {
+      // The copy may be incomplete, and only the catalog of that epoch keeps it from serving.
+      return CompletableFuture.failedStage(
+          ErrorCode.UNAVAILABLE.error("this node does not have the current catalog yet"));
+    }
     return groups
         .led(call.getGroupId())
         .map(group -> call(group, call, PAGE_ROWS))
@@ -64,6 +73,7 @@ public record MoveService(Groups groups) implements Service {
           group.readState(
               view ->
                   reply
+                      .setDiskFull(group.isDiskFull())
                       .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
                       .build());
       case INVENTORY ->

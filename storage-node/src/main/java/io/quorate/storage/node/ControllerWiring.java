@@ -30,6 +30,7 @@ import io.quorate.storage.identity.NodeIdentity;
 import io.quorate.storage.move.MoveCalls;
 import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.move.MoveService;
+import io.quorate.storage.quota.ClusterUsage;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.replica.SnapshotSchedule;
@@ -51,6 +52,7 @@ final class ControllerWiring {
   final NodeStates states = new NodeStates();
   final CatalogService catalog;
   final CutService cuts;
+  final ClusterUsage usage = new ClusterUsage();
   final MoveService moves;
   final MoveJobs moveJobs;
   final AutopilotService autopilot;
@@ -96,7 +98,7 @@ final class ControllerWiring {
     this.cuts = new CutService(coordinator, participant);
     this.backups = backups(local, coordinator, peerCalls);
 
-    this.moves = new MoveService(replicas);
+    this.moves = new MoveService(replicas, feed);
     // Large pages have their own connections, so that they don't delay cuts.
     PeerCalls moveCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     this.moveJobs =
@@ -105,6 +107,7 @@ final class ControllerWiring {
             feed,
             catalog,
             states,
+            usage,
             local.throttle);
     MembershipSteps members = new MembershipSteps(process.nodeId);
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
@@ -195,7 +198,9 @@ final class ControllerWiring {
     return NodeState.newBuilder()
         .setNode(process.nodeRecord())
         .setNodeStartedAtMs(process.startedAtMs)
-        .setProcessId(process.processId);
+        .setProcessId(process.processId)
+        .putAllRemovedGroups(
+            process.directory.identity().removalsLostBy(process.feed.tenants().view()));
   }
 
   /**

@@ -47,6 +47,7 @@ final class StatusWiring {
     process.tls.ifPresent(metrics::bindCertificate);
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
+    metrics.bindTenants(process.feed::current);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
     MetricsHistory history =

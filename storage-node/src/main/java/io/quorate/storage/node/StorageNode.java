@@ -11,7 +11,6 @@ import io.quorate.storage.health.DamageCounts.FileKind;
 import io.quorate.storage.health.Readiness;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.FormatLevelGuard;
-import io.quorate.storage.quota.ClusterUsage;
 import io.quorate.storage.raft.log.SharedLog;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.quorate.storage.rates.RateShares;
@@ -137,7 +136,7 @@ public final class StorageNode {
         new DataService(replicas, process.memory, process.registry),
         controller.catalog,
         new UsageService(
-            feed, replicas, new ClusterUsage(), controller.states, this::refusalAsDuplicate),
+            feed, replicas, controller.usage, controller.states, this::refusalAsDuplicate),
         new RatesService(feed, replicas, new RateShares(System::nanoTime)),
         controller.cuts,
         controller.moves,

@@ -2,6 +2,8 @@ package io.quorate.storage.quota;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
@@ -11,12 +13,14 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.apply.Usage;
+import io.quorate.storage.apply.UsageShare;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Tenants' storage usage over all groups, as their leaders report it to the leader of {@code meta}:
@@ -28,6 +32,9 @@ public final class ClusterUsage {
 
   /** Tenants below a quarter of their quota are left out of replies: there may be many. */
   private static final int NEAR_FROM = 4;
+
+  /** A handover counts for this long after its driver's last step, if its groups don't report. */
+  static final long HANDOVER_MS = 60_000;
 
   // All guarded by this.
   private final Map<String, Told> groups = new HashMap<>();
@@ -41,7 +48,66 @@ public final class ClusterUsage {
 
   private final SortedMap<Integer, TenantUsage> near = new TreeMap<>();
 
-  private record Told(String nodeId, Map<Integer, Usage> tenants) {}
+  /** By move id, the handovers that one of their groups may not have reported yet. */
+  private final Map<Long, Transfer> transfers = new HashMap<>();
+
+  private record Told(String nodeId, Map<Integer, UsageShare> tenants) {}
+
+  private record Transfer(ShardMove move, MoveDecision decision, long notedMs) {}
+
+  /**
+   * Notes the decision of a move, before its groups apply it. They report at different times, so
+   * the sums would otherwise count the shards twice or not at all.
+   */
+  public synchronized void decided(ShardMove move, MoveDecision decision, long nowMs) {
+    changed.add(move.getTenantId());
+    if (decision.getTargetRevision() == 0) {
+      transfers.remove(move.getMoveId());
+    } else {
+      transfers.put(move.getMoveId(), new Transfer(move, decision, nowMs));
+    }
+  }
+
+  /** A tenant's usage, as if both groups of each handover had reported it. */
+  private Usage total(int tenantId) {
+    Usage sum = totals.getOrDefault(tenantId, Usage.NONE);
+    for (Transfer transfer : transfers.values()) {
+      if (transfer.move().getTenantId() == tenantId) {
+        long missing =
+            (hasReported(transfer.move().getTarget(), transfer) ? 0 : 1)
+                - (isCountedBySource(transfer) ? 1 : 0);
+        sum =
+            sum.plus(
+                missing * transfer.decision().getKeys(), missing * transfer.decision().getBytes());
+      }
+    }
+    return sum.beyond(Usage.NONE);
+  }
+
+  private boolean isCountedBySource(Transfer transfer) {
+    String source = transfer.move().getSource();
+    return groups.containsKey(source) && !hasReported(source, transfer);
+  }
+
+  private boolean hasReported(String groupId, Transfer transfer) {
+    Told told = groups.get(groupId);
+    return told != null
+        && told.tenants()
+                .getOrDefault(transfer.move().getTenantId(), UsageShare.NONE)
+                .handoverEpoch()
+            >= transfer.decision().getEpoch();
+  }
+
+  private void dropOldTransfers(long nowMs) {
+    transfers.values().forEach(transfer -> changed.add(transfer.move().getTenantId()));
+    transfers
+        .values()
+        .removeIf(
+            transfer ->
+                nowMs - transfer.notedMs() > HANDOVER_MS
+                    || (hasReported(transfer.move().getSource(), transfer)
+                        && hasReported(transfer.move().getTarget(), transfer)));
+  }
 
   /**
    * Records a node's report, and returns the totals of tenants that are near their quotas.
@@ -61,9 +127,10 @@ public final class ClusterUsage {
     for (String removed : view.getCluster().getRemovedGroupsList()) {
       Told last = groups.remove(removed);
       if (last != null) {
-        last.tenants().forEach((tenantId, usage) -> add(tenantId, usage, Usage.NONE));
+        last.tenants().forEach((tenantId, share) -> add(tenantId, share.usage(), Usage.NONE));
       }
     }
+    dropOldTransfers(nowMs);
     tenants = tenants.next(view);
     changed.addAll(tenants.changed());
     for (int tenantId : changed) {
@@ -92,7 +159,7 @@ public final class ClusterUsage {
     Told told = groups.get(group.getGroupId());
     if (group.getWhole()) {
       if (told != null) {
-        told.tenants().forEach((tenantId, usage) -> add(tenantId, usage, Usage.NONE));
+        told.tenants().forEach((tenantId, share) -> add(tenantId, share.usage(), Usage.NONE));
       }
       told = new Told(nodeId, new HashMap<>());
       groups.put(group.getGroupId(), told);
@@ -100,12 +167,13 @@ public final class ClusterUsage {
       return false;
     }
     for (TenantUsage tenant : group.getTenantsList()) {
-      Usage after = new Usage(tenant.getKeys(), tenant.getBytes());
-      Usage before =
-          after.equals(Usage.NONE)
+      UsageShare after =
+          new UsageShare(new Usage(tenant.getKeys(), tenant.getBytes()), tenant.getHandoverEpoch());
+      UsageShare before =
+          after.equals(UsageShare.NONE)
               ? told.tenants().remove(tenant.getTenantId())
               : told.tenants().put(tenant.getTenantId(), after);
-      add(tenant.getTenantId(), before == null ? Usage.NONE : before, after);
+      add(tenant.getTenantId(), before == null ? Usage.NONE : before.usage(), after.usage());
     }
     return true;
   }
@@ -132,13 +200,13 @@ public final class ClusterUsage {
 
   private boolean isNearQuota(TenantRecord tenant) {
     StorageQuota quota = tenant.getStorageQuota();
-    Usage usage = totals.getOrDefault(tenant.getTenantId(), Usage.NONE);
+    Usage usage = total(tenant.getTenantId());
     return (quota.getMaxBytes() > 0 && usage.bytes() >= quota.getMaxBytes() / NEAR_FROM)
         || (quota.getMaxKeys() > 0 && usage.keys() >= quota.getMaxKeys() / NEAR_FROM);
   }
 
   private TenantUsage message(int tenantId) {
-    return UsageLedger.message(tenantId, totals.getOrDefault(tenantId, Usage.NONE));
+    return UsageLedger.message(tenantId, total(tenantId));
   }
 
   /**
@@ -149,7 +217,10 @@ public final class ClusterUsage {
    */
   public synchronized UsageTotals of(long leaderTerm, int tenantId, CatalogView view, long nowMs) {
     begin(leaderTerm, nowMs);
-    Set<Integer> asked = tenantId == 0 ? totals.keySet() : Set.of(tenantId);
+    Set<Integer> asked = new TreeSet<>(tenantId == 0 ? totals.keySet() : Set.of(tenantId));
+    if (tenantId == 0) {
+      transfers.values().forEach(transfer -> asked.add(transfer.move().getTenantId()));
+    }
     return UsageTotals.newBuilder()
         .setSettled(isSettled(view, nowMs))
         .addAllTenants(asked.stream().map(this::message).toList())

@@ -1,25 +1,31 @@
 package io.quorate.storage.quota;
 
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.Usage;
+import io.quorate.storage.apply.UsageShare;
 import io.quorate.storage.group.Admission;
 import io.quorate.storage.mvcc.Version;
+import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admission control for the groups of one node: rejects requests of suspended tenants, and enforces
- * storage quotas and lease limits.
+ * Admission control for the groups of one node: rejects requests of suspended tenants and for lost
+ * shards, and enforces storage quotas and lease limits.
  *
  * <p>A tenant's usage in the group at hand is exact; for other groups, the {@link UsageLedger} has
  * a recent value. So a quota is exceeded by at most the writes of about two seconds. A tenant
@@ -56,8 +62,24 @@ public final class TenantRules implements Admission {
 
   @Override
   public @Nullable ErrorCode refusalOfRead(int tenantId) {
-    TenantRecord tenant = tenant(tenantId);
+    return suspension(tenant(tenantId));
+  }
+
+  private static @Nullable ErrorCode suspension(TenantRecord tenant) {
     return tenant.getSuspended() || tenant.getRemoveAtMs() > 0 ? ErrorCode.TENANT_SUSPENDED : null;
+  }
+
+  @Override
+  public @Nullable ErrorCode refusalOfRead(ReadOperation read) {
+    TenantRecord tenant = tenant(read.tenantId());
+    ErrorCode suspended = suspension(tenant);
+    if (suspended != null || !LostShards.isDamaged(tenant)) {
+      return suspended;
+    }
+    return Arrays.stream(ReadRoutes.shards(read))
+            .anyMatch(shard -> LostShards.contains(tenant, shard))
+        ? ErrorCode.SHARD_LOST
+        : null;
   }
 
   @Override
@@ -69,11 +91,13 @@ public final class TenantRules implements Admission {
   public @Nullable ErrorCode refusalOfWrite(
       String groupId, Operation operation, GroupStateMachine machine) {
     int tenantId = operation.tenantId();
-    ErrorCode suspended = refusalOfRead(tenantId);
+    TenantRecord tenant = tenant(tenantId);
+    ErrorCode suspended = suspension(tenant);
     if (suspended != null) {
       return suspended;
+    } else if (LostShards.contains(tenant, operation.shard())) {
+      return ErrorCode.SHARD_LOST;
     }
-    TenantRecord tenant = tenant(tenantId);
     int maxLeases = tenant.getRates().getLeases();
     if (maxLeases > 0
         && plain(operation) instanceof Operation.GrantLease
@@ -84,7 +108,11 @@ public final class TenantRules implements Admission {
       return null;
     }
     StorageQuota quota = tenant.getStorageQuota();
-    Usage usage = ledger.total(groupId, tenantId, machine.usage(tenantId));
+    UsageShare here = machine.share(tenantId);
+    Usage usage =
+        hasAllShards(groupId, tenantId, here)
+            ? here.usage()
+            : ledger.total(groupId, tenantId, here);
     if (plain(operation) instanceof Operation.Ingest ingest) {
       return refusalOfBlock(ingest, quota, usage, machine);
     }
@@ -102,6 +130,18 @@ public final class TenantRules implements Admission {
       return ErrorCode.STORAGE_QUOTA_EXCEEDED;
     }
     return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
+  }
+
+  /** Whether routes that know the group's last handover have all shards of a tenant in it. */
+  private boolean hasAllShards(String groupId, int tenantId, UsageShare here) {
+    long newest = -1;
+    for (ShardRangeRecord route : tenants.routes(tenantId)) {
+      if (!route.getGroupId().equals(groupId)) {
+        return false;
+      }
+      newest = Math.max(newest, route.getEpoch());
+    }
+    return newest >= here.handoverEpoch();
   }
 
   /** A block may be far larger than what is left of a quota, so it must fit as a whole. */

@@ -5,9 +5,10 @@ import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageReport.GroupUsage;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.storage.apply.Usage;
+import io.quorate.storage.apply.UsageShare;
+import io.quorate.storage.apply.UsageShares;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -20,26 +21,36 @@ import java.util.TreeMap;
  */
 public final class UsageLedger {
   private String listener = "";
-  private final Map<String, SortedMap<Integer, Usage>> told = new HashMap<>();
+  private final Map<String, UsageShares> told = new HashMap<>();
+  private volatile Totals known = new Totals(Map.of(), Map.of());
 
-  /** By group: the usage in all other groups, of tenants that are near their quotas. */
-  private volatile Map<String, Map<Integer, Usage>> elsewhere = Map.of();
-
-  private volatile Map<Integer, Usage> totals = Map.of();
+  /**
+   * The last response.
+   *
+   * @param sums of the tenants that are near their quotas
+   * @param reported by group, the shares that the sums include
+   */
+  private record Totals(Map<Integer, Usage> sums, Map<String, UsageShares> reported) {}
 
   /**
    * Returns a tenant's usage over all groups.
    *
-   * @param here its current usage in this group
+   * @param here its current share in this group
    */
-  public Usage total(String groupId, int tenantId, Usage here) {
-    Map<Integer, Usage> others = elsewhere.get(groupId);
-    if (others == null) {
-      // Became leader after the last report: the total has the previous leader's figure.
-      Usage total = totals.getOrDefault(tenantId, Usage.NONE);
-      return new Usage(Math.max(total.keys(), here.keys()), Math.max(total.bytes(), here.bytes()));
+  public Usage total(String groupId, int tenantId, UsageShare here) {
+    Totals totals = known;
+    Usage own = here.usage();
+    Usage sum = totals.sums().get(tenantId);
+    if (sum == null) {
+      return own;
     }
-    return here.plus(others.getOrDefault(tenantId, Usage.NONE));
+    UsageShares reported = totals.reported().get(groupId);
+    UsageShare part = reported == null ? null : reported.of(tenantId);
+    if (part == null || part.handoverEpoch() != here.handoverEpoch()) {
+      // This node has become the leader, or shards have moved, so its part of the sum is unknown.
+      return new Usage(Math.max(sum.keys(), own.keys()), Math.max(sum.bytes(), own.bytes()));
+    }
+    return own.plus(sum.beyond(part.usage()));
   }
 
   /**
@@ -48,34 +59,24 @@ public final class UsageLedger {
    * @param to the recipient
    * @param present usage in the groups that this node leads
    */
-  public UsageReport report(
-      String nodeId, String to, Map<String, SortedMap<Integer, Usage>> present) {
+  public UsageReport report(String nodeId, String to, Map<String, UsageShares> present) {
     if (!to.equals(listener)) {
       listener = to;
       told.clear();
     }
     UsageReport.Builder report = UsageReport.newBuilder().setNodeId(nodeId);
-    new TreeMap<>(present).forEach((groupId, usages) -> report.addGroups(changes(groupId, usages)));
+    new TreeMap<>(present).forEach((groupId, shares) -> report.addGroups(changes(groupId, shares)));
     return report.build();
   }
 
-  @SuppressWarnings("ReferenceEquality") // usage is the same object until it changes
-  private GroupUsage changes(String groupId, SortedMap<Integer, Usage> present) {
-    SortedMap<Integer, Usage> before = told.get(groupId);
+  private GroupUsage changes(String groupId, UsageShares present) {
+    UsageShares before = told.get(groupId);
     GroupUsage.Builder group = GroupUsage.newBuilder().setGroupId(groupId).setWhole(before == null);
-    if (before == present) {
-      return group.build();
+    for (int tenantId : present.changedSince(before == null ? UsageShares.NONE : before)) {
+      UsageShare share = present.of(tenantId);
+      group.addTenants(
+          message(tenantId, share.usage()).toBuilder().setHandoverEpoch(share.handoverEpoch()));
     }
-    SortedMap<Integer, Usage> known = before == null ? new TreeMap<>() : before;
-    present.forEach(
-        (tenantId, usage) -> {
-          if (!usage.equals(known.get(tenantId))) {
-            group.addTenants(message(tenantId, usage));
-          }
-        });
-    known.keySet().stream()
-        .filter(tenantId -> !present.containsKey(tenantId))
-        .forEach(tenantId -> group.addTenants(message(tenantId, Usage.NONE)));
     return group.build();
   }
 
@@ -84,7 +85,7 @@ public final class UsageLedger {
    *
    * @param present the usage that was reported
    */
-  public void answered(Map<String, SortedMap<Integer, Usage>> present, UsageTotals answer) {
+  public void answered(Map<String, UsageShares> present, UsageTotals answer) {
     told.clear();
     told.putAll(present);
     answer.getUnknownGroupsList().forEach(told::remove);
@@ -96,24 +97,7 @@ public final class UsageLedger {
     for (TenantUsage tenant : answer.getTenantsList()) {
       sums.put(tenant.getTenantId(), new Usage(tenant.getKeys(), tenant.getBytes()));
     }
-    Map<String, Map<Integer, Usage>> others = new HashMap<>();
-    present.forEach((groupId, usages) -> others.put(groupId, without(sums, usages)));
-    totals = Map.copyOf(sums);
-    elsewhere = Map.copyOf(others);
-  }
-
-  private static Map<Integer, Usage> without(
-      Map<Integer, Usage> sums, SortedMap<Integer, Usage> here) {
-    Map<Integer, Usage> others = new HashMap<>();
-    sums.forEach(
-        (tenantId, sum) -> {
-          Usage part = here.getOrDefault(tenantId, Usage.NONE);
-          others.put(
-              tenantId,
-              new Usage(
-                  Math.max(0, sum.keys() - part.keys()), Math.max(0, sum.bytes() - part.bytes())));
-        });
-    return Map.copyOf(others);
+    known = new Totals(Map.copyOf(sums), Map.copyOf(told));
   }
 
   /** Handles a failed report: its outcome is unknown, so the next one is a full report. */

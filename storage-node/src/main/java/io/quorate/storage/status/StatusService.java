@@ -15,6 +15,7 @@ import io.quorate.storage.health.ReadProbes;
 import io.quorate.storage.identity.SoftwareVersion;
 import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.ReplicaState;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Service;
@@ -81,6 +82,9 @@ public final class StatusService implements Service {
             .addAllDuplicates(duplicates.get());
     for (Replica replica : replicas.all()) {
       ReplicaStatus.Builder report = ReplicaStatuses.of(replica, findings.replacedDirectory());
+      if (replica.state() instanceof ReplicaState.Serving serving) {
+        report.addAllAbsentShards(moves.absentShards(serving.group()));
+      }
       probes.finding(replica.groupId()).ifPresent(report::addFindings);
       status.addReplicas(report);
     }

@@ -13,6 +13,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.secret.MasterKeySource;
 import java.util.List;
 
@@ -26,7 +27,7 @@ public final class MoveCatalog {
   public MoveCatalog() {
     records.put(
         CatalogKeys.CLUSTER,
-        ClusterRecord.newBuilder().setFormatLevel(FormatLevel.MOVES.number()).build());
+        ClusterRecord.newBuilder().setFormatLevel(FormatLevel.SUPPORTED.number()).build());
     List.of("meta", "g1", "g2", "g3")
         .forEach(
             id ->
@@ -75,6 +76,15 @@ public final class MoveCatalog {
     records.put(
         CatalogKeys.group(groupId),
         GroupRecord.newBuilder().setGroupId(groupId).setRevisionFloor(floor).build());
+  }
+
+  /** Does what the beginning of a group's recovery does to its record. */
+  public void recover(String groupId) {
+    records.put(
+        CatalogKeys.group(groupId),
+        Memberships.group(view(), groupId).orElseThrow().toBuilder()
+            .setRecoveredEpoch(view().getEpoch())
+            .build());
   }
 
   /** Does what follows a loss of the catalog's history. */

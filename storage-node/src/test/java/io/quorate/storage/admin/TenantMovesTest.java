@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.RevertScope;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.op.RevisionLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -99,6 +105,79 @@ final class TenantMovesTest {
         CatalogKeys.tenant("acme"), tenant().toBuilder().addAllowedGroups("g1").build());
     clean(commit(remove("g1")));
     assertThat(tenant().getAllowedGroupsList()).containsExactly("g2").isEqualTo(groups());
+  }
+
+  @Test
+  void aPlanThatHasChangedIsRejected() {
+    ShardMove.Builder move =
+        ShardMove.newBuilder()
+            .setTenantId(MoveCatalog.TENANT)
+            .setLastShard(3)
+            .setSource("g1")
+            .setTarget("g2");
+    String planId = MoveWorks.planId(List.of(move.build()));
+    CatalogChange.Builder moving =
+        CatalogChange.newBuilder()
+            .setMoveTenant(
+                MoveTenantRequest.newBuilder().setTenant("acme").setTarget("g2").setPlanId(planId));
+    clean(cancel(catalog.change(moving)));
+    clean(commit(catalog.begin("g3", 0, 0)));
+
+    assertThatThrownBy(() -> catalog.change(moving)).hasMessageContaining("invalid plan_id");
+    assertThatThrownBy(
+            () ->
+                catalog.change(
+                    CatalogChange.newBuilder()
+                        .setRemoveGroup(
+                            RemoveGroupRequest.newBuilder().setGroupId("g1").setPlanId(planId))))
+        .hasMessageContaining("invalid plan_id");
+  }
+
+  @Test
+  void aRemovalKeepsItsPlannedTargets() {
+    JobRecord job = remove("g1");
+    assertThat(job.getMove().getCurrent().getTarget()).isEqualTo("g2");
+    // A new tenant makes g3 the better choice.
+    catalog.records.put(
+        CatalogKeys.tenant("new"),
+        TenantRecord.newBuilder().setName("new").setTenantId(9).setShards(1).build());
+    catalog.records.put(
+        CatalogKeys.route(9, 0),
+        ShardRangeRecord.newBuilder().setTenantId(9).setGroupId("g2").setEpoch(1).build());
+    job = clean(catalog.advance(job, MoveEvent.newBuilder().setAbort("again")));
+    assertThat(job.getMove().getCurrent().getTarget()).isEqualTo("g2");
+  }
+
+  @Test
+  void aRemovalThatWaitsForTooLongFails() {
+    JobRecord job = catalog.advance(remove("g3"), MoveEvent.newBuilder().setAbort("too long"));
+    assertThat(job.getEndedAtMs()).isPositive();
+    assertThat(job.getError()).isEqualTo("too long");
+    assertThat(Memberships.group(catalog.view(), "g3")).isPresent();
+  }
+
+  @Test
+  void aReservationCanBeLifted() {
+    catalog.records.put(
+        CatalogKeys.tenant("acme"), tenant().toBuilder().addAllowedGroups("g1").build());
+    catalog.change(CatalogChange.newBuilder().setShareGroups("acme"));
+    assertThat(tenant().getAllowedGroupsList()).isEmpty();
+    assertThat(groups()).containsExactly("g1");
+  }
+
+  @Test
+  void aDamagedTenantIsNotBackedUpUntilItsLossIsAccepted() {
+    CatalogChange.Builder accept = CatalogChange.newBuilder().setAcceptLoss("acme");
+    assertThatThrownBy(() -> catalog.change(accept)).hasMessageContaining("has no lost shards");
+    catalog.records.put(CatalogKeys.tenant("acme"), LostShards.with(tenant(), 1, 2));
+    assertThatThrownBy(
+            () ->
+                catalog.change(
+                    CatalogChange.newBuilder()
+                        .setCreateBackup(CreateBackupRequest.newBuilder().setTenant("acme"))))
+        .hasMessageContaining("the backup would be incomplete");
+    catalog.change(accept);
+    assertThat(LostShards.isDamaged(tenant())).isFalse();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.storage.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MoveDecision;
 import io.quorate.storage.apply.StateView;
@@ -35,7 +36,7 @@ final class ShardAssignerTest {
   }
 
   private boolean ownsAfterTick() {
-    assigner.tick(group, view.build());
+    assigner.tick(group, GroupRecord.getDefaultInstance(), view.build());
     // Proposals are applied in order, so this waits for an assignment.
     group.propose(new Command.Checkpoint(0, 0)).toCompletableFuture().join();
     try (StateView state = group.machine().view()) {
@@ -47,7 +48,7 @@ final class ShardAssignerTest {
   void aMovedShardIsNotStartedEmpty() {
     view.getRoutesBuilder(0).addHandoversBuilder().setSource("g2").setTarget("g1");
     assertThat(ownsAfterTick()).isFalse();
-    view.getRoutesBuilder(0).addHandoversBuilder().setTarget("g1");
+    view.getRoutesBuilder(0).addHandoversBuilder().setTarget("g1").setLost(true);
     assertThat(ownsAfterTick()).isTrue();
   }
 

@@ -14,7 +14,16 @@ import org.junit.jupiter.api.condition.OS;
 class NodeFindingsTest {
   private final NodeIdentity identity =
       new NodeIdentity(
-          "n1", "", "", "", new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), 0);
+          "n1",
+          "",
+          "",
+          "",
+          new TreeMap<>(),
+          new TreeMap<>(),
+          new TreeMap<>(),
+          new TreeMap<>(),
+          0,
+          new TreeMap<>());
 
   /** The file system of /proc has no space, so its reserve is the least one, 16 MiB. */
   @Test

@@ -72,6 +72,7 @@ class PeerIdentitiesTest {
         new TreeMap<>(),
         new TreeMap<>(peers),
         new TreeMap<>(),
-        0);
+        0,
+        new TreeMap<>());
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.MachineFixture;
 import io.quorate.storage.apply.Ownership;
+import io.quorate.storage.apply.Usage;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.MvccStore;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases of a move that the simulation's small keys and lasting tenants don't reach. */
 final class HandoverTest {
@@ -97,6 +99,43 @@ final class HandoverTest {
     IntStream.range(0, 3).forEach(step -> driver.step(cluster.job.getMove(), true));
     assertThat(cluster.events).singleElement().matches(MoveEvent::hasCommit);
     assertThat(driver.isReadyToHandOver()).isFalse();
+  }
+
+  @Test
+  void aMoveThatWaitsForOtherJobsHasADeadline() {
+    MoveDriver driver = new MoveDriver(cluster, cluster.job.getMove().getCurrent());
+    IntStream.range(0, 10).forEach(step -> driver.step(cluster.job.getMove(), false));
+    cluster.nowMs += MoveDriver.WAITING_MS;
+    IntStream.range(0, 2).forEach(step -> driver.step(cluster.job.getMove(), false));
+    assertThat(cluster.events).isEmpty();
+    cluster.nowMs++;
+    IntStream.range(0, 4).forEach(step -> driver.step(cluster.job.getMove(), false));
+    assertThat(cluster.events.get(0).getAbort()).contains("has waited for 10m");
+    assertThat(cluster.ownership("g1").limitCompaction(1_000)).isEqualTo(1_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFullDiskOfTheSourceEndsOnlyAMoveThatWaits(boolean mayPause) {
+    cluster.isSourceDiskFull = true;
+    MoveDriver driver = new MoveDriver(cluster, cluster.job.getMove().getCurrent());
+    for (int step = 0; step < 20 && cluster.events.isEmpty(); step++) {
+      driver.step(cluster.job.getMove(), mayPause);
+    }
+    assertThat(cluster.events).singleElement().matches(event -> event.hasCommit() == mayPause);
+  }
+
+  @Test
+  void eachKeyCountsInTheGroupThatOwnsIt() {
+    Usage all = cluster.groups.get("g1").machine().usage(TENANT);
+    cluster.runUntil(
+        () -> {
+          cluster.groups.forEach(
+              (id, group) ->
+                  assertThat(group.machine().usage(TENANT))
+                      .isEqualTo(cluster.ownership(id).since(TENANT, 0) > 0 ? all : Usage.NONE));
+          return cluster.job.getEndedAtMs() > 0;
+        });
   }
 
   @Test

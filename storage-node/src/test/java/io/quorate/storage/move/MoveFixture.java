@@ -11,7 +11,13 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
@@ -24,6 +30,7 @@ import io.quorate.storage.apply.ShardExport;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
+import io.quorate.storage.health.NodeStates.LostRemoval;
 import io.quorate.storage.mvcc.MvccStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +39,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +56,7 @@ final class MoveFixture implements MoveDriver.Ports {
   int pageRows = 2;
   int largestPage;
   long nowMs;
+  boolean isSourceDiskFull;
 
   /** What the catalog and the groups have stored of the move, in order. */
   final List<MoveEvent> events = new ArrayList<>();
@@ -117,6 +126,45 @@ final class MoveFixture implements MoveDriver.Ports {
     }
   }
 
+  MoveRepair repair(Set<String> led, Map<String, LostRemoval> lostRemovals) {
+    Map<String, ShardInventory> inventories = new TreeMap<>();
+    groups.keySet().forEach(id -> inventories.put(id, ownership(id).inventory()));
+    return new MoveRepair(TenantDirectory.of(catalog.view()), inventories, led, lostRemovals);
+  }
+
+  /** Runs the repair to its end, and assigns new and lost shards as the groups' leaders do. */
+  void repairAll(Map<String, LostRemoval> lostRemovals) {
+    for (int round = 0;
+        !repair(Set.of(), lostRemovals).run(catalog::change, this::serve) || assign();
+        round++) {
+      assertThat(round).as("rounds of the repair").isLessThan(30);
+    }
+  }
+
+  private boolean assign() {
+    boolean hasAssigned = false;
+    for (ShardRangeRecord route : catalog.view().getRoutesList()) {
+      String id = route.getGroupId();
+      if (groups.containsKey(id)
+          && ownership(id).lacks(route)
+          && ownership(id).inventory().getMovesCount() == 0
+          && !ownership(id).hasReleased(route)
+          && !MoveWorks.needsCopy(route, Memberships.group(catalog.view(), id).orElseThrow())) {
+        groups
+            .get(id)
+            .apply(
+                new Command.AssignShards(
+                    TENANT, route.getFirstShard(), route.getLastShard(), route.getEpoch(), true));
+        hasAssigned = true;
+      }
+    }
+    return hasAssigned;
+  }
+
+  TenantRecord tenant() {
+    return catalog.view().getTenants(0);
+  }
+
   void finish() {
     runUntil(() -> job.getEndedAtMs() > 0);
   }
@@ -139,7 +187,7 @@ final class MoveFixture implements MoveDriver.Ports {
     try (StateView view = group.machine().view()) {
       MovePage page = ShardExport.read(view, call.getExport(), group.stampMs, pageRows);
       largestPage = Math.max(largestPage, page.getSerializedSize());
-      return MoveReply.newBuilder().setPage(page).build();
+      return MoveReply.newBuilder().setPage(page).setDiskFull(isSourceDiskFull).build();
     }
   }
 

@@ -4,21 +4,24 @@ import static io.quorate.storage.admin.MoveCatalog.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
-import io.quorate.internal.v1.ShardInventory;
+import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.catalog.MoveWorks;
-import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
+import io.quorate.storage.apply.MachineFixture;
 import io.quorate.storage.command.Command;
+import io.quorate.storage.health.NodeStates.LostRemoval;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,20 +78,11 @@ final class MoveRecoveryTest {
   }
 
   private static MoveRepair repair(MoveFixture cluster, Set<String> led) {
-    Map<String, ShardInventory> inventories = new TreeMap<>();
-    cluster.groups.keySet().forEach(id -> inventories.put(id, cluster.ownership(id).inventory()));
-    return new MoveRepair(TenantDirectory.of(cluster.catalog.view()), inventories, led);
+    return cluster.repair(led, Map.of());
   }
 
   private static void repairAll(MoveFixture cluster) {
-    for (int round = 0; round < 8; round++) {
-      MoveRepair repair = repair(cluster, Set.of());
-      repair
-          .claims()
-          .forEach(
-              claim -> cluster.catalog.change(CatalogChange.newBuilder().setClaimShards(claim)));
-      repair.commands().forEach(cluster::serve);
-    }
+    cluster.repairAll(Map.of());
   }
 
   private static List<String> owners(MoveFixture cluster) {
@@ -101,7 +95,8 @@ final class MoveRecoveryTest {
   private static void assertWhole(MoveFixture cluster, String state) {
     ShardRangeRecord route = cluster.catalog.view().getRoutes(0);
     assertThat(owners(cluster)).as(state).containsExactly(route.getGroupId());
-    assertThat(cluster.ownership(route.getGroupId()).contradicts(route)).as(state).isFalse();
+    assertThat(cluster.ownership(route.getGroupId()).lacks(route)).as(state).isFalse();
+    assertThat(LostShards.text(cluster.tenant())).as(state).isEmpty();
     for (String id : cluster.groups.keySet()) {
       assertThat(cluster.keys(id))
           .as("%s: %s", state, id)
@@ -122,7 +117,8 @@ final class MoveRecoveryTest {
           assertThat(cluster.job.getResult()).isEqualTo("ok");
           assertThat(cluster.job.getMove().getMovedKeys()).isEqualTo(KEYS);
         } else {
-          assertThat(cluster.job.getError()).contains("restore the tenant from a backup");
+          assertThat(cluster.job.getError()).contains("Restore the tenant in place");
+          assertThat(LostShards.text(cluster.tenant())).isEqualTo("0-3");
           assertThat(owners(cluster)).containsExactly("g2");
         }
       }
@@ -191,14 +187,80 @@ final class MoveRecoveryTest {
   }
 
   @Test
-  void shardsWithoutAnyCopyAreAssignedOnlyWhenAllGroupsAreKnown() throws IOException {
+  void shardsWithoutAnyCopyAreMarkedAsLostOnlyWhenAllGroupsAreKnown() throws IOException {
     MoveFixture cluster = after(2, log("g1").size(), 0);
-    assertThat(MoveWorks.needsCopy(cluster.catalog.view().getRoutes(0))).isTrue();
-    assertThat(repair(cluster, Set.of("g4")).claims()).isEmpty();
+    assertThat(repair(cluster, Set.of("g4")).changes()).isEmpty();
+    assertThat(
+            cluster
+                .ownership("g2")
+                .contradicts(cluster.catalog.view().getRoutes(0), GroupRecord.getDefaultInstance()))
+        .as("a backup would be empty")
+        .isTrue();
     repairAll(cluster);
-    ShardRangeRecord route = cluster.catalog.view().getRoutes(0);
-    assertThat(route.getGroupId()).isEqualTo("g2");
-    assertThat(MoveWorks.needsCopy(route)).isFalse();
+    assertThat(owners(cluster)).containsExactly("g2");
+    assertThat(LostShards.text(cluster.tenant())).isEqualTo("0-3");
+  }
+
+  @Test
+  void aTenantThatIsNewerThanTheSurvivorIsMarkedAsLost() throws IOException {
+    MoveFixture cluster = after(0, 0, 0);
+    cluster.catalog.recover();
+    cluster.groups.put("g1", new MachineFixture(Files.createTempDirectory(directory, "empty")));
+    cluster.catalog.recover("g1");
+    repairAll(cluster);
+    assertThat(LostShards.text(cluster.tenant())).isEqualTo("0-3");
+  }
+
+  @Test
+  void theOnlyCopyIsKeptWhileAnUnrelatedGroupIsDown() throws IOException {
+    MoveFixture cluster = after(0, through("g1", MoveCommand::hasResolveSource), sealed());
+    cluster.catalog.recover();
+    MachineFixture down = cluster.groups.remove("g3");
+    repairAll(cluster);
+    cluster.groups.put("g3", down);
+    repairAll(cluster);
+    assertWhole(cluster, "with g3 again");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRemovalThatTheCatalogHasLostIsRepeated(boolean targetHasTheShards) throws IOException {
+    MoveFixture cluster = after(0, 0, targetHasTheShards ? log("g2").size() : 0);
+    cluster.groups.remove("g1");
+    cluster.catalog.recover();
+    assertThat(repair(cluster, Set.of()).missing()).containsExactly("g1");
+    long epoch = whole.catalog.view().getEpoch();
+    cluster.repairAll(Map.of("g1", new LostRemoval(epoch, true)));
+    assertThat(Memberships.group(cluster.catalog.view(), "g1").isPresent())
+        .as("a replica with the only copy is kept")
+        .isEqualTo(!targetHasTheShards);
+    cluster.repairAll(Map.of("g1", new LostRemoval(epoch, false)));
+
+    assertThat(cluster.catalog.view().getCluster().getRemovedGroupsList()).containsExactly("g1");
+    assertThat(repair(cluster, Set.of()).isConclusive()).isTrue();
+    assertThat(owners(cluster)).containsExactly("g2");
+    assertThat(LostShards.isDamaged(cluster.tenant())).isEqualTo(!targetHasTheShards);
+  }
+
+  @Test
+  void aRemovedGroupThatWasRecoveredSinceStays() throws IOException {
+    MoveFixture cluster = after(0, 0, 0);
+    cluster.groups.remove("g3");
+    cluster.catalog.recover();
+    cluster.catalog.recover("g3");
+    assertThat(cluster.repair(Set.of(), Map.of("g3", new LostRemoval(5, false))).changes())
+        .isEmpty();
+  }
+
+  @Test
+  void anEmptyGroupWithoutALeaderDoesNotBlockItsOwnRemoval() throws IOException {
+    whole.groups.remove("g3");
+    whole.catalog.recover();
+    assertThat(repair(whole, Set.of()).allowsRemoval()).isFalse();
+    whole.catalog.change(
+        CatalogChange.newBuilder()
+            .setRemoveGroup(RemoveGroupRequest.newBuilder().setGroupId("g3")));
+    assertThat(repair(whole, Set.of()).allowsRemoval()).isTrue();
   }
 
   @Test
@@ -223,9 +285,9 @@ final class MoveRecoveryTest {
   void anEmptiedSourceIsNeitherClaimedNorBackedUpWhileAnUnknownGroupRuns() throws IOException {
     MoveFixture cluster = after(0, log("g1").size(), 0);
     cluster.catalog.recover();
-    assertThat(cluster.ownership("g1").contradicts(cluster.catalog.view().getRoutes(0))).isTrue();
-    assertThat(repair(cluster, Set.of("g4")).claims()).isEmpty();
-    assertThat(repair(cluster, Set.of()).claims()).hasSize(1);
+    assertThat(cluster.ownership("g1").hasReleased(cluster.catalog.view().getRoutes(0))).isTrue();
+    assertThat(repair(cluster, Set.of("g4")).changes()).isEmpty();
+    assertThat(repair(cluster, Set.of()).changes()).hasSize(1);
   }
 
   @Test

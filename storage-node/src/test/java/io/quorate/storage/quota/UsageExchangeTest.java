@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.storage.apply.Usage;
+import io.quorate.storage.apply.UsageShare;
+import io.quorate.storage.apply.UsageShares;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -34,12 +38,18 @@ class UsageExchangeTest {
   private final UsageLedger one = new UsageLedger();
   private final UsageLedger two = new UsageLedger();
 
-  private static Map<String, SortedMap<Integer, Usage>> usage(String groupId, long bytes) {
-    return Map.of(groupId, new TreeMap<>(Map.of(7, new Usage(1, bytes))));
+  private static Map<String, UsageShares> usage(String groupId, long bytes) {
+    return usage(groupId, new UsageShare(new Usage(1, bytes), 0));
+  }
+
+  private static Map<String, UsageShares> usage(String groupId, UsageShare share) {
+    return Map.of(
+        groupId,
+        new UsageShares(new TreeMap<>(Map.of(7, share.usage())), Map.of(7, share.handoverEpoch())));
   }
 
   private UsageTotals tell(
-      UsageLedger ledger, String nodeId, Map<String, SortedMap<Integer, Usage>> usage, long term) {
+      UsageLedger ledger, String nodeId, Map<String, UsageShares> usage, long term) {
     UsageTotals totals = cluster.report(term, ledger.report(nodeId, "leader", usage), CATALOG, 0);
     ledger.answered(usage, totals);
     return totals;
@@ -49,9 +59,9 @@ class UsageExchangeTest {
   void aGroupsLeaderKnowsWhatIsElsewhere() {
     assertThat(tell(one, "n1", usage("g1", 40), 1).getSettled()).isFalse();
     assertThat(tell(two, "n2", usage("g2", 50), 1).getSettled()).isTrue();
-    assertThat(two.total("g2", 7, new Usage(2, 55))).isEqualTo(new Usage(3, 95));
+    assertThat(two.total("g2", 7, new UsageShare(new Usage(2, 55), 0))).isEqualTo(new Usage(3, 95));
     assertThat(tell(one, "n1", usage("g1", 40), 1).getSettled()).isTrue();
-    assertThat(one.total("g1", 7, new Usage(1, 40))).isEqualTo(new Usage(2, 90));
+    assertThat(one.total("g1", 7, new UsageShare(new Usage(1, 40), 0))).isEqualTo(new Usage(2, 90));
   }
 
   @Test
@@ -61,11 +71,39 @@ class UsageExchangeTest {
     tell(one, "n1", usage("g1", 40), 1);
     UsageTotals first = tell(one, "n1", usage("g1", 41), 2);
     assertThat(first.getUnknownGroupsList()).containsExactly("g1");
-    assertThat(one.total("g1", 7, new Usage(1, 41))).isEqualTo(new Usage(2, 91));
+    assertThat(one.total("g1", 7, new UsageShare(new Usage(1, 41), 0))).isEqualTo(new Usage(2, 91));
     assertThat(tell(one, "n1", usage("g1", 41), 2).getUnknownGroupsList()).isEmpty();
     tell(two, "n2", usage("g2", 50), 2);
     assertThat(tell(two, "n2", usage("g2", 10), 2).getTenantsList().get(0).getBytes())
         .isEqualTo(51);
+  }
+
+  /** Six of g1's nine keys move to g2, which has one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHandoverNeverChangesTheTotal(boolean targetReportsFirst) {
+    Usage total = new Usage(10, 100);
+    UsageShare source = new UsageShare(new Usage(3, 30), 5);
+    UsageShare target = new UsageShare(new Usage(7, 70), 5);
+    for (int i = 0; i < 2; i++) {
+      tell(one, "n1", usage("g1", new UsageShare(new Usage(9, 90), 0)), 1);
+      tell(two, "n2", usage("g2", new UsageShare(new Usage(1, 10), 0)), 1);
+    }
+    cluster.decided(
+        ShardMove.newBuilder().setMoveId(4).setTenantId(7).setSource("g1").setTarget("g2").build(),
+        MoveDecision.newBuilder().setEpoch(5).setTargetRevision(9).setKeys(6).setBytes(60).build(),
+        0);
+    for (int reports = 0; reports < 4; reports++) {
+      assertThat(one.total("g1", 7, source)).isEqualTo(total);
+      assertThat(two.total("g2", 7, target)).isEqualTo(total);
+      assertThat(cluster.of(1, 7, CATALOG, 0).getTenants(0))
+          .isEqualTo(UsageLedger.message(7, total));
+      if (targetReportsFirst == (reports % 2 == 0)) {
+        tell(two, "n2", usage("g2", target), 1);
+      } else {
+        tell(one, "n1", usage("g1", source), 1);
+      }
+    }
   }
 
   @Test
@@ -124,11 +162,11 @@ class UsageExchangeTest {
       Map<String, SortedMap<Integer, Usage>> truth,
       long term,
       int fate) {
-    Map<String, SortedMap<Integer, Usage>> present = new HashMap<>();
+    Map<String, UsageShares> present = new HashMap<>();
     truth.forEach(
         (groupId, usage) -> {
           if (leaders.get(groupId) == ledger) {
-            present.put(groupId, new TreeMap<>(usage));
+            present.put(groupId, new UsageShares(new TreeMap<>(usage), Map.of()));
           }
         });
     var report = ledger.report(ledger == one ? "n1" : "n2", "leader", present);

@@ -78,7 +78,7 @@ public final class NodeBackups {
         new RevertSteps(
             restores,
             (group, tenantId) ->
-                usage.total(group.groupId(), tenantId, group.machine().usage(tenantId)),
+                usage.total(group.groupId(), tenantId, group.machine().share(tenantId)),
             stopping,
             System::currentTimeMillis);
     var unused =

@@ -4,12 +4,11 @@ import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.apply.Usage;
+import io.quorate.storage.apply.UsageShares;
 import io.quorate.storage.quota.UsageLedger;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,7 @@ public final class UsageReporter {
     List<SocketAddress> metaLeaderAddresses();
 
     /** Tenants' usage in the groups that this node leads. */
-    Map<String, SortedMap<Integer, Usage>> usage();
+    Map<String, UsageShares> usage();
 
     /** The state of the node and of the groups that it leads. */
     NodeState state();
@@ -76,7 +75,7 @@ public final class UsageReporter {
   }
 
   private void report(List<SocketAddress> candidates) {
-    Map<String, SortedMap<Integer, Usage>> usages = node.usage();
+    Map<String, UsageShares> usages = node.usage();
     NodeState state = node.state();
     SocketAddress to;
     UsageReport report;
@@ -93,8 +92,7 @@ public final class UsageReporter {
     inFlight = false;
   }
 
-  private void onResponse(
-      NodeState state, Map<String, SortedMap<Integer, Usage>> reported, UsageTotals totals) {
+  private void onResponse(NodeState state, Map<String, UsageShares> reported, UsageTotals totals) {
     node.onResponse(state, totals);
     synchronized (this) {
       ledger.answered(reported, totals);

@@ -161,6 +161,11 @@ final class RecoveryCluster implements AutoCloseable {
 
   /** Runs {@code quorate node --recover-meta} for a node that does not run. */
   void recoverMeta(ServerProcess node) throws IOException, InterruptedException {
+    recoverMeta(processes, node);
+  }
+
+  static void recoverMeta(DevCluster processes, ServerProcess node)
+      throws IOException, InterruptedException {
     Path config = processes.data().resolve(node.id()).resolve("config.yaml");
     List<String> command = new ArrayList<>(List.of("sh", "-c", "echo recover meta | \"$@\"", "sh"));
     command.addAll(
@@ -170,13 +175,18 @@ final class RecoveryCluster implements AutoCloseable {
 
   /** Waits until each group has a leader, and each node has all that the groups have committed. */
   void awaitReplicated() throws InterruptedException {
+    awaitReplicated(gateway, nodeIds);
+  }
+
+  static void awaitReplicated(JudgedGateway gateway, List<String> nodeIds)
+      throws InterruptedException {
     // The gateway caches the status of the groups. The round after the current one starts after
     // now.
-    String current = statusTime();
+    String current = statusTime(gateway);
     Await.until(
         "a new status round",
         JudgedGateway.PATIENCE,
-        this::statusTime,
+        () -> statusTime(gateway),
         time -> !time.equals(current));
     Map<String, Long> committed = new HashMap<>();
     Await.until(
@@ -205,7 +215,7 @@ final class RecoveryCluster implements AutoCloseable {
         });
   }
 
-  private String statusTime() throws InterruptedException {
+  private static String statusTime(JudgedGateway gateway) throws InterruptedException {
     return gateway.insist("GET", "health", "").required("checked_at").asText();
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * -Drecovery.sequences=N} sets their number and {@code -Drecovery.seed=N} the seed of the first;
  * each further sequence has the next seed.
  */
-@LongTest(seconds = 1000)
+@LongTest(seconds = 1400)
 final class RecoveryIT {
   /** So many sequences must have a success of every kind. */
   private static final int MANY = 15;
@@ -45,6 +45,22 @@ final class RecoveryIT {
     assertThat(problems).isEmpty();
     if (sequences >= MANY) {
       assertThat(neverSucceeded).isEmpty();
+    }
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void keysOfMissedMovesAreServedOrNamedAsLost() throws Exception {
+    int damaging = 0;
+    for (long seed = firstSeed; seed < firstSeed + sequences; seed++) {
+      RecoverySequence.say("missed moves, seed " + seed);
+      try (MissedMoves sequence = new MissedMoves(seed)) {
+        damaging += sequence.run().isEmpty() ? 0 : 1;
+      }
+    }
+    RecoverySequence.say(damaging + " of " + sequences + " sequences have damaged a tenant");
+    if (sequences >= MANY) {
+      assertThat(damaging).isPositive();
     }
   }
 

@@ -1,0 +1,59 @@
+package io.quorate.proto.catalog;
+
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.TenantRecord;
+import java.util.BitSet;
+import java.util.StringJoiner;
+
+/**
+ * The shards of a tenant whose keys a recovery has lost. They don't serve until a restore in place
+ * has brought the keys back, or an operator has accepted the loss. Pure.
+ */
+public final class LostShards {
+  private LostShards() {}
+
+  /** Whether the tenant has any. */
+  public static boolean isDamaged(TenantRecord tenant) {
+    return !tenant.getLostShards().isEmpty();
+  }
+
+  public static boolean contains(TenantRecord tenant, int shard) {
+    ByteString bits = tenant.getLostShards();
+    return shard >= 0
+        && shard / Byte.SIZE < bits.size()
+        && (bits.byteAt(shard / Byte.SIZE) & (1 << (shard % Byte.SIZE))) != 0;
+  }
+
+  /** The tenant with a further range of lost shards. */
+  public static TenantRecord with(TenantRecord tenant, int firstShard, int lastShard) {
+    BitSet shards = of(tenant);
+    shards.set(firstShard, lastShard + 1);
+    return tenant.toBuilder().setLostShards(ByteString.copyFrom(shards.toByteArray())).build();
+  }
+
+  /** The tenant's lost shards, such as {@code 0-3,7}. */
+  public static String text(TenantRecord tenant) {
+    return text(of(tenant));
+  }
+
+  public static String text(BitSet shards) {
+    StringJoiner ranges = new StringJoiner(",");
+    int first = shards.nextSetBit(0);
+    while (first >= 0) {
+      int end = shards.nextClearBit(first);
+      ranges.add(end == first + 1 ? Integer.toString(first) : first + "-" + (end - 1));
+      first = shards.nextSetBit(end);
+    }
+    return ranges.toString();
+  }
+
+  /** Says how the shards of a damaged tenant can serve again. */
+  public static String remedy(String tenant) {
+    return "Restore the tenant in place from a backup that is older than the recovery, or let the shards serve without their keys: quorate tenant accept-loss "
+        + tenant;
+  }
+
+  private static BitSet of(TenantRecord tenant) {
+    return BitSet.valueOf(tenant.getLostShards().asReadOnlyByteBuffer());
+  }
+}
