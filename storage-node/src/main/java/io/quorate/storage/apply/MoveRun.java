@@ -190,12 +190,26 @@ final class MoveRun {
     moves.set(state.in(MovePhase.MOVE_PHASE_SEALED, revision, stampMs));
     leases.leases().pause(state.tenantId());
     if (!hasOtherShards(state)) {
+      TenantRevision record = TenantRevision.read(last.getTenantRevision().toByteArray());
       tenants.adopt(
           writer,
           state.tenantId(),
-          TenantRevision.read(last.getTenantRevision().toByteArray()),
+          last.getKeepsCompaction()
+              ? record.withCompactRevision(compactRevision(state.tenantId(), record))
+              : record,
           revision);
     }
+  }
+
+  /**
+   * The compact revision of a tenant that returns here still guards the history that it left. The
+   * source's revision may be from a time when both groups counted in parallel, so it replaces that
+   * only for a tracked tenant, whose revisions rise across moves.
+   */
+  private long compactRevision(int tenantId, TenantRevision ofSource) {
+    long own = tenants.of(tenantId).compactRevision();
+    boolean returns = moves.of(tenantId).fence().minEpoch() != 0;
+    return returns && !ofSource.isTracked() ? own : Math.max(own, ofSource.compactRevision());
   }
 
   private boolean hasOtherShards(MoveState state) {

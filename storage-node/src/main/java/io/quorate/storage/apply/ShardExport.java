@@ -6,6 +6,7 @@ import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MovePage;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.LeaseIds;
@@ -59,6 +60,15 @@ public final class ShardExport {
     this.nextRequest = requestsOf(DeduplicationTable.importedOf(state.tenantId()));
   }
 
+  /** Lets a call for a page use the features of the cluster's format level. */
+  public static MoveCall atLevel(MoveCall call, int formatLevel) {
+    return call.hasExport()
+        ? call.toBuilder()
+            .setExport(call.getExport().toBuilder().setFormatLevel(formatLevel))
+            .build()
+        : call;
+  }
+
   /**
    * Reads the page after a cursor.
    *
@@ -74,13 +84,14 @@ public final class ShardExport {
       throw ErrorCode.CONFLICT.error("the source group does not export these shards");
     }
     try {
-      return new ShardExport(view, state, nowMs, maxRows).after(request.getCursor());
+      return new ShardExport(view, state, nowMs, maxRows).after(request);
     } catch (RevisionException e) {
       throw ErrorCode.CONFLICT.error("the source group has lost the history of the move", e);
     }
   }
 
-  private MovePage after(ByteString cursor) {
+  private MovePage after(MoveCall.Export request) {
+    ByteString cursor = request.getCursor();
     if (!cursor.isEmpty()) {
       seek(new ByteReader(cursor.toByteArray()));
     }
@@ -91,6 +102,7 @@ public final class ShardExport {
       page.setCaughtUp(addRequests() && hasAllChanges);
       if (page.getCaughtUp() && state.isPaused() && addLeases()) {
         page.setLast(true)
+            .setKeepsCompaction(request.getFormatLevel() >= FormatLevel.MOVE_CONTINUITY.number())
             .setDigest(ByteString.copyFrom(state.digest().encoded()))
             .setTenantRevision(
                 ByteString.copyFrom(TenantRevision.at(view, state.tenantId(), current()).value()));

@@ -43,6 +43,10 @@ public record TenantRevision(
     return isTracked() ? lastChange : groupRevision;
   }
 
+  TenantRevision withCompactRevision(long other) {
+    return new TenantRevision(lastChange, other, emptyAt, keys);
+  }
+
   /** The tenant's record as of a revision. */
   public static TenantRevision at(StateView view, int tenantId, long revision) {
     Version stored = view.get(storeKey(tenantId), revision);

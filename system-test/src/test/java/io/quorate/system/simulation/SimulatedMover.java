@@ -10,8 +10,10 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.ShardExport;
 import io.quorate.storage.move.MoveDriver;
 import io.quorate.storage.move.MoveService;
 import io.quorate.storage.rpc.GrpcFailure;
@@ -166,7 +168,7 @@ final class SimulatedMover {
           timeoutMs * MS / 10,
           "times out",
           () -> reply.completeExceptionally(ErrorCode.UNAVAILABLE.error("no response")));
-      attempt(call, reply);
+      attempt(ShardExport.atLevel(call, FormatLevel.SUPPORTED.number()), reply);
       return reply;
     }
 
