@@ -142,7 +142,8 @@ public final class Dispatcher {
           PendingOperation<Operation, Outcome> pending =
               pending(writes, origin.tenantId(), operation, deadlineNanos, Dispatcher::always);
           pending.predecessor = origin.predecessor();
-          return submit(tenant.groupOf(requested.shard()), writes, pending);
+          pending.tenantEpoch = origin.tenantEpoch();
+          return submit(pending.groupOf(tenant, requested.shard()), writes, pending);
         });
   }
 
@@ -275,10 +276,11 @@ public final class Dispatcher {
         result ->
             route(
                 read.tenantId(),
-                (table, tenant) -> former.complete(tenant.layout(shard), read, result)));
+                (table, tenant) ->
+                    former.complete(tenant.layout(shard), tenant.shards(), read, result)));
   }
 
-  /** Compacts a tenant's history in a group that had some of its shards; 0 stands for all of it. */
+  /** Compacts a tenant's history in a group that had some of its shards. */
   public Future<Outcome> compactAtFormerOwner(
       int tenantId, TenantRoute.GroupShards former, long revision, long deadlineNanos) {
     Operation compact =

@@ -22,10 +22,17 @@ record FormerOwnerReads(BiFunction<GroupRoute, ReadOperation, Future<ReadResult>
     return read.revision() != 0 || read instanceof ReadOperation.Versions;
   }
 
-  /** Returns the owner's result, or a better one from a former owner. */
-  Future<ReadResult> complete(ShardLayout layout, ReadOperation read, ReadResult result) {
-    if (result.plain() instanceof ReadResult.Compacted
-        && read.revision() < layout.begunBy().getTargetRevision()) {
+  /**
+   * Returns the owner's result, or a better one from a former owner. The groups of a tenant with
+   * several shards count in parallel, so the owner's compact revision says nothing about theirs.
+   *
+   * @param shards the tenant's number of shards
+   */
+  Future<ReadResult> complete(
+      ShardLayout layout, int shards, ReadOperation read, ReadResult result) {
+    boolean isMissing =
+        shards > 1 ? isCompacted(result.plain()) : result.plain() instanceof ReadResult.Compacted;
+    if (isMissing && read.revision() < layout.begunBy().getTargetRevision()) {
       return readAt(layout.atRevision(read.revision()), read.plain(), read.revision())
           .map(
               former ->

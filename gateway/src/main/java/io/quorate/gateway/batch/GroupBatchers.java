@@ -117,7 +117,8 @@ final class GroupBatchers {
       }
       try {
         RoutingTable table = shared.routing().table();
-        GroupRoute route = table.tenant(pending.tenantId).groupOf(type.shardOf(pending.operation));
+        GroupRoute route =
+            pending.groupOf(table.tenant(pending.tenantId), type.shardOf(pending.operation));
         pending.operation = type.withEpoch(pending.operation, table.epoch());
         submit(route, type, pending);
       } catch (QuorateException e) {

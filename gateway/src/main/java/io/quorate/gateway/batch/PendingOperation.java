@@ -2,6 +2,8 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.trace.TracedRequest;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.OptionalLong;
@@ -46,6 +48,9 @@ final class PendingOperation<O, R> {
 
   /** The result of a write that this one must not overtake. */
   @Nullable Future<?> predecessor;
+
+  /** As {@link WriteOrigin#tenantEpoch}. */
+  long tenantEpoch;
 
   /** Set for a write that was sent without a reply: it may be applied even if a retry fails. */
   boolean maybeApplied;
@@ -93,6 +98,14 @@ final class PendingOperation<O, R> {
         ErrorCode.OVERLOADED,
         "the response buffer is full because clients read too slowly; retry later");
     return false;
+  }
+
+  /** Returns the group of a shard, unless the operation is bound to other routes. */
+  GroupRoute groupOf(TenantRoute tenant, int shard) {
+    if (tenantEpoch != 0 && tenantEpoch != tenant.epoch()) {
+      throw ErrorCode.STALE_EPOCH.error("the tenant's shards have moved; retry");
+    }
+    return tenant.groupOf(shard);
   }
 
   boolean overdue(long nowNanos) {

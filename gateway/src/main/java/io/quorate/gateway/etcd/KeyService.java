@@ -14,6 +14,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.kv.TenantCompaction;
 import io.quorate.gateway.kv.TxnRoute;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.Problems;
@@ -206,8 +207,9 @@ record KeyService(
                       ? EtcdError.COMPACTED.failure()
                       : Future.succeededFuture(call.response(state.revision())));
     }
-    return store
-        .revise(call.tenantId(), Operation.Revise.Action.COMPACT, revision)
+    RequestKey unnamed = new RequestKey(call.tenantId(), null);
+    return new TenantCompaction(plane.dispatcher(), unnamed, revision, 0, plane.deadline())
+        .completed(store.revise(call.tenantId(), Operation.Revise.Action.COMPACT, revision))
         .onSuccess(
             now ->
                 journal.compacted(

@@ -3,7 +3,9 @@ package io.quorate.gateway.lease;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.data.TenantWideWrite;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Principal;
@@ -22,12 +24,12 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Grants, renews, revokes and reads leases. Each group of a tenant has its own record of a lease,
@@ -37,11 +39,14 @@ import java.util.stream.Stream;
  * A lease that has expired in one group is lost: the keep-alive that detects this revokes it in the
  * others, and fails.
  *
- * <p>A request during which shards have moved may have missed a group, and is sent again.
+ * <p>Grants and revocations are {@link TenantWideWrite}s. A read or a renewal during which shards
+ * have moved may have missed a group, and is sent again.
  *
  * <p>On its event loop only.
  */
 public final class LeaseOperations {
+  private static final int ENDING_POLL_MS = 20;
+
   private final Dispatcher dispatcher;
 
   /** Source of unpredictable lease ids. */
@@ -55,6 +60,34 @@ public final class LeaseOperations {
   /** One page of a lease listing. */
   record Page(List<LeaseState> leases, boolean more) {}
 
+  private record Grant(int tenantId, long leaseId, long ttlMs) implements TenantWideWrite.Request {
+    @Override
+    public Operation at(int shard) {
+      return new Operation.GrantLease(tenantId, shard, 0, leaseId, ttlMs);
+    }
+
+    /**
+     * An attempt from before a move may have left the lease in some groups. No move brings it to
+     * the last group, because a group only keeps the leases that both sides of a move have.
+     */
+    @Override
+    public boolean tolerates(ErrorCode rejection, boolean isLast, TenantRoute route) {
+      return rejection == ErrorCode.LEASE_EXISTS && !isLast && route.hasMoved();
+    }
+  }
+
+  private record Revocation(int tenantId, long leaseId) implements TenantWideWrite.Request {
+    @Override
+    public Operation at(int shard) {
+      return new Operation.RevokeLease(tenantId, shard, 0, leaseId);
+    }
+
+    @Override
+    public boolean tolerates(ErrorCode rejection, boolean isLast, TenantRoute route) {
+      return rejection == ErrorCode.LEASE_NOT_FOUND;
+    }
+  }
+
   /**
    * Grants a lease.
    *
@@ -66,7 +99,7 @@ public final class LeaseOperations {
     }
     return Future.succeededFuture()
         .map(now -> leaseId(requestKey, grant))
-        .compose(leaseId -> grant(requestKey, leaseId, grant.ttlMs(), deadlineNanos, false));
+        .compose(leaseId -> grant(requestKey, leaseId, grant.ttlMs(), deadlineNanos));
   }
 
   /**
@@ -81,7 +114,7 @@ public final class LeaseOperations {
         .map(now -> leaseId(requestKey, new LeaseGrant(ttlMs, 0, scope)))
         .compose(
             leaseId ->
-                grant(attempt, leaseId, ttlMs, deadlineNanos, false)
+                grant(attempt, leaseId, ttlMs, deadlineNanos)
                     .recover(
                         failure ->
                             Problems.codeOf(failure) == ErrorCode.LEASE_EXISTS
@@ -89,38 +122,21 @@ public final class LeaseOperations {
                                 : Future.failedFuture(failure)));
   }
 
-  private Future<Long> grant(
-      RequestKey requestKey, long leaseId, long ttlMs, long deadlineNanos, boolean isRepeated) {
-    long epoch = route(requestKey.tenantId()).epoch();
-    return write(
-            requestKey,
-            leaseId,
-            shard -> new Operation.GrantLease(requestKey.tenantId(), shard, 0, leaseId, ttlMs),
-            deadlineNanos)
-        .compose(
-            replies -> {
-              requireAll(replies);
-              // A move may have copied this grant, or its first attempt, to a further group.
-              boolean mayBeCopied =
-                  isRepeated
-                      || (replies.size() > 1
-                          && (route(requestKey.tenantId()).epoch() != epoch
-                              || isDerived(requestKey, leaseId, ttlMs))
-                          && replies.stream()
-                              .anyMatch(reply -> reply.result() instanceof Outcome.Leased));
-              replies.stream()
-                  .filter(reply -> !(mayBeCopied && isRefused(reply, ErrorCode.LEASE_EXISTS)))
-                  .forEach(LeaseOperations::leased);
-              return mayHaveMissedAGroup(requestKey.tenantId(), leaseId, epoch)
-                  ? grant(unique(requestKey.tenantId()), leaseId, ttlMs, deadlineNanos, true)
-                  : Future.succeededFuture(leaseId);
-            });
+  private Future<Long> grant(RequestKey requestKey, long leaseId, long ttlMs, long deadlineNanos) {
+    Grant grant = new Grant(requestKey.tenantId(), leaseId, ttlMs);
+    return LeaseIds.isOfShard(leaseId)
+        ? writeScoped(requestKey, leaseId, grant, deadlineNanos)
+            .map(outcome -> Refusals.expect(Outcome.Leased.class, outcome))
+            .map(leaseId)
+        : new TenantWideWrite(dispatcher, requestKey, grant, deadlineNanos).run().map(leaseId);
   }
 
-  /** Whether an id follows from the idempotency key, so that no other request has granted it. */
-  private boolean isDerived(RequestKey requestKey, long leaseId, long ttlMs) {
-    return requestKey.key() != null
-        && leaseId == leaseId(requestKey, new LeaseGrant(ttlMs, 0, null));
+  private Future<Outcome> writeScoped(
+      RequestKey requestKey, long leaseId, TenantWideWrite.Request request, long deadlineNanos) {
+    return Future.succeededFuture()
+        .map(now -> LeaseShards.of(route(requestKey.tenantId()), leaseId).get(0))
+        .compose(
+            shard -> dispatcher.write(requestKey.part(shard), request.at(shard), deadlineNanos));
   }
 
   private RequestKey unique(int tenantId) {
@@ -152,26 +168,23 @@ public final class LeaseOperations {
                     }));
   }
 
-  /** Renews or revokes in all groups, and returns the replies of all rounds. */
-  private Future<List<Future<Outcome>>> writeAll(
-      RequestKey requestKey,
-      long leaseId,
-      IntFunction<Operation.OfLease> operation,
-      long deadlineNanos) {
-    int tenantId = requestKey.tenantId();
+  /** Renews a lease in all its groups, and returns the replies of the last round. */
+  private Future<List<Future<Outcome>>> renewAll(int tenantId, long leaseId, long deadlineNanos) {
     return Future.succeededFuture()
-        .map(now -> route(tenantId).epoch())
+        .map(now -> route(tenantId))
         .compose(
-            epoch ->
-                write(requestKey, leaseId, operation, deadlineNanos)
+            route ->
+                fanOut(
+                        () -> LeaseShards.of(route, leaseId),
+                        shard ->
+                            dispatcher.write(
+                                WriteOrigin.of(tenantId),
+                                new Operation.KeepLease(tenantId, shard, 0, leaseId),
+                                deadlineNanos))
                     .compose(
                         replies ->
-                            mayHaveMissedAGroup(tenantId, leaseId, epoch)
-                                ? writeAll(unique(tenantId), leaseId, operation, deadlineNanos)
-                                    .map(
-                                        later ->
-                                            Stream.concat(replies.stream(), later.stream())
-                                                .toList())
+                            mayHaveMissedAGroup(tenantId, leaseId, route.epoch())
+                                ? renewAll(tenantId, leaseId, deadlineNanos)
                                 : Future.succeededFuture(replies)));
   }
 
@@ -187,11 +200,7 @@ public final class LeaseOperations {
    */
   public Future<Long> keepAlive(int tenantId, long leaseId, long deadlineNanos) {
     RequestKey unnamed = new RequestKey(tenantId, null);
-    return writeAll(
-            unnamed,
-            leaseId,
-            shard -> new Operation.KeepLease(tenantId, shard, 0, leaseId),
-            deadlineNanos)
+    return renewAll(tenantId, leaseId, deadlineNanos)
         .map(
             replies -> {
               if (replies.stream().anyMatch(LeaseOperations::isGone)) {
@@ -211,27 +220,66 @@ public final class LeaseOperations {
    * @return the number of attached keys deleted so far
    */
   public Future<Long> revoke(RequestKey requestKey, long leaseId, long deadlineNanos) {
-    return writeAll(
-            requestKey,
-            leaseId,
-            shard -> new Operation.RevokeLease(requestKey.tenantId(), shard, 0, leaseId),
-            deadlineNanos)
-        .map(
-            replies -> {
-              if (replies.stream().allMatch(LeaseOperations::isGone)) {
-                throw LeaseShards.notFound(leaseId);
+    Revocation revocation = new Revocation(requestKey.tenantId(), leaseId);
+    Future<Long> deleted;
+    if (LeaseIds.isOfShard(leaseId)) {
+      deleted =
+          writeScoped(requestKey, leaseId, revocation, deadlineNanos).map(LeaseOperations::keysOf);
+    } else {
+      TenantWideWrite write =
+          new TenantWideWrite(dispatcher, requestKey, revocation, deadlineNanos);
+      deleted =
+          write
+              .run()
+              .map(all -> all.values().stream().mapToLong(LeaseOperations::keysOf).sum())
+              .compose(
+                  keys ->
+                      write.wasRestarted()
+                          ? awaitEnd(requestKey.tenantId(), leaseId, deadlineNanos).map(keys)
+                          : Future.succeededFuture(keys));
+    }
+    return deleted.recover(
+        failure ->
+            Future.failedFuture(
+                Problems.codeOf(failure) == ErrorCode.LEASE_NOT_FOUND
+                    ? LeaseShards.notFound(leaseId)
+                    : failure));
+  }
+
+  private static long keysOf(Outcome revoked) {
+    return Refusals.expect(Outcome.Deleted.class, revoked).count();
+  }
+
+  /**
+   * Waits until no group has keys of a revoked lease left, at most until the deadline. A move ends
+   * a lease that only one of its two groups has revoked, and its keys expire shortly afterwards.
+   */
+  private Future<Void> awaitEnd(int tenantId, long leaseId, long deadlineNanos) {
+    return readAll(
+            deadlineNanos,
+            () -> LeaseShards.onePerGroup(route(tenantId)),
+            shard ->
+                dispatcher.read(
+                    tenantId,
+                    shard,
+                    epoch ->
+                        new ReadOperation.WithRevision(
+                            new ReadOperation.Lease(
+                                tenantId, shard, epoch, leaseId, 0, LeaseKey.FIRST),
+                            true),
+                    deadlineNanos))
+        .transform(
+            read -> {
+              boolean isEnding =
+                  read.succeeded()
+                      && read.result().stream()
+                          .anyMatch(reply -> reply.result() instanceof ReadResult.AtRevision);
+              if (!isEnding || dispatcher.timer().nanoTime() - deadlineNanos >= 0) {
+                return Future.succeededFuture();
               }
-              requireAll(replies);
-              long keys = 0;
-              for (Future<Outcome> reply : replies) {
-                Outcome outcome = resultOf(reply);
-                if (outcome instanceof Outcome.Deleted deleted) {
-                  keys += deleted.count();
-                } else if (!isGone(reply)) {
-                  throw Refusals.of(outcome);
-                }
-              }
-              return keys;
+              Promise<Void> paused = Promise.promise();
+              dispatcher.timer().schedule(ENDING_POLL_MS, paused::complete);
+              return paused.future().compose(now -> awaitEnd(tenantId, leaseId, deadlineNanos));
             });
   }
 
@@ -329,40 +377,9 @@ public final class LeaseOperations {
             replies -> Future.join(replies).transform(ended -> Future.succeededFuture(replies)));
   }
 
-  private Future<List<Future<Outcome>>> write(
-      RequestKey requestKey,
-      long leaseId,
-      IntFunction<Operation.OfLease> operation,
-      long deadlineNanos) {
-    return fanOut(
-        () -> LeaseShards.of(route(requestKey.tenantId()), leaseId),
-        shard -> dispatcher.write(requestKey.part(shard), operation.apply(shard), deadlineNanos));
-  }
-
-  /** A write that failed in one group may have been applied in others: its outcome is unknown. */
-  private static void requireAll(List<Future<Outcome>> replies) {
-    boolean mayBeApplied = replies.stream().anyMatch(LeaseOperations::mayBeApplied);
-    for (Future<Outcome> reply : replies) {
-      if (reply.failed() && mayBeApplied && !mayBeApplied(reply)) {
-        throw ErrorCode.OUTCOME_UNKNOWN.error(
-            Problems.errorOf(reply.cause()).detail() + "; other groups may have applied the write",
-            reply.cause());
-      }
-    }
-  }
-
-  private static boolean mayBeApplied(Future<Outcome> reply) {
-    return reply.failed()
-        ? Problems.codeOf(reply.cause()).fate() == ErrorCode.Fate.UNKNOWN
-        : !(reply.result() instanceof Outcome.Refused);
-  }
-
   private static boolean isGone(Future<Outcome> reply) {
-    return isRefused(reply, ErrorCode.LEASE_NOT_FOUND);
-  }
-
-  private static boolean isRefused(Future<Outcome> reply, ErrorCode code) {
-    return reply.result() instanceof Outcome.Refused refused && refused.code() == code;
+    return reply.result() instanceof Outcome.Refused refused
+        && refused.code() == ErrorCode.LEASE_NOT_FOUND;
   }
 
   private static Outcome.Leased leased(Future<Outcome> reply) {

@@ -8,6 +8,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.ShardLayout;
 import io.vertx.core.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,7 @@ final class FormerOwnerReadsTest {
                 Future.succeededFuture(group.groupId().equals("g1") ? ofFormer : atHandover))
         .complete(
             new MovedRoutes().move(0, 1, "g1", "g2", 200).tenant().layout(0),
+            2,
             new ReadOperation.Versions(TENANT, 0, 2, 0, 10, KEY),
             ofOwner)
         .result();
@@ -58,6 +60,20 @@ final class FormerOwnerReadsTest {
     ReadResult compacted = new ReadResult.Refused(ErrorCode.REVISION_COMPACTED, "");
     assertThat(history(versions(220), compacted)).isEqualTo(versions(220));
     assertThat(history(versions(), compacted)).isEqualTo(versions());
+  }
+
+  /** The owner has compacted at its revision 150, while g1 was still at 100. */
+  @Test
+  void aFormerOwnerThatCountedInParallelDecidesAboutItsOwnHistory() {
+    ReadResult compacted = new ReadResult.Refused(ErrorCode.REVISION_COMPACTED, "");
+    ReadResult ofFormer = new ReadResult.Absent(120);
+    FormerOwnerReads reads =
+        new FormerOwnerReads((group, read) -> Future.succeededFuture(ofFormer));
+    ShardLayout layout = new MovedRoutes().move(0, 1, "g1", "g2", 200).tenant().layout(0);
+    ReadOperation get = new ReadOperation.Get(TENANT, 0, 2, 120, false, KEY);
+
+    assertThat(reads.complete(layout, 2, get, compacted).result()).isEqualTo(ofFormer);
+    assertThat(reads.complete(layout, 1, get, compacted).result()).isEqualTo(compacted);
   }
 
   @Test
