@@ -3,6 +3,7 @@ package io.quorate.system.simulation;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.apply.TenantRevision;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
@@ -136,10 +137,22 @@ final class FinalChecks {
         if (replica != null) {
           try (StateView view = replica.group().machine().view()) {
             compare(node.id() + "/" + groupId, cluster.reference(groupId).state(), view);
+            compactions(node.id() + "/" + groupId, cluster.reference(groupId).state(), view);
             usage(node.id() + "/" + groupId, replica.group().machine(), view);
           }
         }
       }
+    }
+  }
+
+  private void compactions(String name, ReferenceState state, StateView view) {
+    for (int tenantId : Catalog.TENANTS) {
+      long held = TenantRevision.at(view, tenantId, view.position().revision()).compactRevision();
+      long logged = state.hiddenBelow(tenantId);
+      world.require(
+          held == logged,
+          Invariant.COMPACTIONS_STAY,
+          () -> name + " hides tenant " + tenantId + " below " + held + " instead of " + logged);
     }
   }
 

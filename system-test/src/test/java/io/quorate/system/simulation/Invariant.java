@@ -28,6 +28,8 @@ enum Invariant {
   NOTHING_ENDS_EARLY("NothingEndsEarly"),
   /** A group that adopts shards has the keys, leases and requests that their frozen source has. */
   MOVES_KEEP_EVERYTHING("MovesKeepEverything"),
+  /** History that a tenant has compacted stays unreadable, and no move hides more of it. */
+  COMPACTIONS_STAY("CompactionsStay"),
   /** A tenant gets no byte of another's. */
   TENANTS_ARE_SEPARATE("TenantsAreSeparate"),
   /** Every call is answered by its deadline. */

@@ -13,6 +13,7 @@ import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MovePage;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.RequestId;
@@ -184,10 +185,26 @@ final class ReferenceMoves {
     if (page.getLast()) {
       attempt.phase = MOVE_PHASE_SEALED;
       attempt.pausedMs = stampMs;
+      if (isNewcomer(attempt)) {
+        state.hide(tenantId, compactRevisionOf(page));
+      }
       if (isFrozenAtSource(attempt)) {
         compare(attempt);
       }
     }
+  }
+
+  /** A group that has had shards of the tenant keeps its own compact revision. */
+  private boolean isNewcomer(Attempt attempt) {
+    return !minEpochs.containsKey(attempt.move.getTenantId())
+        && attempt.places(false).stream().noneMatch(place -> state.ownedSince(place) > 0);
+  }
+
+  private static long compactRevisionOf(MovePage last) {
+    ByteReader record = new ByteReader(last.getTenantRevision().toByteArray());
+    int unusedFormat = record.u8();
+    long unusedLastChange = record.varint();
+    return record.varint();
   }
 
   private boolean isFrozenAtSource(Attempt attempt) {

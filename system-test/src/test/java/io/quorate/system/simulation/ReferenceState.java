@@ -2,8 +2,10 @@ package io.quorate.system.simulation;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Keyspaces;
@@ -69,6 +71,11 @@ final class ReferenceState {
   private final Map<Place, Map<String, End>> ends = new HashMap<>();
   final Map<LeaseName, Lease> leases = new HashMap<>();
   private final Map<Long, Long> compactByKeyspace = new HashMap<>();
+
+  /** The revisions below which tenants have made their own history unreadable. */
+  private final Map<Integer, Long> hiddenBelow = new HashMap<>();
+
+  private final Map<Integer, Long> tenantWideWrites = new HashMap<>();
   private @Nullable String early;
   private long firstMadeNanos;
   private long lastMadeNanos;
@@ -141,6 +148,20 @@ final class ReferenceState {
 
   private long compactRevisionOf(long keyspace) {
     return Math.max(compactRevision, compactByKeyspace.getOrDefault(keyspace, 0L));
+  }
+
+  long hiddenBelow(int tenantId) {
+    return hiddenBelow.getOrDefault(tenantId, 0L);
+  }
+
+  /** Hides a tenant's history. Nothing makes it readable again. */
+  void hide(int tenantId, long below) {
+    hiddenBelow.merge(tenantId, below, Math::max);
+  }
+
+  /** How many writes of {@link RetriedRequests} the group has applied as an owner. */
+  long tenantWideWrites(int tenantId) {
+    return tenantWideWrites.getOrDefault(tenantId, 0L);
   }
 
   /** Whether a tenant was ever compacted by itself. */
@@ -328,12 +349,28 @@ final class ReferenceState {
       return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
     }
     revision++;
+    if (name.leaseId() >= RetriedRequests.FIRST_LEASE && !LeaseIds.isOfShard(name.leaseId())) {
+      tenantWideWrites.merge(name.tenantId(), 1L, Long::sum);
+    }
     if (operation instanceof Operation.RevokeLease) {
       leases.remove(name);
       return new Outcome.Deleted(revision, removeAttached(name), false);
     }
     leases.put(name, new Lease(lease.ttlMs(), stampMs + lease.ttlMs(), lastMadeNanos));
     return new Outcome.Leased(revision, lease.ttlMs());
+  }
+
+  private Outcome compact(Operation.Revise compact) {
+    long below = compact.revision() == 0 ? revision : compact.revision();
+    if (below > revision) {
+      return new Outcome.Refused(ErrorCode.REVISION_IN_FUTURE);
+    } else if (below > hiddenBelow(compact.tenantId())) {
+      hide(compact.tenantId(), below);
+      revision++;
+    } else if (compact.revision() != 0) {
+      return new Outcome.Refused(ErrorCode.REVISION_COMPACTED);
+    }
+    return new Outcome.Revised(revision);
   }
 
   private void assign(Command.AssignShards assign) {
@@ -385,6 +422,9 @@ final class ReferenceState {
   private Outcome apply(Operation operation) {
     Place place = new Place(operation.tenantId(), operation.shard());
     long since = ownedSince(place);
+    if (operation.epoch() == ReadOperation.FORMER_OWNER && since != 0) {
+      return compact((Operation.Revise) operation);
+    }
     if (since <= 0 || operation.epoch() < since || moves.rejects(operation)) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
@@ -399,6 +439,9 @@ final class ReferenceState {
     }
     if (operation instanceof Operation.OfLease ofLease) {
       return apply(ofLease);
+    } else if (operation instanceof Operation.Revise compact) {
+      tenantWideWrites.merge(compact.tenantId(), 1L, Long::sum);
+      return compact(compact);
     }
     return deleteRange(place, shard, (Operation.DeleteRange) operation);
   }

@@ -37,6 +37,7 @@ final class Simulation {
   private final Recorder history = new Recorder();
   private final List<SimulatedClient> clients = new ArrayList<>();
   private final List<SimulatedWatcher> watchers = new ArrayList<>();
+  private final List<RetriedRequests> retrying = new ArrayList<>();
   private final Cluster cluster;
   private final ShardKeeper keeper;
   private final FaultInjector faults;
@@ -48,6 +49,7 @@ final class Simulation {
       List<Operation> history,
       long virtualNanos,
       boolean hasCompactedATenant,
+      int retries,
       Map<String, Integer> moves) {}
 
   private Simulation(long seed, Mistake mistake, Path home, @Nullable Consumer<String> listener) {
@@ -66,6 +68,14 @@ final class Simulation {
     for (int i = 0; i < CLIENTS; i++) {
       int tenantId = Catalog.TENANTS.get(i % Catalog.TENANTS.size());
       clients.add(new SimulatedClient(cluster, i, tenantId, OPERATIONS, history, floors));
+    }
+    // Compactions cut scans and watches short, so most runs have none.
+    if (mistake == Mistake.NONE && Math.floorMod(seed, 3) == 1) {
+      for (int tenantId : Catalog.TENANTS) {
+        retrying.add(
+            new RetriedRequests(
+                cluster, tenantId, () -> clients.stream().allMatch(SimulatedClient::isDone)));
+      }
     }
   }
 
@@ -113,6 +123,7 @@ final class Simulation {
         history.all(),
         world.nowNanos(),
         hasCompactedATenant,
+        retrying.stream().mapToInt(RetriedRequests::retries).sum(),
         keeper.mover().counts());
   }
 

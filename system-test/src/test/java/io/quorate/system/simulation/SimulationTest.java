@@ -44,11 +44,13 @@ final class SimulationTest {
     long compacting = 0;
     Map<String, Integer> moves = new TreeMap<>();
     long moving = 0;
+    long retries = 0;
     for (long seed = from; seed < from + count; seed++) {
       Simulation.Report report = Simulation.run(seed, Mistake.NONE, home, null);
       steps += report.steps();
       report.moves().forEach((what, times) -> moves.merge(what, times, Integer::sum));
       moving += report.moves().isEmpty() ? 0 : 1;
+      retries += report.moves().containsKey("COMMIT") ? report.retries() : 0;
       compacting += report.hasCompactedATenant() ? 1 : 0;
       operations += report.history().size();
       unknown +=
@@ -72,6 +74,9 @@ final class SimulationTest {
     assertThat(operations).isGreaterThan(100 * count);
     assertThat(unknown).isLessThan(operations / 2);
 
+    assertThat(retries)
+        .as("retried leases and compactions in runs with moves")
+        .isGreaterThan(count);
     assertThat(compacting).as("runs that compact a tenant").isGreaterThanOrEqualTo(count / 10);
   }
 
