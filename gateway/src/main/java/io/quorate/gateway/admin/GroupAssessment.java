@@ -147,6 +147,9 @@ final class GroupAssessment {
   }
 
   private static String stateOf(MemberInfo voter) {
+    if (GroupMembers.isCatchingUp(voter)) {
+      return "catching up";
+    }
     return GroupMembers.isUp(voter) ? "no contact with the leader" : voter.state();
   }
 

@@ -15,6 +15,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.op.RevisionLimits;
@@ -109,6 +110,21 @@ final class ClusterViewTest {
               0,
               "quorum_at_risk g1",
               "replica_starting g1@n3"),
+          degraded(
+              "a voter that catches up",
+              c -> c.replica("g1", "n3", r -> r.setCatchingUp(true)),
+              0,
+              "quorum_at_risk g1",
+              "replica_catching_up g1@n3"),
+          degraded(
+              "a voter of an earlier version that needs a snapshot",
+              c ->
+                  c.replica("g1", "n2", r -> r.setLogFirstIndex(90))
+                      .member("g1", "n2", 2, m -> m.setMatchIndex(56).setLagEntries(44))
+                      .replica("g1", "n3", r -> r.setLogLastIndex(56)),
+              0,
+              "quorum_at_risk g1",
+              "replica_catching_up g1@n3"),
           degraded(
               "a lost replica",
               c -> c.node("n3", n -> n.removeReplicas(1)),
@@ -208,6 +224,22 @@ final class ClusterViewTest {
     assertThat(view.health().findings())
         .allSatisfy(finding -> assertThat(finding.message()).isNotBlank())
         .allSatisfy(finding -> assertThat(finding.remedy()).isNotBlank());
+  }
+
+  @Test
+  void plannersLearnThatAVoterCatchesUp() {
+    ObservedGroup g1 =
+        new TestCluster(3)
+            .replica("g1", "n3", r -> r.setCatchingUp(true))
+            .view()
+            .observation()
+            .observed()
+            .getGroupsOrThrow("g1");
+
+    assertThat(g1.getFailuresTolerated()).isZero();
+    assertThat(g1.getWithoutQuorum()).isFalse();
+    assertThat(g1.getMembers(2).getStarting()).isTrue();
+    assertThat(g1.getMembers(2).getCaughtUp()).isFalse();
   }
 
   @Test

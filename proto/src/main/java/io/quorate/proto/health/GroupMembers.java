@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ public final class GroupMembers {
   /** The lag up to which a member counts as caught up, and can take over without a pause. */
   public static final long SMALL_LAG_ENTRIES = 1_000;
 
+  private static final String CATCHING_UP = "replica_catching_up";
   private static final String NO_CHECKSUM = checksum(0);
   private static final ReplicaStatus UNKNOWN =
       ReplicaStatus.newBuilder().setRole("unknown").build();
@@ -68,11 +70,16 @@ public final class GroupMembers {
   }
 
   /**
-   * Whether a replica counts for the quorum: one that runs but is cut off from the leader, or is
-   * rejected by its peers, acknowledges nothing.
+   * Whether a replica counts for the quorum: one that runs but is cut off from the leader, is
+   * rejected by its peers, or is still catching up, acknowledges no new entry.
    */
   public static boolean isFollowing(MemberInfo member) {
-    return isUp(member) && !member.cutOff();
+    return isUp(member) && !member.cutOff() && !isCatchingUp(member);
+  }
+
+  /** Whether a voter needs its leader's snapshot, or has not caught up since its start. */
+  public static boolean isCatchingUp(MemberInfo member) {
+    return member.findings().stream().anyMatch(finding -> finding.code().equals(CATCHING_UP));
   }
 
   /** The part of its lag that it has stored and not applied. */
@@ -164,7 +171,7 @@ public final class GroupMembers {
           .addMembersBuilder()
           .setNodeId(member.nodeId())
           .setUp(isUp(member))
-          .setStarting(member.state().equals(STARTING))
+          .setStarting(member.state().equals(STARTING) || isCatchingUp(member))
           .setCutOff(member.cutOff())
           .setLagEntries(member.lagEntries())
           .setMissingEntries(missingEntries(member))
@@ -214,7 +221,10 @@ public final class GroupMembers {
     ReplicaStatus replica = replicas.getOrDefault(nodeId, UNKNOWN);
     String subject = group.getGroupId() + "@" + nodeId;
     List<Finding> findings =
-        replica.getFindingsList().stream().map(f -> finding(f, subject)).toList();
+        Stream.concat(
+                replica.getFindingsList().stream().map(f -> finding(f, subject)),
+                catchingUp(member, replica, subject).stream())
+            .toList();
     long match = nodeId.equals(leader) ? replica.getLogLastIndex() : member.getMatchIndex();
     // Only a leader knows the lag of a replica that has not reported.
     long missing = isReported ? missing(member, replica) : member.getLagEntries();
@@ -238,6 +248,32 @@ public final class GroupMembers {
         lastContactMs(member),
         copiedBytes(replica),
         isCutOff(nodeId));
+  }
+
+  /** Present for a voter that replies to its leader, but can't acknowledge new entries yet. */
+  private Optional<Finding> catchingUp(MemberStatus member, ReplicaStatus replica, String subject) {
+    if (leader == null
+        || best == null
+        || member.getLearner()
+        || !member.getAlive()
+        || !replica.getRole().equals("follower")) {
+      return Optional.empty();
+    }
+    // For nodes of earlier versions, which don't report that they catch up.
+    boolean needsSnapshot =
+        Math.max(member.getMatchIndex(), replica.getLogLastIndex()) + 1 < best.getLogFirstIndex();
+    if (!replica.getCatchingUp() && !needsSnapshot) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            "warning",
+            CATCHING_UP,
+            subject,
+            "the replica of %s on %s is catching up with its leader, and does not count for the quorum yet"
+                .formatted(group.getGroupId(), member.getNodeId()),
+            "Wait, and stop no other node meanwhile. To see its progress: quorate cluster members "
+                + group.getGroupId()));
   }
 
   /** Snapshot bytes received, while the log no longer has the replica's next entry; else null. */

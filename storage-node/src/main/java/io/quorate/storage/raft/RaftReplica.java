@@ -56,6 +56,19 @@ public interface RaftReplica extends AutoCloseable {
     return 0;
   }
 
+  /** Whether this replica downloads its leader's snapshot, or is about to retry that. */
+  default boolean isDownloading() {
+    return false;
+  }
+
+  /**
+   * Whether this replica downloads a snapshot, or has not caught up with a leader since it was
+   * opened. It can't help to commit an entry then. Later lag under load does not count.
+   */
+  default boolean isCatchingUp() {
+    return false;
+  }
+
   /** Whether this replica needs its leader's snapshot, and the download makes no progress. */
   default boolean isCopyStalled() {
     return false;

@@ -2,6 +2,7 @@ package io.quorate.storage.status;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.controller.ShardAssigner;
@@ -9,6 +10,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.health.Readiness;
 import io.quorate.storage.health.Readiness.Check;
 import io.quorate.storage.identity.NodeIdentity;
+import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.RaftReplica.Replay;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.ReplicaState;
@@ -21,9 +23,13 @@ import java.util.function.Supplier;
 
 /**
  * The node's readiness check. Startup is complete when the catalog is known and every assigned
- * replica has replayed its log and has a leader and its shards. After that, only a shutdown or the
- * loss of all replicas makes the node unready: sending callers elsewhere does not help a group
- * without a quorum. Thread-safe.
+ * replica has replayed its log and has a leader and its shards, and every voter has caught up with
+ * its leader. A rollout stops the next node then, so the groups must be able to commit with this
+ * one. Learners need not catch up, because no quorum depends on them.
+ *
+ * <p>After that, only a shutdown, the loss of all replicas or a voter's download of a snapshot
+ * makes the node unready. Lag does not, since it comes and goes with the load, and sending callers
+ * elsewhere does not help a group without a quorum. Thread-safe.
  */
 public final class NodeReadiness {
 
@@ -115,6 +121,7 @@ public final class NodeReadiness {
   private void replicas(CatalogView view, List<Check> checks) {
     String nodeId = identity.get().nodeId();
     List<String> starting = new ArrayList<>();
+    List<String> behind = new ArrayList<>();
     int assigned = 0;
     int serving = 0;
     for (GroupRecord record : view.getGroupsList()) {
@@ -123,13 +130,16 @@ public final class NodeReadiness {
         Optional<Group> group = replicas.serving(record.getGroupId());
         if (group.isPresent()) {
           serving++;
+          if (isVoter(nodeId, record) && isBehind(group.get().replica())) {
+            behind.add(record.getGroupId());
+          }
         }
         if (isStarting(record.getGroupId(), group, view)) {
           starting.add(record.getGroupId());
         }
       }
     }
-    if (starting.isEmpty()) {
+    if (starting.isEmpty() && behind.isEmpty()) {
       started = true;
     }
     checks.add(
@@ -140,8 +150,23 @@ public final class NodeReadiness {
     checks.add(
         new Check(
             "started",
-            started,
+            started || starting.isEmpty(),
             starting.isEmpty() ? "all groups have leaders" : "waiting for groups " + starting));
+    checks.add(
+        new Check(
+            "caught_up",
+            behind.isEmpty(),
+            behind.isEmpty() ? "all voters have caught up" : "catching up in groups " + behind));
+  }
+
+  /** A replica that is being added gets its vote only when it has caught up. */
+  private static boolean isVoter(String nodeId, GroupRecord group) {
+    return !group.getLearnersList().contains(nodeId)
+        && !Memberships.added(group.getChange()).contains(nodeId);
+  }
+
+  private boolean isBehind(RaftReplica replica) {
+    return started ? replica.isDownloading() : replica.isCatchingUp();
   }
 
   private boolean isStarting(String groupId, Optional<Group> group, CatalogView view) {

@@ -53,6 +53,7 @@ final class ReplicaStatuses {
         .setAppliedIndex(raft.appliedIndex())
         .setAppliedTimeMs(position.stampMs())
         .setCopiedBytes(group.replica().copiedBytes())
+        .setCatchingUp(group.replica().isCatchingUp())
         .setLogFirstIndex(raft.logFirstIndex())
         .setLogLastIndex(raft.logLastIndex())
         .setLogLastTerm(raft.logLastTerm())

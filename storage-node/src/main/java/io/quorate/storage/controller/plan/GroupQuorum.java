@@ -79,6 +79,7 @@ record GroupQuorum(CandidateNodes nodes, GroupRecord group, ObservedGroup state)
         .map(
             member ->
                 member.getUp()
+                    && !member.getStarting()
                     && member.getLagEntries() <= Memberships.MAX_LAG_ENTRIES
                     && !isUnheard(member))
         .orElseGet(() -> nodes.isUp(node));

@@ -223,7 +223,7 @@ final class JRaftReplica implements RaftReplica {
   }
 
   /** JRaft reports no indexes for a failed or stopped replica; use the last known one then. */
-  private static long whileActive(LongSupplier position, long known) {
+  static long whileActive(LongSupplier position, long known) {
     try {
       return position.getAsLong();
     } catch (IllegalStateException e) {
@@ -280,6 +280,20 @@ final class JRaftReplica implements RaftReplica {
   @Override
   public long copiedBytes() {
     return snapshots.download().bytes();
+  }
+
+  @Override
+  public boolean isDownloading() {
+    return !isLeader() && snapshots.download().isPending();
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    if (isLeader()) {
+      node.catchUp().led();
+      return false;
+    }
+    return !node.catchUp().isDone() || isDownloading();
   }
 
   @Override

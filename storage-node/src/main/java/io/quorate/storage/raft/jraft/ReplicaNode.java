@@ -32,6 +32,7 @@ final class ReplicaNode extends NodeImpl {
 
   private final Object resetting = new Object();
   private final BooleanSupplier stopped;
+  private final CatchUp catchUp = new CatchUp(System::nanoTime);
   private volatile long heardTerm;
   private volatile long heardNanos = System.nanoTime();
   private volatile @Nullable InMemoryLog inMemory;
@@ -62,6 +63,10 @@ final class ReplicaNode extends NodeImpl {
     if (entries != null) {
       entries.close();
     }
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
   }
 
   /** The time since the last AppendEntries request of the newest known leader. */
@@ -124,6 +129,9 @@ final class ReplicaNode extends NodeImpl {
     if (request.getTerm() >= heardTerm) {
       heardTerm = request.getTerm();
       heardNanos = System.nanoTime();
+      if (!catchUp.isDone()) {
+        catchUp.heard(request.getCommittedIndex(), appliedIndexWhileActive());
+      }
     }
     InMemoryLog entries = inMemory;
     if (entries != null && !entries.admits(request)) {
@@ -141,6 +149,11 @@ final class ReplicaNode extends NodeImpl {
     return reply instanceof AppendEntriesResponse response && response.getSuccess()
         ? AppliedIndexField.add(response, getLastAppliedLogIndex())
         : reply;
+  }
+
+  /** JRaft reports no index for a failed or stopped node, which rejects the request anyway. */
+  private long appliedIndexWhileActive() {
+    return JRaftReplica.whileActive(this::getLastAppliedLogIndex, 0);
   }
 
   /**

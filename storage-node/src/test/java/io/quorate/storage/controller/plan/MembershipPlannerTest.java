@@ -66,6 +66,13 @@ final class MembershipPlannerTest {
   }
 
   @Test
+  void aVoterThatCatchesUpCantKeepTheQuorum() {
+    member("n3").setStarting(true);
+    assertThatThrownBy(() -> plan(of("member.remove", "n2")))
+        .hasMessageContaining("unreachable or behind: n3");
+  }
+
+  @Test
   void whatCostsTheQuorumIsRejected() {
     stop("n3");
     rejects(ErrorCode.QUORUM_NEEDED, "would lose its quorum", of("member.remove", "n1"));

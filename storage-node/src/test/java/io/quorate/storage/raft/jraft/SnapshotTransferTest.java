@@ -163,8 +163,11 @@ class SnapshotTransferTest {
     addLearner();
 
     Await.until(() -> toLeader.responseBytes() >= MIB && replica(learner).isCopyStalled());
+    assertThat(replica(learner).isDownloading()).isTrue();
+    assertThat(replica(learner).isCatchingUp()).isTrue();
     restoreLink();
     awaitCaughtUp();
+    Await.until(() -> !replica(learner).isCatchingUp());
     assertThat(replica(learner).isCopyStalled()).isFalse();
   }
 
