@@ -3,10 +3,12 @@ package io.quorate.storage.backup;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -91,6 +93,41 @@ public final class PointInTime {
       }
       throw e;
     }
+  }
+
+  /**
+   * Fails if the store has no archived changes that could follow a backup. It reads no segment, so
+   * it is quick enough for a request, and {@link #find} may still fail.
+   *
+   * @param archivingClusterId the cluster that archives now, whose first files may be yet to come;
+   *     empty if there is none
+   * @throws QuorateException ARCHIVE_INCOMPLETE, or a failure of the store
+   */
+  public static void requireArchive(BackupStore store, String backupId, String archivingClusterId) {
+    store.requireIdentity();
+    BackupInfo backup = store.read(backupId);
+    if (!backup.clusterId().equals(archivingClusterId)
+        && !store.access(() -> hasArchive(store, backup))) {
+      throw ErrorCode.ARCHIVE_INCOMPLETE.error(
+          "no changes were archived after backup %s: restore it without a time; to archive future changes, set backup.archive_interval_ms on all nodes"
+              .formatted(backupId));
+    }
+  }
+
+  private static boolean hasArchive(BackupStore store, BackupInfo backup) throws IOException {
+    String after =
+        Segment.namesFrom(
+            Instant.parse(backup.createdAt()).toEpochMilli() - ChangeArchive.CLOCK_SLACK_MS);
+    List<String> groupIds = new ArrayList<>(List.of(CatalogKeys.GROUP));
+    BackupCuts.dataParts(backup).forEach(part -> groupIds.add(part.groupId()));
+    for (String groupId : groupIds) {
+      ChangeArchive archive = new ChangeArchive(store, backup.clusterId(), groupId);
+      if (!store.files().list(archive.directory(), after, 1).isEmpty()
+          || !store.files().list(new LegacyArchive(archive).directory(), "", 1).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isOfOneGroup() {

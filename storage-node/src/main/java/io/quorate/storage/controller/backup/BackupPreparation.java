@@ -8,6 +8,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.backup.PointInTime;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.cut.Cuts;
 import io.quorate.storage.rpc.internal.CatalogService;
@@ -20,7 +21,8 @@ import java.util.function.Function;
  * Adds to a catalog change what its decision needs from outside the catalog, at the leader of
  * {@code meta}: the consistent cut of a backup, or the marker of a backup store. A backup's cut is
  * taken before its job is accepted, so an in-place restore can tell all later writes from the keys
- * that it has saved. Thread-safe and non-blocking.
+ * that it has saved. A restore to a time is rejected here if there is no archive, before it has
+ * created a tenant or made a backup. Thread-safe and non-blocking.
  */
 final class BackupPreparation implements CatalogService.Preparation {
 
@@ -28,15 +30,18 @@ final class BackupPreparation implements CatalogService.Preparation {
   private final Cuts cuts;
   private final BackupStore store;
   private final Executor storeThread;
+  private final boolean isArchiving;
 
   /**
    * @param storeThread runs the calls to the store, which block
    */
-  BackupPreparation(CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread) {
+  BackupPreparation(
+      CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread, boolean isArchiving) {
     this.feed = feed;
     this.cuts = cuts;
     this.store = store;
     this.storeThread = storeThread;
+    this.isArchiving = isArchiving;
   }
 
   @Override
@@ -45,6 +50,25 @@ final class BackupPreparation implements CatalogService.Preparation {
     if (change.hasAdoptBackupStore()) {
       return CompletableFuture.supplyAsync(() -> withMarker(change), storeThread);
     }
+    return checkArchive(change).thenCompose(checked -> cutIfBackup(change, submit));
+  }
+
+  private CompletionStage<Void> checkArchive(CatalogChange change) {
+    String backupId;
+    if (change.getRestoreBackup().getUntilMs() != 0) {
+      backupId = change.getRestoreBackup().getBackupId();
+    } else if (change.getRestoreInPlace().getUntilMs() != 0) {
+      backupId = change.getRestoreInPlace().getBackupId();
+    } else {
+      return CompletableFuture.allOf();
+    }
+    String archiving = isArchiving ? feed.require().getCluster().getClusterId() : "";
+    return CompletableFuture.runAsync(
+        () -> PointInTime.requireArchive(store, backupId, archiving), storeThread);
+  }
+
+  private CompletionStage<CatalogChange> cutIfBackup(
+      CatalogChange change, Function<CatalogChange, CompletionStage<CatalogChanged>> submit) {
     boolean isBackup = change.hasCreateBackup() || change.hasRestoreInPlace();
     if (!isBackup || !FormatLevel.RECOVERY.isActiveIn(feed.require())) {
       return CompletableFuture.completedStage(change);

@@ -83,7 +83,7 @@ public final class NodeBackups {
             System::currentTimeMillis);
     var unused =
         feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
-    catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor));
+    catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor, archiver.intervalMs() > 0));
   }
 
   public BackupStore store() {
