@@ -26,9 +26,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes from the store what a completed backup makes needless: the remains of abandoned backups,
  * and the backups that a schedule does not retain. It deletes only what the catalog records as its
- * own, so a copy of the cluster leaves the original's later backups alone. Blocks.
+ * own, so a copy of the cluster leaves the original's later backups alone. The catalog of a copy
+ * also records the original's earlier backups, which stay because they are older than the copy.
+ * Blocks.
  */
-record BackupCleanup(BackupStore store, BackupRecords records, Supplier<CatalogView> catalog) {
+record BackupCleanup(
+    BackupStore store, BackupRecords records, Supplier<CatalogView> catalog, long copyBeganAtMs) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCleanup.class);
 
   /** Bounds the catalog transaction that forgets them; the next backup deletes more. */
@@ -104,6 +107,12 @@ record BackupCleanup(BackupStore store, BackupRecords records, Supplier<CatalogV
         .filter(recorded -> present.contains(recorded.getBackupId()))
         .forEach(made::add);
     made.removeIf(backup -> backup.getBackupId().equals(work.getBackupId()));
+    if (made.removeIf(backup -> backup.getCreatedAtMs() < copyBeganAtMs)) {
+      LOG.info(
+          "retention skips backups from before the cluster was copied or moved tenant={} before={}",
+          tenant.getName(),
+          Instant.ofEpochMilli(copyBeganAtMs));
+    }
     made.sort(Comparator.comparingLong(ScheduledBackup::getCreatedAtMs).reversed());
     // The verified backup counts as the newest, also if a clock was set back.
     made.add(0, scheduled(work.getBackupId(), job.getStartedAtMs()));

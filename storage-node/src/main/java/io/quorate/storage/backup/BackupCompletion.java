@@ -24,8 +24,10 @@ import java.util.stream.Stream;
  * The last step of a backup, at the leader of {@code meta}. It writes the manifest only after each
  * part was found in the store by a node other than its writer, since a node can't tell whether its
  * own store is the one that the others see. Blocks.
+ *
+ * @param copyBeganAtMs when this copy of the cluster began; earlier backups are another copy's
  */
-public record BackupCompletion(BackupWriter writer, Witness witness) {
+public record BackupCompletion(BackupWriter writer, Witness witness, long copyBeganAtMs) {
 
   /** Looks for files from another node. */
   public interface Witness {
@@ -56,7 +58,7 @@ public record BackupCompletion(BackupWriter writer, Witness witness) {
     parts.forEach(part -> sums.put(part.getFile(), part.getSha256().toByteArray()));
     writer.store().complete(manifest(job, parts, catalog), sums);
     writer.store().requireIdentity();
-    return new BackupCleanup(writer.store(), new BackupRecords(meta), catalogs)
+    return new BackupCleanup(writer.store(), new BackupRecords(meta), catalogs, copyBeganAtMs)
         .after(job, writer.throttle(), writer.cancelled());
   }
 

@@ -178,6 +178,7 @@ final class ControllerWiring {
     NodeBackups backups =
         new NodeBackups(
             process.config,
+            process.origin,
             process.feed,
             replicas,
             states,
@@ -191,6 +192,7 @@ final class ControllerWiring {
             local.usage,
             process.stopping::get);
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
+    process.everySecond("learning when this copy of the cluster began", 0, backups::tickGossip);
     return backups;
   }
 

@@ -12,6 +12,7 @@ import io.quorate.proto.tls.TlsFileException;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.identity.CopyOrigin;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.NodeIdentity;
 import io.quorate.storage.memory.MemoryBudget;
@@ -34,6 +35,7 @@ final class ProcessWiring {
   final NodeConfig config;
   final String nodeId;
   final DataDirectory directory;
+  final CopyOrigin origin;
   final MemoryBudget memory;
   final Vertx vertx;
   final Optional<LiveCredentials> tls;
@@ -49,6 +51,7 @@ final class ProcessWiring {
     this.config = config;
     this.nodeId = config.node().id();
     this.directory = directory;
+    this.origin = CopyOrigin.open(directory, config.node().advertise().toString(), startedAtMs);
     long budgetBytes = config.node().memoryBudgetBytes();
     this.memory = budgetBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(budgetBytes);
     this.vertx =

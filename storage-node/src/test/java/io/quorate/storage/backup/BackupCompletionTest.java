@@ -44,6 +44,7 @@ class BackupCompletionTest {
   private Path home;
   private BackupStore store;
   private Group meta;
+  private long copyBeganAtMs;
   private final CatalogView.Builder catalog = CatalogView.newBuilder();
   private final List<BackupFilesRequest> witnessed = new ArrayList<>();
   private BackupCompletion.Witness witness = (files, view) -> witnessed.add(files);
@@ -99,7 +100,8 @@ class BackupCompletionTest {
   private List<String> complete(JobRecord.Builder job, BooleanSupplier cancelled) {
     BackupWriter writer =
         new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), cancelled, new LongAdder());
-    return new BackupCompletion(writer, witness).complete(job.build(), meta, catalog::build);
+    return new BackupCompletion(writer, witness, copyBeganAtMs)
+        .complete(job.build(), meta, catalog::build);
   }
 
   /** Completes a backup and records it as the end of its job does. */
@@ -143,6 +145,18 @@ class BackupCompletionTest {
         .hasMessageContaining("lacks")
         .hasMessageContaining("g1-n2-1");
     assertThat(listed()).containsExactly(good);
+  }
+
+  @Test
+  void aCloneDeletesOnlyItsOwnBackups() throws IOException {
+    String ofEarlierVersion = made(job(1, false));
+    catalog.getTenantsBuilder(0).getBackupScheduleBuilder().setKeep(2);
+    String ofOriginal = made(job(2, true));
+    catalog.getTenantsBuilder(0).getBackupScheduleBuilder().setKeep(1);
+    copyBeganAtMs = DAY_MS + 3;
+    var unused = made(job(4, true));
+    String newest = made(job(5, true));
+    assertThat(listed()).containsExactly(newest, ofOriginal, ofEarlierVersion);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -29,6 +30,7 @@ final class BackupCopier {
   private final BackgroundThrottle throttle;
   private final BackgroundThrottle restores;
   private final BackupCompletion.Witness witness;
+  private final LongSupplier copyBeganAtMs;
   private final RestoreStart restoreStart;
 
   /**
@@ -41,12 +43,14 @@ final class BackupCopier {
       BackgroundThrottle throttle,
       BackgroundThrottle restores,
       BackupCompletion.Witness witness,
+      LongSupplier copyBeganAtMs,
       RestoreStart restoreStart) {
     this.nodeId = nodeId;
     this.store = store;
     this.throttle = throttle;
     this.restores = restores;
     this.witness = witness;
+    this.copyBeganAtMs = copyBeganAtMs;
     this.restoreStart = restoreStart;
   }
 
@@ -82,7 +86,8 @@ final class BackupCopier {
     BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
     if (!work.getRestore() && group.isMeta()) {
       result.addAllDeletedBackups(
-          new BackupCompletion(writer, witness).complete(job, group, catalog));
+          new BackupCompletion(writer, witness, copyBeganAtMs.getAsLong())
+              .complete(job, group, catalog));
     } else if (!work.getRestore()) {
       result.setPart(writer.write(work, group, view));
     } else if (group.isMeta()) {

@@ -14,6 +14,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
 import io.quorate.storage.health.DiskSpace;
 import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.identity.CopyOrigin;
 import io.quorate.storage.quota.UsageLedger;
 import io.quorate.storage.rpc.client.PeerCalls;
 import io.quorate.storage.rpc.internal.CatalogService;
@@ -34,6 +35,8 @@ public final class NodeBackups {
   private final JobHistory history;
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
+  private final CopyOrigin origin;
+  private final OriginGossip gossip;
   private final CatalogFeed feed;
   private final Groups groups;
 
@@ -46,6 +49,7 @@ public final class NodeBackups {
    */
   public NodeBackups(
       NodeConfig config,
+      CopyOrigin origin,
       CatalogFeed feed,
       Groups groups,
       NodeStates states,
@@ -59,6 +63,8 @@ public final class NodeBackups {
       UsageLedger usage,
       BooleanSupplier stopping) {
     String nodeId = config.node().id();
+    this.origin = origin;
+    this.gossip = new OriginGossip(nodeId, origin, peers);
     this.feed = feed;
     this.groups = groups;
     this.store = new BackupStore(config.backup());
@@ -71,6 +77,7 @@ public final class NodeBackups {
             throttle,
             restores,
             new BackupWitness(nodeId, peers),
+            origin::beganAtMs,
             new RestoreStart(store, catalog, archiver, recordCutSoon));
     this.steps = new BackupSteps(copier, stopping, disk::isNearlyFull, System::nanoTime);
     this.history = new JobHistory(config.raft().historyMs());
@@ -112,6 +119,10 @@ public final class NodeBackups {
     monitor.tick();
   }
 
+  public void tickGossip() {
+    feed.current().ifPresent(gossip::tick);
+  }
+
   /** Adds the results of a group's steps to the report for the leader of {@code meta}. */
   public void addTo(LedGroup.Builder report) {
     report
@@ -128,9 +139,14 @@ public final class NodeBackups {
                     .setArchivedHistoryId(end.getHistoryId()));
   }
 
-  /** Adds findings and the progress of running steps to the node's status. */
+  /**
+   * Adds findings, the progress of running steps and the origin of this copy to the node's status.
+   */
   public void addTo(NodeStatus.Builder status) {
-    status.addAllFindings(findings()).addAllCopies(steps.progress());
+    status
+        .addAllFindings(findings())
+        .addAllCopies(steps.progress())
+        .setCopyBeganAtMs(origin.beganAtMs());
   }
 
   private List<Finding> findings() {

@@ -73,6 +73,7 @@ class BackupStepsTest {
                 BackgroundThrottle.unlimited(),
                 BackgroundThrottle.unlimited(),
                 null,
+                () -> 0,
                 null),
             () -> {
               copying.run();

@@ -265,7 +265,6 @@ final class RecoveryFaults {
       }
       other.pause();
       clone.discard();
-      sequence.judge.cloneRan();
     }
   }
 

@@ -43,13 +43,12 @@ final class RecoveryJudge {
   /** A backup that the cluster lists, with what its files hold. */
   record Listed(String id, boolean isScheduled, Claim content) {}
 
-  private record Listing(List<Listed> backups, Set<String> manualBackups, boolean followsClone) {}
+  private record Listing(List<Listed> backups, Set<String> manualBackups) {}
 
   private final TenantHistory history;
   private final IssuedNumbers numbers = new IssuedNumbers();
   private final List<Claim> claims = new ArrayList<>();
   private final List<Listing> listings = new ArrayList<>();
-  private boolean hasCloneRun;
   private final Set<String> manualBackups = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
   private final Map<Success, Integer> successes = new TreeMap<>();
@@ -115,15 +114,9 @@ final class RecoveryJudge {
     }
   }
 
-  /** A clone's schedule may delete the scheduled backups from before the cloning. */
-  synchronized void cloneRan() {
-    hasCloneRun = true;
-  }
-
   /** Records all backups of the store at one time. */
   synchronized void listed(List<Listed> backups) {
-    listings.add(new Listing(List.copyOf(backups), Set.copyOf(manualBackups), hasCloneRun));
-    hasCloneRun = false;
+    listings.add(new Listing(List.copyOf(backups), Set.copyOf(manualBackups)));
     backups.forEach(backup -> claims.add(backup.content()));
     if (backups.stream().anyMatch(Listed::isScheduled)) {
       succeeded(Success.SCHEDULED_BACKUP);
@@ -148,7 +141,7 @@ final class RecoveryJudge {
       boolean hasScheduled =
           listing.backups().stream()
               .anyMatch(backup -> backup.isScheduled() && backup.content().holdsIn(history));
-      if (hadScheduled && !hasScheduled && !listing.followsClone()) {
+      if (hadScheduled && !hasScheduled) {
         all.add("retention has deleted the last good scheduled backup");
       }
       hadScheduled = hasScheduled;

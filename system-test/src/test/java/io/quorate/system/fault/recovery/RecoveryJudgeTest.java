@@ -184,18 +184,6 @@ final class RecoveryJudgeTest {
   }
 
   @Test
-  void onlyTheListingAfterACloneMayLackTheEarlierScheduledBackups() {
-    List<Listed> scheduled = List.of(new Listed("first", true, claim(A, 1_500)));
-    judge.listed(scheduled);
-    judge.cloneRan();
-    judge.listed(List.of());
-    assertThat(judge.violations()).isEmpty();
-    judge.listed(scheduled);
-    judge.listed(List.of());
-    assertRejected("deleted the last good scheduled backup");
-  }
-
-  @Test
   void aClusterThatRejectsEverythingFallsShort() {
     judge.rejected("the restore", "archive_incomplete", "");
     assertThat(judge.violations()).isEmpty();
