@@ -40,6 +40,7 @@ public final class CatalogKeys {
   public static final String VIEW_END = USERS;
 
   public static final String SESSIONS = "session/";
+  private static final String SESSION_ALLOWANCES = "session-allowance/";
   public static final String API_KEYS = "api-key/";
 
   /** The highest tenant id ever assigned. */
@@ -167,6 +168,11 @@ public final class CatalogKeys {
     return sessions(tenantId, username) + sessionId;
   }
 
+  /** The prefix of a tenant's allowances of sessions, which the issuer's name follows. */
+  public static String sessionAllowances(int tenantId) {
+    return SESSION_ALLOWANCES + padded(10, tenantId) + "/";
+  }
+
   /** The prefix of a tenant's API keys. */
   public static String apiKeys(int tenantId) {
     return API_KEYS + padded(10, tenantId) + "/";
@@ -190,6 +196,7 @@ public final class CatalogKeys {
         users(tenantId),
         roles(tenantId),
         sessions(tenantId),
+        sessionAllowances(tenantId),
         apiKeys(tenantId),
         auditLines(tenantId),
         scheduledBackups(tenantId),

@@ -6,7 +6,6 @@ import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,11 +14,6 @@ import java.util.Optional;
  * roles follow from the claims at the sign-in and the issuer's current grants. Pure.
  */
 final class ExternalSessions {
-  /** Of one issuer in one tenant. */
-  static final int MAX_SESSIONS = 10_000;
-
-  private static final int EVICTED_AT_ONCE = 100;
-
   private ExternalSessions() {}
 
   static boolean isUser(String username) {
@@ -62,32 +56,13 @@ final class ExternalSessions {
                 .build());
   }
 
-  /**
-   * Returns a new session. It evicts the expired ones of other users, who may never sign in again.
-   */
+  /** Returns a new session, if the issuer's limit allows one. */
   static SessionRecord.Builder create(Identity identity, StartSessionRequest request) {
     ExternalSession external = request.getExternal();
     UserRecord user =
         user(identity, request.getUsername(), external).orElseThrow(Identity::unauthenticated);
-    List<SessionRecord> all =
-        identity
-            .catalog()
-            .list(
-                CatalogKeys.sessions(user.getTenantId()) + external.getIssuer() + ":",
-                MAX_SESSIONS,
-                SessionRecord.parser());
-    List<SessionRecord> expired =
-        all.stream()
-            .filter(session -> session.getEndsAtMs() <= identity.nowMs())
-            .limit(EVICTED_AT_ONCE)
-            .toList();
-    if (all.size() - expired.size() >= MAX_SESSIONS) {
-      throw ErrorCode.TOO_MANY_REQUESTS.error(
-          "the tenant has reached its limit of "
-              + MAX_SESSIONS
-              + " sessions of this issuer; end some, or retry later");
-    }
-    expired.forEach(session -> identity.catalog().delete(Sessions.name(session)));
-    return Sessions.create(identity, user, request).setExternal(external);
+    SessionRecord.Builder session = Sessions.create(identity, user, request).setExternal(external);
+    SessionLimit.admit(identity, session);
+    return session;
   }
 }

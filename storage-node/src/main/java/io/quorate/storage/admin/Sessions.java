@@ -178,6 +178,9 @@ final class Sessions {
 
   static void end(Identity identity, SessionRecord session) {
     identity.catalog().delete(name(session));
+    if (session.hasExternal()) {
+      SessionLimit.ended(identity, session);
+    }
     revoke(identity, session, RevocationList.ALL_GENERATIONS);
   }
 
@@ -231,8 +234,7 @@ final class Sessions {
   static List<SessionRecord> of(Identity identity, String username) {
     String prefix = CatalogKeys.sessions(identity.tenantId(), username);
     // An external name can have slashes, so the prefix can also match the sessions of other users.
-    int limit =
-        ExternalSessions.isUser(username) ? ExternalSessions.MAX_SESSIONS : MAX_PER_USER + 1;
+    int limit = ExternalSessions.isUser(username) ? SessionLimit.MAX_SESSIONS : MAX_PER_USER + 1;
     return identity.catalog().list(prefix, limit, SessionRecord.parser()).stream()
         .filter(session -> session.getUsername().equals(username))
         .toList();

@@ -22,6 +22,7 @@ final class MapCatalog implements CatalogReader {
 
   private final TreeMap<String, CatalogRecord> records = new TreeMap<>();
   private long revision;
+  long listedRecords;
 
   @Override
   public Optional<CatalogRecord> get(String name) {
@@ -30,10 +31,14 @@ final class MapCatalog implements CatalogReader {
 
   @Override
   public List<CatalogRecord> list(String prefix, String after, int limit) {
-    return records.tailMap(after, false).values().stream()
-        .filter(record -> record.key().startsWith(prefix))
-        .limit(limit)
-        .toList();
+    List<CatalogRecord> page =
+        records.tailMap(prefix, true).values().stream()
+            .takeWhile(record -> record.key().startsWith(prefix))
+            .filter(record -> record.key().compareTo(after) > 0)
+            .limit(limit)
+            .toList();
+    listedRecords += page.size();
+    return page;
   }
 
   void put(String name, com.google.protobuf.MessageLite record) {
