@@ -107,6 +107,7 @@ class Access extends Page {
       `user update ${user.username} --role ROLE${this.of()}`, {
         body: {},
         fields: [this.rolesField(user.roles)],
+        warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
         shape: (members) => ({ roles: members.roles ?? [] }),
       }));
   }

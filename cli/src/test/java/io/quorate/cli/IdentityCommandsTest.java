@@ -68,6 +68,19 @@ class IdentityCommandsTest {
   }
 
   @Test
+  void anUpdateRemovesTheLastRoleOnlyOnRequest() {
+    gateway.staff("PATCH /admin/v1/users/ada", ADA.formatted(""));
+
+    assertThat(cli.run("user", "update", "ada").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(cli.run("user", "update", "ada", "--role=reader", "--no-roles").code())
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(cli.run("user", "update", "ada", "--role=reader", "--role=writer").code()).isZero();
+    assertThat(gateway.lastBody()).contains("\"roles\":[\"reader\",\"writer\"]");
+    assertThat(cli.run("user", "update", "ada", "--no-roles").code()).isZero();
+    assertThat(gateway.lastBody()).contains("\"roles\":[]");
+  }
+
+  @Test
   void allPagesOfUsersAreListed() {
     gateway
         .staff(

@@ -12,8 +12,10 @@ import io.quorate.client.Identities;
 import io.quorate.client.admin.UserInfo;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,6 +35,22 @@ public final class UserCommand extends CommandGroup {
   static final class UserArgument extends TenantOption {
     @Parameters(paramLabel = "NAME", description = "The user.")
     String name;
+  }
+
+  /** The roles that replace those of a user. */
+  static final class NewRoles {
+    @Option(
+        names = "--role",
+        required = true,
+        paramLabel = "ROLE",
+        description = "A role that the user gets; can be repeated.")
+    List<String> roles = new ArrayList<>();
+
+    @Option(
+        names = "--no-roles",
+        required = true,
+        description = "Remove all roles. The user can then only sign in.")
+    boolean isEmpty;
   }
 
   @Command(
@@ -100,17 +118,14 @@ public final class UserCommand extends CommandGroup {
       header = "Replace the roles of a user.",
       description =
           "Takes effect at once: the user's access tokens are revoked, and clients refresh them.",
-      footer = "  quorate user update ada --role reader")
+      footer = {"  quorate user update ada --role reader", "  quorate user update ada --no-roles"})
   void update(
       @Mixin ResultOptions options,
       @Mixin UserArgument user,
-      @Option(
-              names = "--role",
-              required = true,
-              paramLabel = "ROLE",
-              description = "A role that the user gets; can be repeated.")
-          List<String> roles) {
-    show(options, user.identities(options).setRoles(user.name, roles));
+      @ArgGroup(multiplicity = "1") NewRoles wanted) {
+    show(
+        options,
+        user.identities(options).setRoles(user.name, wanted.isEmpty ? List.of() : wanted.roles));
   }
 
   @Command(

@@ -55,8 +55,8 @@ public interface UserRequests {
       value = "PATCH /admin/v1/users/{user}",
       summary = "Change a user's roles, disable or enable a user",
       description =
-          "Omitted members are unchanged. Disabling a user revokes all sessions. Changing"
-              + " roles revokes access tokens, and clients refresh them. 409 `last_owner` protects"
+          "Omitted members are unchanged, and an empty list removes all roles. Disabling a user"
+              + " revokes all sessions. Changing roles revokes access tokens, and clients refresh them. 409 `last_owner` protects"
               + " the last user who can manage users.")
   record UpdateUser(
       @Schema(example = "ada") String user,
