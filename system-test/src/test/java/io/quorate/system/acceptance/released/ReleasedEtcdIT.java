@@ -9,39 +9,50 @@ import io.quorate.testreport.SlowTest;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import org.junit.jupiter.api.Test;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The first release with etcd's API, increments and history ids. Its data opens with its revisions
- * and leases, and its backups and its archive can be restored.
+ * The releases with etcd's API, increments and history ids. Their data opens with its revisions and
+ * leases, and their backups and their archives can be restored. In be095d76, shards have moved
+ * between the backups and the last archived changes.
  */
-@SlowTest(seconds = 70)
+@SlowTest(seconds = 140)
 final class ReleasedEtcdIT {
-  private static final ReleaseWithBackups DATA =
-      new ReleaseWithBackups(
-          new Release("3b6d3509"),
-          "default-20261228-205a86-1-h64dcf740",
-          "system-20261228-205a86-2-h3a497b3e");
+  static List<ReleaseWithBackups> releases() {
+    return List.of(
+        new ReleaseWithBackups(
+            new Release("3b6d3509"),
+            "default-20261228-205a86-1-h64dcf740",
+            "system-20261228-205a86-2-h3a497b3e"),
+        new ReleaseWithBackups(
+            new Release("be095d76"),
+            "default-20261229-68c43d-1-h6932d731",
+            "system-20261229-68c43d-2-hdb9f999c"));
+  }
 
-  @Test
-  void dataOpensWholeAfterACleanStop() throws Exception {
-    try (DevCluster cluster = DATA.open("stopped", "--etcd", "0")) {
-      assertIsWhole(cluster);
+  @ParameterizedTest
+  @MethodSource("releases")
+  void dataOpensWholeAfterACleanStop(ReleaseWithBackups data) throws Exception {
+    try (DevCluster cluster = data.open("stopped", "--etcd", "0")) {
+      assertIsWhole(data, cluster);
       cluster.killAll();
-      DATA.assertRestoresIntoANewCluster(cluster);
+      data.assertRestoresIntoANewCluster(cluster);
       cluster.discard();
     }
   }
 
-  @Test
-  void dataOpensWholeAfterAKill() throws Exception {
-    try (DevCluster cluster = DATA.open("killed", "--etcd", "0")) {
-      assertIsWhole(cluster);
+  @ParameterizedTest
+  @MethodSource("releases")
+  void dataOpensWholeAfterAKill(ReleaseWithBackups data) throws Exception {
+    try (DevCluster cluster = data.open("killed", "--etcd", "0")) {
+      assertIsWhole(data, cluster);
       cluster.discard();
     }
   }
 
-  private static void assertIsWhole(DevCluster cluster) throws Exception {
+  private static void assertIsWhole(ReleaseWithBackups data, DevCluster cluster) throws Exception {
     HttpRequest allKeys =
         HttpRequest.newBuilder(cluster.etcdUrl().orElseThrow().resolve("/v3/kv/range"))
             .version(HttpClient.Version.HTTP_1_1)
@@ -53,7 +64,7 @@ final class ReleasedEtcdIT {
     assertThat(Json.parse(range).path("kvs"))
         .as(range)
         .hasSize(21)
-        .containsExactlyElementsOf(DATA.release().records("etcd"));
-    DATA.assertIsWhole(cluster);
+        .containsExactlyElementsOf(data.release().records("etcd"));
+    data.assertIsWhole(cluster);
   }
 }
