@@ -205,8 +205,14 @@ public final class ClusterProbe {
         .timeout(DEADLINE_MS + GRACE_MS, TimeUnit.MILLISECONDS)
         .<NodeAnswer>map(
             status ->
-                new NodeAnswer.Answered(
-                    status, sentAtMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos)))
+                // Another node may have taken over the address.
+                status.getNodeId().equals(nodeId)
+                    ? new NodeAnswer.Answered(
+                        status,
+                        sentAtMs,
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos))
+                    : new NodeAnswer.Silent(
+                        "node " + status.getNodeId() + " replies at its address"))
         .otherwise(failure -> new NodeAnswer.Silent(reason(nodeId, failure)));
   }
 

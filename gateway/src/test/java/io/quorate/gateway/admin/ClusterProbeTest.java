@@ -3,6 +3,7 @@ package io.quorate.gateway.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.MovableClock;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,22 @@ final class ClusterProbeTest {
       assertThat(probe.recent()).isEmpty();
     } finally {
       vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+  }
+
+  @Test
+  void anotherNodeAtANodesAddressDoesNotCountAsThatNode() {
+    Vertx vertx = Vertx.vertx();
+    try {
+      TestCluster cluster = new TestCluster(3).node("n3", status -> status.setNodeId("n7"));
+      ClusterView view =
+          new ClusterProbe(vertx, new MovableClock())
+              .view(new TestCatalogs(cluster.catalog()), new FakeNodes(cluster))
+              .await();
+      assertThat(view.observation().nodes().get("n3"))
+          .isEqualTo(new NodeAnswer.Silent("node n7 replies at its address"));
+    } finally {
+      vertx.close().await();
     }
   }
 }
