@@ -47,6 +47,7 @@ import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
@@ -198,16 +199,33 @@ record MemberActions(
 
   /** Submits the change and returns the job that it started; empty for a dry run. */
   private Future<Optional<JobInfo>> decided(Call<?> call, CatalogChange.Builder change) {
-    return call.request().dryRun()
-        ? client
-            .dryRun(call.actor(), change)
-            .<Optional<JobInfo>>map(Optional.empty())
-            // Older nodes don't support dry runs; the planner's checks have passed.
-            .recover(
-                Problems.on(ErrorCode.INVALID_ARGUMENT, Future.succeededFuture(Optional.empty())))
-        : client
-            .change(call.actor(), change)
-            .map(begun -> Optional.of(JobAssessment.info(begun.getJob())));
+    if (!call.request().dryRun()) {
+      return client
+          .change(call.actor(), change)
+          .map(begun -> Optional.of(JobAssessment.info(begun.getJob())));
+    }
+    return client
+        .dryRun(call.actor(), change)
+        .<Optional<JobInfo>>map(Optional.empty())
+        .recover(
+            failure ->
+                Problems.codeOf(failure) == ErrorCode.INVALID_ARGUMENT
+                    ? unlessNodesLackDryRuns(failure)
+                    : Future.failedFuture(failure));
+  }
+
+  /**
+   * Only nodes from before the format levels can lack dry runs, and reject them as invalid. The
+   * planner's checks have passed, so their plan is shown.
+   */
+  private Future<Optional<JobInfo>> unlessNodesLackDryRuns(Throwable rejection) {
+    return views
+        .get()
+        .compose(
+            view ->
+                FormatLevel.RECOVERY.isActiveIn(view.observation().catalog())
+                    ? Future.failedFuture(rejection)
+                    : Future.succeededFuture(Optional.empty()));
   }
 
   private Future<CatalogChanged> update(Call<UpdateNode> call) {
