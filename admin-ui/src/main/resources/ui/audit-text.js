@@ -54,6 +54,8 @@ export const ACTIONS = {
   'tenant.delete': 'Delete the tenant %',
   'autopilot.enable': 'Turn the autopilot on',
   'autopilot.disable': 'Turn the autopilot off',
+  'balancing.enable': 'Turn balancing on',
+  'balancing.disable': 'Turn balancing off',
   'tenant.apply': 'Apply the definition of the tenant %',
   'tenant.accept_loss': 'Accept the lost shards of %',
   'tenant.lose_shards': 'Mark shards in % as lost',

@@ -1,5 +1,5 @@
 // @ts-check
-// The autopilot, on the page Nodes: its switch, why it acts or waits, its plan and its last jobs.
+// The autopilot, on the page Nodes: its switches, why it acts or waits, its plan and its last jobs.
 
 import { html, nothing } from './vendor/lit/index.js';
 import { request } from './api.js';
@@ -9,7 +9,7 @@ import { Page } from './page.js';
 import { badge, table } from './parts.js';
 
 /**
- * @typedef {{enabled: boolean, reason: string, jobs: {job_id: string, description: string, state: string, started_at: string}[]}} Status
+ * @typedef {{enabled: boolean, balancing_disabled?: boolean, reason: string, jobs: {job_id: string, description: string, state: string, started_at: string}[]}} Status
  * @typedef {{group: string, from: string, to: string, size_bytes: number, reason: string}} Move
  */
 
@@ -40,10 +40,19 @@ class Autopilot extends Page {
   /** @param {boolean} isOn */
   toggle(isOn) {
     const [word, verb, effect] = isOn
-      ? ['off', 'disable', 'Dead nodes then wait for an operator, and new nodes stay empty. A job that has begun continues.']
-      : ['on', 'enable', 'It replaces a node that stays silent, spreads replicas over nodes and zones, and moves shards out of large or busy groups.'];
+      ? ['off', 'disable', 'Failed nodes then wait for an operator, and new nodes stay empty. A job that has begun continues.']
+      : ['on', 'enable', 'It replaces replicas that stay down. Unless balancing is off, it also spreads replicas and shards.'];
     return html`<button @click=${() => this.open(plainAction(`Turn the autopilot ${word}`, effect, 'POST', `/admin/v1/autopilot:${verb}`,
       `cluster autopilot ${word}`))}>Turn ${word}…</button>`;
+  }
+
+  /** @param {boolean} isOn */
+  toggleBalancing(isOn) {
+    const [word, verb, effect] = isOn
+      ? ['off', 'disable', 'The autopilot then only replaces replicas that stay down. New nodes stay empty, and full disks are not relieved.']
+      : ['on', 'enable', 'The autopilot spreads replicas over nodes and zones, and moves shards out of large or busy groups.'];
+    const action = plainAction(`Turn balancing ${word}`, effect, 'POST', `/admin/v1/autopilot/balancing:${verb}`, `cluster autopilot balancing ${word}`);
+    return html`<button @click=${() => this.open(action)}>${isOn ? 'Stop' : 'Resume'} balancing…</button>`;
   }
 
   render() {
@@ -51,7 +60,8 @@ class Autopilot extends Page {
     return html`<section aria-labelledby="autopilot">
       <div class="section-head"><h2 id="autopilot">Autopilot</h2>${status && this.session.mayOperate() ? this.toggle(status.enabled) : nothing}</div>
       ${this.notices()}
-      ${status && html`<p>${status.enabled ? html`<strong>On:</strong>` : html`<strong>Off.</strong> If it were on:`} ${status.reason}.</p>`}</section>
+      ${status && html`<p>${status.enabled ? html`<strong>On:</strong>` : html`<strong>Off.</strong> If it were on:`} ${status.reason}.</p>`}
+      ${status && this.session.mayOperate() ? html`<p>${this.toggleBalancing(!status.balancing_disabled)}</p>` : nothing}</section>
       ${moves.length > 0 ? html`<section><h2 id="planned">Planned moves</h2>${table('planned', [
         ['Move', (move) => `${move.group} from ${move.from} to ${move.to}`],
         ['Size', (move) => bytes(move.size_bytes), 'num'],

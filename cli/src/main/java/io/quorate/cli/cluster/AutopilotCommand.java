@@ -5,7 +5,9 @@ import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Units;
 import io.quorate.client.admin.AutopilotRequests.DisableAutopilot;
+import io.quorate.client.admin.AutopilotRequests.DisableBalancing;
 import io.quorate.client.admin.AutopilotRequests.EnableAutopilot;
+import io.quorate.client.admin.AutopilotRequests.EnableBalancing;
 import io.quorate.client.admin.AutopilotRequests.GetAutopilot;
 import io.quorate.client.admin.AutopilotRequests.GetAutopilotPlan;
 import java.util.stream.Collectors;
@@ -15,9 +17,35 @@ import picocli.CommandLine.Mixin;
 /** {@code quorate cluster autopilot}: switches the autopilot, and shows what it does. */
 @Command(
     name = "autopilot",
-    header = "Control the replacement of dead nodes and the balancing of replicas and shards.",
+    header = "Control the replacement of failed nodes and the balancing of replicas and shards.",
+    subcommands = AutopilotCommand.Balancing.class,
     footer = {"  quorate cluster autopilot status", "  quorate cluster autopilot plan"})
 final class AutopilotCommand extends CommandGroup {
+  /** {@code quorate cluster autopilot balancing}: switches all but the replacements. */
+  @Command(
+      name = "balancing",
+      header = "Turn only the balancing off or on. Replacements continue.",
+      footer = "  quorate cluster autopilot balancing off")
+  static final class Balancing extends CommandGroup {
+    @Command(
+        name = "on",
+        header = "Let the autopilot balance replicas and shards.",
+        footer = "  quorate cluster autopilot balancing on")
+    void on(@Mixin GatewayOptions options) {
+      options.admin().call(new EnableBalancing());
+      shell.say("Balancing is on. It runs while the autopilot is on.");
+    }
+
+    @Command(
+        name = "off",
+        header = "Let the autopilot only replace replicas that fail.",
+        footer = "  quorate cluster autopilot balancing off")
+    void off(@Mixin GatewayOptions options) {
+      options.admin().call(new DisableBalancing());
+      shell.say("Balancing is off. A job that has begun continues; see quorate job list.");
+    }
+  }
+
   @Command(
       name = "on",
       header = "Turn the autopilot on.",
@@ -47,6 +75,9 @@ final class AutopilotCommand extends CommandGroup {
             (status.enabled() ? "The autopilot is on: " : "The autopilot is off. If it were on: ")
                 + status.reason()
                 + "."
+                + (status.balancingDisabled()
+                    ? "\nTo turn balancing on: quorate cluster autopilot balancing on"
+                    : "")
                 + status.jobs().stream()
                     .map(
                         job ->

@@ -3,7 +3,9 @@ package io.quorate.gateway.admin;
 import io.quorate.client.admin.AutopilotRequests.AutopilotPlan;
 import io.quorate.client.admin.AutopilotRequests.AutopilotStatus;
 import io.quorate.client.admin.AutopilotRequests.DisableAutopilot;
+import io.quorate.client.admin.AutopilotRequests.DisableBalancing;
 import io.quorate.client.admin.AutopilotRequests.EnableAutopilot;
+import io.quorate.client.admin.AutopilotRequests.EnableBalancing;
 import io.quorate.client.admin.AutopilotRequests.GetAutopilot;
 import io.quorate.client.admin.AutopilotRequests.GetAutopilotPlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
@@ -35,6 +37,8 @@ record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
                 .map(reply -> ApiJson.decode(reply.getPlan(), AutopilotPlan.class)));
     routes.serve(EnableAutopilot.class, call -> set(call, true));
     routes.serve(DisableAutopilot.class, call -> set(call, false));
+    routes.serve(EnableBalancing.class, call -> setBalancing(call, true));
+    routes.serve(DisableBalancing.class, call -> setBalancing(call, false));
   }
 
   private CatalogClient leader() {
@@ -46,6 +50,11 @@ record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
     return leader()
         .change(call.actor(), CatalogChange.newBuilder().setSetAutopilot(isOn))
         .mapEmpty();
+  }
+
+  private Future<Void> setBalancing(Call<?> call, boolean isOn) {
+    FormatLevel.MOVE_CONTINUITY.require(catalogs.current(), "switching the balancing");
+    return client.change(call.actor(), CatalogChange.newBuilder().setSetBalancing(isOn)).mapEmpty();
   }
 
   private Future<AutopilotStatus> status() {
@@ -68,7 +77,8 @@ record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
                               own.descendingMap().values().stream()
                                   .limit(MAX_JOBS)
                                   .map(JobAssessment::info)
-                                  .toList());
+                                  .toList(),
+                              view.getCluster().getBalancingDisabled());
                         }));
   }
 }

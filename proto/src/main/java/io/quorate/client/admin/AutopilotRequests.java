@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import io.quorate.proto.auth.Permission;
 import java.util.List;
 
-/** Requests for the autopilot, which replaces dead nodes and spreads replicas. */
+/** Requests for the autopilot, which replaces failed replicas, and spreads replicas and shards. */
 public interface AutopilotRequests {
   @AdminRoute(
       value = "GET /admin/v1/autopilot",
@@ -14,12 +14,18 @@ public interface AutopilotRequests {
   record AutopilotStatus(
       boolean enabled,
       @Schema("Why it acts or waits, or would if it were on") String reason,
-      @Schema("Its last 20 jobs, newest first") List<JobInfo> jobs) {}
+      @Schema("Its last 20 jobs, newest first") List<JobInfo> jobs,
+      @Schema("Whether it only replaces replicas that fail") boolean balancingDisabled) {
+    /** The state of an autopilot that balances. */
+    public AutopilotStatus(boolean enabled, String reason, List<JobInfo> jobs) {
+      this(enabled, reason, jobs, false);
+    }
+  }
 
   @AdminRoute(
       value = "GET /admin/v1/autopilot/plan",
       summary = "Show the moves that the autopilot would make",
-      description = "As if it were on, and its waiting times were over.")
+      description = "As if it and its balancing were on, and its waiting times were over.")
   record GetAutopilotPlan() implements AdminRequest<AutopilotPlan> {}
 
   /** The next moves, in their order. */
@@ -42,4 +48,19 @@ public interface AutopilotRequests {
       description = "A job that it has begun continues.",
       status = 204)
   record DisableAutopilot() implements AdminRequest<Void> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "POST /admin/v1/autopilot/balancing:enable",
+      summary = "Let the autopilot balance replicas and shards",
+      status = 204)
+  record EnableBalancing() implements AdminRequest<Void> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "POST /admin/v1/autopilot/balancing:disable",
+      summary = "Let the autopilot only replace replicas that fail",
+      description = "A job that it has begun continues.",
+      status = 204)
+  record DisableBalancing() implements AdminRequest<Void> {}
 }

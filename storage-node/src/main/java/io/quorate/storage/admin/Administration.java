@@ -147,6 +147,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case SHARE_GROUPS ->
           answer.setTenant(Rerouting.shareGroups(change.getShareGroups(), catalog));
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
+      case SET_BALANCING -> AutopilotRules.setBalancing(change.getSetBalancing(), catalog);
+      case SAVE_AUTOPILOT -> AutopilotRules.save(change.getSaveAutopilot(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();
     }

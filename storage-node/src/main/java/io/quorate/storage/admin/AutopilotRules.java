@@ -1,13 +1,21 @@
 package io.quorate.storage.admin;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecordOrBuilder;
+import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.SaveAutopilotRequest;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** What the catalog records for the autopilot, so that it does not work against operators. Pure. */
@@ -19,12 +27,78 @@ final class AutopilotRules {
     catalog.put(CatalogKeys.CLUSTER, catalog.cluster().toBuilder().setAutopilot(isOn).build());
   }
 
+  static void setBalancing(boolean isOn, CatalogTransaction catalog) {
+    catalog.describe(isOn ? "balancing.enable" : "balancing.disable", "cluster");
+    FormatLevel.MOVE_CONTINUITY.require(
+        CatalogView.newBuilder().setCluster(catalog.cluster()).build(), "switching the balancing");
+    catalog.put(
+        CatalogKeys.CLUSTER, catalog.cluster().toBuilder().setBalancingDisabled(!isOn).build());
+  }
+
+  /** Saves what the leader of {@code meta} has observed, for its successors. */
+  static void save(SaveAutopilotRequest request, CatalogTransaction catalog) {
+    catalog.audit().setAction(AuditLog.NO_LINE);
+    ClusterRecord cluster = catalog.cluster();
+    if (!cluster.getAutopilotSettingsMap().equals(request.getSettingsMap())) {
+      catalog.put(
+          CatalogKeys.CLUSTER,
+          cluster.toBuilder()
+              .clearAutopilotSettings()
+              .putAllAutopilotSettings(request.getSettingsMap())
+              .build());
+    }
+    request
+        .getOutagesMap()
+        .forEach((nodeId, outages) -> update(nodeId, node -> node.setOutages(outages), catalog));
+  }
+
+  /**
+   * Marks the tenant that an operator has moved or whose move has failed, and the targets of a
+   * cancelled job of the autopilot. The records of ended jobs would not do: a busy cluster deletes
+   * them within minutes.
+   */
+  static void remember(JobRecordOrBuilder job, CatalogTransaction catalog) {
+    boolean isOwn = !job.getAutopilotReason().isEmpty();
+    MoveWork move = job.getMove();
+    if (move.hasCurrent() && (!job.getResult().isEmpty() || (!isOwn && move.hasDecision()))) {
+      Rerouting.tenant(move.getCurrent().getTenantId(), catalog)
+          .ifPresent(
+              tenant -> catalog.put(tenant.toBuilder().setHeldAtMs(catalog.nowMs()).build()));
+    }
+    if (isOwn && job.getCancelledAtMs() > 0) {
+      for (String groupId : job.getChangingList()) {
+        GroupRecord group =
+            catalog.require(CatalogKeys.group(groupId), GroupRecord.parser(), "group");
+        List<String> before = Memberships.all(group.getChange().getBefore());
+        group.getReplicasList().stream()
+            .filter(nodeId -> !before.contains(nodeId))
+            .forEach(target -> avoid(target, catalog));
+      }
+    }
+  }
+
+  private static void avoid(String nodeId, CatalogTransaction catalog) {
+    update(nodeId, node -> node.setAvoidedAtMs(catalog.nowMs()), catalog);
+  }
+
+  /** Does nothing if the node was removed meanwhile. */
+  private static void update(
+      String nodeId, UnaryOperator<NodeRecord.Builder> change, CatalogTransaction catalog) {
+    String name = CatalogKeys.node(nodeId);
+    catalog
+        .get(name, NodeRecord.parser())
+        .ifPresent(node -> catalog.put(name, change.apply(node.toBuilder()).build()));
+  }
+
   /**
    * Checks a change by the autopilot, or records which nodes an operator's change empties or fills.
    */
   static void beforeMembersChange(ChangeMembersRequest request, CatalogTransaction catalog) {
     if (!request.getAutopilotReason().isEmpty()) {
-      requireOn(request.getAutopilotReason(), catalog);
+      requireOn(request.getAutopilotReason(), !request.getKind().equals("node.drain"), catalog);
+      if (!request.getFailedNode().isEmpty()) {
+        avoid(request.getFailedNode(), catalog);
+      }
       return;
     }
     Map<String, List<String>> members = new HashMap<>();
@@ -54,15 +128,19 @@ final class AutopilotRules {
     }
   }
 
-  /**
-   * Checks and audits a change by the autopilot. An empty reason stands for an operator's change.
-   */
+  /** Checks and audits a step of balancing. An empty reason stands for an operator's change. */
   static void requireOn(String reason, CatalogTransaction catalog) {
     if (!reason.isEmpty()) {
-      catalog.detail("autopilot", reason);
-      if (!catalog.cluster().getAutopilot()) {
-        throw AdminErrors.conflict("the autopilot was turned off meanwhile");
-      }
+      requireOn(reason, true, catalog);
+    }
+  }
+
+  private static void requireOn(String reason, boolean balances, CatalogTransaction catalog) {
+    catalog.detail("autopilot", reason);
+    if (!catalog.cluster().getAutopilot()) {
+      throw AdminErrors.conflict("the autopilot was turned off meanwhile");
+    } else if (balances && catalog.cluster().getBalancingDisabled()) {
+      throw AdminErrors.conflict("the balancing was turned off meanwhile");
     }
   }
 

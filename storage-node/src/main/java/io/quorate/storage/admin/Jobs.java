@@ -77,6 +77,7 @@ final class Jobs {
 
   /** Stores a job, and ends it if no work remains. */
   static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
+    AutopilotRules.remember(job, catalog);
     String running = CatalogKeys.runningJob(job.getJobId());
     int left =
         job.getChangingCount()

@@ -86,7 +86,7 @@ public final class NodeConfigFile {
           Setting.number("repair.max_per_day", 3, 0, 10_000)
               .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none"),
           Setting.number("autopilot.replace_after_ms", 900_000, 10_000, 604_800_000)
-              .means("How long a node must be silent before the autopilot replaces it"),
+              .means("How long a replica must be down before the autopilot replaces it"),
           Setting.number("autopilot.balance_after_ms", 300_000, 1_000, 604_800_000)
               .means("How long nodes and members must be unchanged before the autopilot balances"),
           Setting.number("autopilot.group_bytes", 512L << 20, 1 << 20, 1L << 40)

@@ -2,11 +2,13 @@ package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.SaveAutopilotRequest;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.controller.autopilot.NodeReports;
 import io.quorate.storage.controller.autopilot.ObservationHistory;
 import io.quorate.storage.rpc.client.PeerCalls;
 import java.time.Instant;
@@ -29,6 +31,7 @@ public final class ClusterObserver {
   private static final long MAX_AGE_MS = 6_000;
 
   private final PeerCalls peers;
+  private final Map<String, Long> ownSettings;
   private final Map<String, CompletableFuture<NodeAnswer>> round = new HashMap<>();
   private ObservationHistory history = new ObservationHistory();
   private long term;
@@ -37,7 +40,11 @@ public final class ClusterObserver {
 
   private record Timed(ObservedCluster cluster, long sentAtMs) {}
 
-  public ClusterObserver(PeerCalls peers) {
+  /**
+   * @param ownSettings the autopilot's settings in this node's configuration
+   */
+  public ClusterObserver(PeerCalls peers, Map<String, Long> ownSettings) {
+    this.ownSettings = ownSettings;
     this.peers = peers;
   }
 
@@ -67,9 +74,15 @@ public final class ClusterObserver {
     Map<String, NodeAnswer> answers = new HashMap<>();
     round.forEach((nodeId, answer) -> answers.put(nodeId, answer.join()));
     round.clear();
-    ObservedCluster seen = new ClusterObservation(Instant.now(), view, answers).observed();
+    ObservedCluster seen =
+        NodeReports.observed(new ClusterObservation(Instant.now(), view, answers), ownSettings);
     latest = Optional.of(new Timed(history.add(view, seen, nowMs), sentAtMs));
     return true;
+  }
+
+  /** The outages and settings that the next leader would need, and the catalog lacks. */
+  Optional<SaveAutopilotRequest> unsaved(CatalogView view) {
+    return history.unsaved(view);
   }
 
   private CompletableFuture<NodeAnswer> request(String nodeId) {

@@ -48,7 +48,6 @@ public final class MetaLeader {
   private final CatalogService catalogService;
   private final NodeStates states;
   private final ClusterObserver observer;
-  private final Autopilot autopilot;
   private final MoveJobs moves;
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
@@ -68,7 +67,6 @@ public final class MetaLeader {
       MetaRecovery recovery,
       NodeStates states,
       ClusterObserver observer,
-      Autopilot autopilot,
       MoveJobs moves,
       PeerIdentities peers,
       Replicas replicas,
@@ -76,7 +74,6 @@ public final class MetaLeader {
     this.catalogService = catalogService;
     this.states = states;
     this.observer = observer;
-    this.autopilot = autopilot;
     this.moves = moves;
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
@@ -142,19 +139,23 @@ public final class MetaLeader {
     }
   }
 
-  /** Decides once for each observation. */
+  /** Decides once for each observation. Outages are saved even while the autopilot is off. */
   private Optional<CatalogChange.Builder> nextOfAutopilot(CatalogView view) {
-    if (!hasNewObservation || !view.getCluster().getAutopilot()) {
+    if (!hasNewObservation) {
       return Optional.empty();
     }
     hasNewObservation = false;
     Optional<Autopilot.Verdict> verdict =
         observer
             .current()
-            .map(observed -> autopilot.next(view, observed))
+            .filter(any -> view.getCluster().getAutopilot())
+            .map(observed -> Autopilot.of(observed).next(view, observed))
             .filter(next -> next.change().isPresent());
     verdict.ifPresent(next -> LOG.info("autopilot acts reason=\"{}\"", next.reason()));
-    return verdict.flatMap(Autopilot.Verdict::change).map(CatalogChange::toBuilder);
+    return verdict
+        .flatMap(Autopilot.Verdict::change)
+        .map(CatalogChange::toBuilder)
+        .or(() -> observer.unsaved(view).map(CatalogChange.newBuilder()::setSaveAutopilot));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.storage.admin.Administration;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.controller.ClusterObserver;
 import io.quorate.storage.controller.LeaderSpreader;
 import io.quorate.storage.controller.MembershipSteps;
@@ -16,8 +17,6 @@ import io.quorate.storage.controller.MetaRecovery;
 import io.quorate.storage.controller.NodeReporter;
 import io.quorate.storage.controller.Reconciler;
 import io.quorate.storage.controller.RevisionFloors;
-import io.quorate.storage.controller.autopilot.Autopilot;
-import io.quorate.storage.controller.autopilot.GroupCapacity;
 import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.cut.CutCoordinator;
 import io.quorate.storage.cut.CutParticipant;
@@ -113,14 +112,8 @@ final class ControllerWiring {
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
-    ClusterObserver observer = new ClusterObserver(peerCalls);
-    Autopilot rules =
-        new Autopilot(
-            config.controller().replaceAfterMs(),
-            config.controller().balanceAfterMs(),
-            new GroupCapacity(
-                config.controller().groupBytes(), config.controller().groupOperationsPerSecond()));
-    this.autopilot = new AutopilotService(feed, replicas, rules, observer::current);
+    ClusterObserver observer = new ClusterObserver(peerCalls, SharedSettings.ofAutopilot(config));
+    this.autopilot = new AutopilotService(feed, replicas, observer::current);
     this.reconciler =
         new Reconciler(
             process.directory,
@@ -128,15 +121,7 @@ final class ControllerWiring {
             replicas,
             feed,
             new MetaLeader(
-                config,
-                recovery,
-                states,
-                observer,
-                rules,
-                moveJobs,
-                network.peers,
-                replicas,
-                catalog),
+                config, recovery, states, observer, moveJobs, network.peers, replicas, catalog),
             floors,
             members,
             spreader,

@@ -101,7 +101,15 @@ final class AutopilotIT {
         "the autopilot would act", this::status, status -> status.reason().endsWith("n6 has 0%"));
     Thread.sleep(6_000); // Three observations, after each of which it could wrongly act.
     assertThat(bytesByNode()).doesNotContainKey("n6");
+    cli("cluster autopilot balancing off");
     cli("cluster autopilot on");
+    Await.until(
+        "only replacements run",
+        this::status,
+        status -> status.reason().startsWith("balancing is off"));
+    assertThat(status().balancingDisabled()).isTrue();
+    assertThat(bytesByNode()).doesNotContainKey("n6");
+    cli("cluster autopilot balancing on");
     Await.untilTrue("n6 is used again", () -> bytesByNode().containsKey("n6"));
   }
 

@@ -6,14 +6,13 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.time.TimeSpan;
+import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Move;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.PlacedGroup;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,26 +23,40 @@ import java.util.stream.Stream;
  * ever replaces one replica by another, so a group keeps its number of voters, and it never gives
  * up a lost quorum.
  *
- * @param replaceAfterMs how long a node must be silent before its replicas are replaced
+ * @param replaceAfterMs how long a replica must have been down before it is replaced
  * @param balanceAfterMs how long the cluster must be stable before other replicas or shards move
  */
 public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity capacity) {
   /** How many waiting times a tenant is left alone after a move that was not planned here. */
   private static final int HOLD_WAITS = 12;
 
-  /** A move to a silent node would wait forever, so it is cancelled after at most this time. */
+  /**
+   * A move to a silent or failed node would wait forever, so it is cancelled after at most this
+   * time.
+   */
   private static final long GIVE_UP_MS = 60_000;
 
   /** Creating and loading a large snapshot show no progress, so this is much longer. */
   private static final long STALLED_MS = 30 * 60_000;
 
-  /** As many as a job runs at once. Later moves are planned later, when the node may be back. */
-  private static final int MOVES_PER_JOB = 3;
+  static final String REPLACEMENT = "node.drain";
+  static final String RESTARTING = "keeps restarting or disconnecting";
 
-  private static final String REPLACEMENT = "node.drain";
+  /** How many nodes and groups a reason names. */
+  private static final int MAX_NAMED = 5;
 
   /** What to do, if anything, and why. */
   public record Verdict(Optional<CatalogChange> change, String reason) {}
+
+  /** The autopilot with the settings that are in effect. */
+  public static Autopilot of(ObservedCluster observed) {
+    return new Autopilot(
+        observed.getAutopilotSettingsOrThrow(SharedSettings.REPLACE_AFTER),
+        observed.getAutopilotSettingsOrThrow(SharedSettings.BALANCE_AFTER),
+        new GroupCapacity(
+            observed.getAutopilotSettingsOrThrow(SharedSettings.GROUP_BYTES),
+            observed.getAutopilotSettingsOrThrow(SharedSettings.GROUP_OPERATIONS)));
+  }
 
   public Verdict next(CatalogView view, ObservedCluster observed) {
     ReplicaLayout layout = new ReplicaLayout(view, observed);
@@ -54,29 +67,50 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     if (cancellation.isPresent()) {
       return cancellation.get();
     }
-    // A node that was replaced is still silent, but must not stop all later repairs.
-    List<Host> silent =
-        layout.hosts.values().stream()
-            .filter(host -> host.observed.hasSilentMs() && !host.groups.isEmpty())
-            .toList();
     if (view.getJobsList().stream().anyMatch(job -> job.getRestartsCount() > 0)) {
       return waiting("a rolling restart is running");
     }
-    if (silent.size() > 1) {
+    // A node that was replaced is still silent, but must not stop all later repairs.
+    List<Host> silent =
+        layout.hosts.values().stream()
+            .filter(host -> host.isSilent() && !host.groups.isEmpty())
+            .toList();
+    long dead = silent.stream().filter(host -> !host.observed.getRestarting()).count();
+    // This may be a partition. One crash loop beside one dead node is not.
+    if (dead > 1 || silent.size() - dead > 1) {
       return waiting(
           "several nodes are silent, among them %s and %s; start them, or replace them yourself",
           silent.get(0).id(), silent.get(1).id());
     }
-    Optional<JobRecord> moving = view.getJobsList().stream().filter(JobRecord::hasMove).findFirst();
-    if (silent.isEmpty() && moving.isPresent()) {
-      return waiting("it waits for job %s, which moves shards", moving.get().getJobId());
-    }
     for (JobRecord job : own) {
-      if (silent.isEmpty() || job.getKind().equals(REPLACEMENT)) {
-        return waiting("job %s is running: %s", job.getJobId(), job.getDescription());
+      if (job.getKind().equals(REPLACEMENT) && isChangingMembers(job, observed)) {
+        return running(job);
       }
     }
-    return silent.isEmpty() ? balance(view, observed, layout) : replace(silent.get(0), layout);
+    Replacement replacement = new Replacement(view, layout, replaceAfterMs);
+    List<String> reasons = new ArrayList<>();
+    for (Host host : layout.hosts.values()) {
+      Optional<Verdict> repair = replacement.next(host);
+      if (repair.flatMap(Verdict::change).isPresent()) {
+        return repair.get();
+      }
+      repair.filter(any -> reasons.size() < MAX_NAMED).map(Verdict::reason).ifPresent(reasons::add);
+    }
+    if (dead == 0 || reasons.isEmpty()) {
+      Verdict balance = balance(view, observed, layout);
+      if (balance.change().isPresent()) {
+        return balance;
+      }
+      reasons.add(balance.reason());
+    }
+    return new Verdict(Optional.empty(), String.join("; ", reasons));
+  }
+
+  /** Whether a job changes members, and is not stuck. A stuck job blocks only its own groups. */
+  static boolean isChangingMembers(JobRecord job, ObservedCluster observed) {
+    return job.getChangingList().stream()
+        .map(groupId -> observed.getGroupsOrDefault(groupId, ObservedGroup.getDefaultInstance()))
+        .anyMatch(group -> group.getStalledMs() < STALLED_MS);
   }
 
   /** Gives up a move that can't end, because its group could never be changed again. */
@@ -94,6 +128,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
                     .filter(
                         host ->
                             group.observed().getStalledMs() >= STALLED_MS
+                                || host.downMs(group) > GIVE_UP_MS
                                 || host.observed.getSilentMs()
                                     > Math.min(GIVE_UP_MS, replaceAfterMs)))
         .findFirst()
@@ -108,67 +143,27 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
                         .formatted(job.getJobId(), target.id())));
   }
 
-  private Verdict replace(Host dead, ReplicaLayout layout) {
-    if (dead.record.getMaintenance()) {
-      return waiting("%s is silent, but in maintenance", dead.id());
-    }
-    List<Move> moves = new ArrayList<>();
-    List<PlacedGroup> repairable =
-        dead.groups.stream()
-            .filter(group -> group.isIdle() && group.hasCaughtUpQuorum())
-            .sorted(Comparator.comparingLong(PlacedGroup::bytes).reversed())
-            .toList();
-    for (PlacedGroup group : repairable) {
-      layout
-          .bestMove(group, dead, ReplicaBalance.LOW_DISK)
-          .ifPresent(
-              move -> {
-                move.to().take(group);
-                moves.add(move);
-              });
-    }
-    if (repairable.isEmpty()) {
-      return waiting(
-          "%s is silent, and its groups are being changed or lack a quorum that has caught up; see quorate cluster health",
-          dead.id());
-    }
-    if (moves.isEmpty()) {
-      return waiting(
-          "%s is silent, and no other node can take its replicas; add a node, or free disk space",
-          dead.id());
-    }
-    String silence =
-        "%s has been silent for %s".formatted(dead.id(), rounded(dead.observed.getSilentMs()));
-    if (dead.observed.getSilentMs() < replaceAfterMs) {
-      return waiting("%s, and is replaced after %s", silence, TimeSpan.text(replaceAfterMs));
-    }
-    // Large groups were placed first. Small ones, and above all meta, are repaired first.
-    Collections.reverse(moves);
-    return job(
-        REPLACEMENT, "node/" + dead.id(), moves.stream().limit(MOVES_PER_JOB).toList(), silence);
-  }
-
   private Verdict balance(CatalogView view, ObservedCluster observed, ReplicaLayout layout) {
+    for (JobRecord job : view.getJobsList()) {
+      if (isChangingMembers(job, observed)) {
+        return running(job);
+      }
+    }
+    if (view.getCluster().getBalancingDisabled()) {
+      return waiting("balancing is off, so it only replaces replicas that fail");
+    }
     for (PlacedGroup group : layout.groups) {
       if (group.observed().getWithoutQuorum()) {
         return waiting("%s has no quorum; see quorate cluster health", group.id());
       }
-      if (!group.isIdle()) {
+      // The observation is older than the end of a change.
+      if (!group.isIdle() && Memberships.isIdle(group.record(), view)) {
         return waiting("the members of %s are changing", group.id());
       }
     }
     ReplicaBalance.Proposal proposal = new ReplicaBalance(layout).next().orElse(null);
     if (proposal == null) {
-      return ShardBalance.next(view, observed, layout, capacity, HOLD_WAITS * balanceAfterMs)
-          .map(
-              verdict ->
-                  observed.getStableMs() >= balanceAfterMs
-                      ? verdict
-                      : waiting(
-                          "%s; shards move when the cluster has been stable for another %s",
-                          verdict.reason(), rounded(balanceAfterMs - observed.getStableMs())))
-          .orElseGet(
-              () -> waiting("no move would spread replicas or shards better%s", obstacles(layout)));
+      return balanceShards(view, observed, layout);
     }
     if (observed.getStableMs() < balanceAfterMs) {
       return waiting(
@@ -176,10 +171,34 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
           proposal.reason(), rounded(balanceAfterMs - observed.getStableMs()));
     }
     return job(
-        "member.replace",
-        "group/" + proposal.move().group().id(),
+        ChangeMembersRequest.newBuilder()
+            .setKind("member.replace")
+            .setTarget("group/" + proposal.move().group().id()),
         List.of(proposal.move()),
         proposal.reason());
+  }
+
+  private Verdict balanceShards(CatalogView view, ObservedCluster observed, ReplicaLayout layout) {
+    Verdict verdict =
+        ShardBalance.next(view, observed, layout, capacity, HOLD_WAITS * balanceAfterMs)
+            .orElse(null);
+    if (verdict == null) {
+      return view.getJobsList().stream()
+          .filter(JobRecord::hasMove)
+          .findFirst()
+          .map(
+              job ->
+                  waiting(
+                      "job %s moves shards, and no other move would help now%s",
+                      job.getJobId(), obstacles(layout)))
+          .orElseGet(
+              () -> waiting("no move would spread replicas or shards better%s", obstacles(layout)));
+    }
+    return observed.getShardsStableMs() >= balanceAfterMs
+        ? verdict
+        : waiting(
+            "%s; shards move when the cluster has been stable for another %s",
+            verdict.reason(), rounded(balanceAfterMs - observed.getShardsStableMs()));
   }
 
   /** Says which nodes and groups were left out, so that an empty node is no riddle. */
@@ -190,7 +209,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     Stream<String> groups =
         layout.groups.stream()
             .filter(group -> !group.isHealthy())
-            .map(group -> group.id() + " has a member that is behind");
+            .map(group -> group.id() + " " + obstacle(group));
     Stream<String> full =
         layout.groups.stream()
             .filter(group -> capacity.isExceededBy(group.observed()))
@@ -198,30 +217,39 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
                 group ->
                     group.id() + " has too much data or load, but none of its shards can move now");
     return Stream.concat(full, Stream.concat(nodes, groups))
-        .limit(5)
+        .limit(MAX_NAMED)
         .map("; "::concat)
         .collect(Collectors.joining());
   }
 
+  private static String obstacle(PlacedGroup group) {
+    if (group.hosts().stream().anyMatch(host -> host.hasDiverged(group))) {
+      return "has a diverged replica, which only an operator may replace";
+    }
+    return group.isIdle() ? "has a member that is behind" : "has a change of members that is stuck";
+  }
+
   private static Optional<String> obstacle(Host host) {
-    if (!host.isUp) {
+    if (host.observed.getRestarting()) {
+      return Optional.of(RESTARTING);
+    } else if (!host.isUp) {
       return Optional.of("does not reply");
     } else if (!host.isAvailable()) {
       return Optional.of(host.record.getMaintenance() ? "is in maintenance" : "was drained");
-    } else if (host.observed.getAvoided()) {
-      return Optional.of("is left out for an hour after a cancelled move");
+    } else if (host.hasFailedLately) {
+      return Optional.of("is left out for an hour after a cancelled move or a failed replica");
     }
     return host.hasFree(ReplicaBalance.ROOMY_DISK, 0)
         ? Optional.empty()
         : Optional.of("has little disk space");
   }
 
-  private static Verdict job(String kind, String target, List<Move> moves, String reason) {
-    ChangeMembersRequest.Builder job =
-        ChangeMembersRequest.newBuilder()
-            .setKind(kind)
-            .setTarget(target)
-            .setAutopilotReason(reason);
+  private static Verdict running(JobRecord job) {
+    return waiting("job %s is running: %s", job.getJobId(), job.getDescription());
+  }
+
+  static Verdict job(ChangeMembersRequest.Builder job, List<Move> moves, String reason) {
+    job.setAutopilotReason(reason);
     moves.forEach(
         move ->
             job.addPlannedFor(move.group().record())
@@ -231,12 +259,12 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         Optional.of(CatalogChange.newBuilder().setChangeMembers(job).build()), reason);
   }
 
-  private static String rounded(long ms) {
+  static String rounded(long ms) {
     return ms < 120_000 ? ms / 1_000 + "s" : ms / 60_000 + "m";
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
-  private static Verdict waiting(String format, Object... values) {
+  static Verdict waiting(String format, Object... values) {
     return new Verdict(Optional.empty(), format.formatted(values));
   }
 }

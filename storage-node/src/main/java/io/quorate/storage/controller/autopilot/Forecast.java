@@ -15,7 +15,10 @@ import io.quorate.proto.catalog.Memberships;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The moves that the autopilot would make if its waits were over, and each move succeeded. */
+/**
+ * The moves that the autopilot would make if it balanced, its waits were over, and each move
+ * succeeded.
+ */
 public final class Forecast {
   private final CatalogView.Builder view;
   private final ObservedCluster.Builder observed;
@@ -23,11 +26,12 @@ public final class Forecast {
 
   private Forecast(CatalogView view, ObservedCluster observed) {
     this.view = view.toBuilder();
+    this.view.getClusterBuilder().clearBalancingDisabled();
     this.observed = observed.toBuilder();
   }
 
-  public static AutopilotPlan of(
-      CatalogView view, ObservedCluster observed, GroupCapacity capacity, int maxSteps) {
+  public static AutopilotPlan of(CatalogView view, ObservedCluster observed, int maxSteps) {
+    GroupCapacity capacity = Autopilot.of(observed).capacity();
     Forecast forecast = new Forecast(view, observed);
     for (int step = 0; step < maxSteps; step++) {
       Autopilot.Verdict verdict =
@@ -41,6 +45,9 @@ public final class Forecast {
       for (int i = 0; i < job.getStepsCount(); i++) {
         forecast.apply(job.getPlannedFor(i), job.getSteps(i), verdict.reason());
       }
+      forecast.view.getNodesBuilderList().stream()
+          .filter(node -> node.getNodeId().equals(job.getFailedNode()))
+          .forEach(node -> node.setAvoidedAtMs(observed.getAtMs()));
     }
     return new AutopilotPlan(forecast.moves, "further moves may follow");
   }

@@ -3,143 +3,220 @@ package io.quorate.storage.controller.autopilot;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.NodeOutages;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.ObservedNode;
-import io.quorate.proto.catalog.Memberships;
+import io.quorate.internal.v1.SaveAutopilotRequest;
+import io.quorate.proto.catalog.FormatLevel;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Adds to an observation what only a series of them shows: silence, stability and load. All times
- * start again with a new leader, and after a pause of this process. Not thread-safe.
+ * Adds to an observation what only a series of them shows: outages, stability and load. A new
+ * leader continues with the outages that the catalog has, and measures stability and load again. A
+ * pause of this process counts as no time. Not thread-safe.
  */
 public final class ObservationHistory {
   private static final long MAX_GAP_MS = 30_000;
-  private static final long AVOIDED_MS = 3_600_000;
-  private static final long HELD_MS = 7 * 86_400_000L;
   private static final double LOAD_WINDOW_MS = 60_000;
 
-  private final Map<String, Long> silentSinceMs = new HashMap<>();
-  private final Map<String, Long> cancelledAtMs = new HashMap<>();
+  /** Keeps a transaction small. The other nodes follow after the next observation. */
+  private static final int NODES_PER_SAVE = 100;
+
+  private Map<String, NodeOutages> outages = Map.of();
+
+  /** By node that is heard, when its process started; 0 if that is not known. */
+  private Map<String, Long> starts = Map.of();
+
+  /** By group. Rounding it in each round would lose a small load. */
+  private Map<String, Double> entriesPerSecond = Map.of();
+
+  private List<Long> moveJobs = List.of();
   private ObservedCluster last = ObservedCluster.getDefaultInstance();
-  private Map<String, Long> lastStarts = Map.of();
-  private final Map<Integer, Long> heldSinceMs = new HashMap<>();
   private long lastAtMs;
   private long stableSinceMs;
+  private long shardsStableSinceMs;
 
   /**
-   * Starts the time of stability again while an operator changes members, or has cancelled a
-   * change.
+   * Restarts the time of stability while an operator changes members, or a change is being
+   * cancelled. A move of shards only delays the next such move, when it begins and when it ends.
    */
   public void noteJobs(CatalogView view, long nowMs) {
-    noteMoves(view, nowMs);
-    view.getJobsList().stream()
-        .filter(job -> job.getCancelledAtMs() > 0 && !job.getAutopilotReason().isEmpty())
-        .flatMap(job -> job.getChangingList().stream())
-        .flatMap(id -> Memberships.group(view, id).stream())
-        .flatMap(
-            group ->
-                group.getReplicasList().stream()
-                    .filter(id -> !Memberships.all(group.getChange().getBefore()).contains(id)))
-        .forEach(target -> cancelledAtMs.put(target, nowMs));
-    cancelledAtMs.values().removeIf(atMs -> nowMs - atMs >= AVOIDED_MS);
     if (view.getJobsList().stream()
-        .anyMatch(
-            job ->
-                job.getChangingCount() > 0
-                    && (job.getAutopilotReason().isEmpty() || job.getCancelledAtMs() > 0))) {
+        .filter(job -> job.getAutopilotReason().isEmpty() || job.getCancelledAtMs() > 0)
+        .anyMatch(job -> Autopilot.isChangingMembers(job, last))) {
       stableSinceMs = nowMs;
     }
-  }
-
-  /** Any move of shards starts the time of stability again, which limits their rate. */
-  private void noteMoves(CatalogView view, long nowMs) {
-    for (JobRecord job : view.getJobsList()) {
-      if (job.hasMove()) {
-        stableSinceMs = nowMs;
-        if (job.getAutopilotReason().isEmpty() || !job.getResult().isEmpty()) {
-          heldSinceMs.put(job.getMove().getCurrent().getTenantId(), nowMs);
-        }
-      }
+    List<Long> moving =
+        view.getJobsList().stream().filter(JobRecord::hasMove).map(JobRecord::getJobId).toList();
+    if (!moving.equals(moveJobs)) {
+      moveJobs = moving;
+      shardsStableSinceMs = nowMs;
     }
   }
 
   /** Completes the next observation. The time is monotonic. */
   public ObservedCluster add(CatalogView view, ObservedCluster seen, long nowMs) {
-    if (nowMs - lastAtMs > MAX_GAP_MS) {
-      silentSinceMs.clear();
-      lastStarts = Map.of();
+    boolean continues = !outages.isEmpty() && nowMs - lastAtMs <= MAX_GAP_MS;
+    long elapsedMs = continues ? nowMs - lastAtMs : 0;
+    ObservedCluster.Builder next = seen.toBuilder();
+    boolean haveNodesChanged = addNodes(view, seen, elapsedMs, next);
+    if (haveNodesChanged || !continues) {
+      stableSinceMs = nowMs;
     }
+    addGroups(view, seen, elapsedMs, next);
+    lastAtMs = nowMs;
+    last =
+        next.setStableMs(nowMs - stableSinceMs)
+            .setShardsStableMs(nowMs - Math.max(stableSinceMs, shardsStableSinceMs))
+            .build();
+    return last;
+  }
+
+  /** What the catalog lacks of the last observation, and the next leader would need. */
+  public Optional<SaveAutopilotRequest> unsaved(CatalogView view) {
+    // A leader of an earlier version would leave saved outages behind, without expiring them.
+    if (outages.isEmpty() || !FormatLevel.MOVE_CONTINUITY.isActiveIn(view)) {
+      return Optional.empty();
+    }
+    Outages rules = new Outages(Autopilot.of(last).replaceAfterMs());
+    SaveAutopilotRequest.Builder save =
+        SaveAutopilotRequest.newBuilder().putAllSettings(last.getAutopilotSettingsMap());
+    for (NodeRecord node : view.getNodesList()) {
+      NodeOutages current = outages.getOrDefault(node.getNodeId(), node.getOutages());
+      if (save.getOutagesCount() < NODES_PER_SAVE
+          && rules.needsSaving(node.getOutages(), current)) {
+        save.putOutages(node.getNodeId(), current);
+      }
+    }
+    return save.getOutagesCount() == 0
+            && save.getSettingsMap().equals(view.getCluster().getAutopilotSettingsMap())
+        ? Optional.empty()
+        : Optional.of(save.build());
+  }
+
+  /** Returns whether a node has started or stopped, other than one that keeps doing so. */
+  private boolean addNodes(
+      CatalogView view, ObservedCluster seen, long elapsedMs, ObservedCluster.Builder next) {
+    Outages rules = new Outages(Autopilot.of(seen).replaceAfterMs());
+    Set<String> heard = heard(seen);
+    Map<String, Map<String, Boolean>> serving = serving(view, seen);
+    Map<String, NodeOutages> nextOutages = new HashMap<>();
+    Map<String, Long> nextStarts = new HashMap<>();
+    boolean hasChanged = false;
+    for (NodeRecord record : view.getNodesList()) {
+      String nodeId = record.getNodeId();
+      ObservedNode node = seen.getNodesOrDefault(nodeId, ObservedNode.getDefaultInstance());
+      long lastStartMs = starts.getOrDefault(nodeId, 0L);
+      // A busy node may miss a status request.
+      long startMs = seen.containsNodes(nodeId) ? node.getStartedAtMs() : lastStartMs;
+      Outages.Sample sample =
+          new Outages.Sample(
+              heard.contains(nodeId),
+              lastStartMs != 0 && startMs != lastStartMs,
+              serving.getOrDefault(nodeId, Map.of()),
+              elapsedMs);
+      NodeOutages now = rules.next(outages.getOrDefault(nodeId, record.getOutages()), sample);
+      nextOutages.put(nodeId, now);
+      if (sample.isHeard()) {
+        nextStarts.put(nodeId, startMs);
+      }
+      hasChanged |=
+          !Outages.isRestarting(now)
+              && (sample.hasRestarted() || sample.isHeard() != starts.containsKey(nodeId));
+      next.putNodes(nodeId, withOutages(node, now, sample));
+    }
+    outages = nextOutages;
+    starts = nextStarts;
+    return hasChanged;
+  }
+
+  private static ObservedNode withOutages(
+      ObservedNode node, NodeOutages outages, Outages.Sample sample) {
+    ObservedNode.Builder next = node.toBuilder().setRestarting(Outages.isRestarting(outages));
+    if (outages.hasSilentMs()) {
+      next.setSilentMs(outages.getSilentMs());
+    }
+    sample
+        .serves()
+        .forEach(
+            (groupId, serves) -> {
+              if (!serves) {
+                next.putDownMs(groupId, outages.getReplicasOrThrow(groupId).getDownMs());
+              }
+            });
+    return next.build();
+  }
+
+  /** The nodes that reply to the controller, or to the leader of any group. */
+  private static Set<String> heard(ObservedCluster seen) {
     Set<String> heard = new HashSet<>(seen.getReachableNodesList());
     seen.getRejectedNodesList().forEach(heard::remove);
     seen.getGroupsMap().values().stream()
         .flatMap(group -> group.getMembersList().stream())
         .filter(ObservedMember::getHeard)
         .forEach(member -> heard.add(member.getNodeId()));
-    ObservedCluster.Builder next = seen.toBuilder();
-    Map<String, Long> starts = new HashMap<>();
-    silentSinceMs.keySet().retainAll(Set.copyOf(Memberships.nodeIds(view)));
-    for (NodeRecord record : view.getNodesList()) {
-      String nodeId = record.getNodeId();
-      ObservedNode node = seen.getNodesOrDefault(nodeId, ObservedNode.getDefaultInstance());
-      if (heard.contains(nodeId)) {
-        silentSinceMs.remove(nodeId);
-        next.putNodes(
-            nodeId, node.toBuilder().setAvoided(cancelledAtMs.containsKey(nodeId)).build());
-        // A busy node may miss a status request.
-        starts.put(
-            nodeId,
-            seen.containsNodes(nodeId)
-                ? node.getStartedAtMs()
-                : lastStarts.getOrDefault(nodeId, 0L));
-      } else {
-        next.putNodes(
-            nodeId,
-            node.toBuilder()
-                .setSilentMs(nowMs - silentSinceMs.computeIfAbsent(nodeId, first -> nowMs))
-                .build());
-      }
-    }
-    if (!starts.equals(lastStarts)) {
-      stableSinceMs = nowMs;
-    }
-    view.getGroupsList()
-        .forEach(
-            group ->
-                next.putGroups(
-                    group.getGroupId(),
-                    withTrends(
-                        group, seen.getGroupsOrThrow(group.getGroupId()), nowMs - lastAtMs)));
-    heldSinceMs.values().removeIf(sinceMs -> nowMs - sinceMs > HELD_MS);
-    heldSinceMs.forEach((tenantId, sinceMs) -> next.putHeldTenants(tenantId, nowMs - sinceMs));
-    lastStarts = starts;
-    lastAtMs = nowMs;
-    last = next.setStableMs(nowMs - stableSinceMs).build();
-    return last;
+    return heard;
   }
 
-  private ObservedGroup withTrends(GroupRecord record, ObservedGroup group, long elapsedMs) {
-    ObservedGroup before = last.getGroupsOrDefault(record.getGroupId(), group);
-    boolean isStalled =
-        record.hasChange()
-            && group.getCopyProgress() == before.getCopyProgress()
-            && elapsedMs >= 0
-            && elapsedMs <= MAX_GAP_MS;
-    long entries =
-        before.getWithoutQuorum()
-            ? 0
-            : Math.max(0, group.getLogLastIndex() - before.getLogLastIndex());
-    double average =
-        (before.getEntriesPerSecond() * LOAD_WINDOW_MS + entries * 1_000)
-            / (LOAD_WINDOW_MS + Math.max(0, elapsedMs));
-    return group.toBuilder()
-        .setEntriesPerSecond((long) average)
-        .setStalledMs(isStalled ? before.getStalledMs() + elapsedMs : 0)
-        .build();
+  /**
+   * By node and group, whether a replica runs and its leader reaches it. If only the controller
+   * can't reach a node, the leader's word counts. A diverged replica is left out and so has no
+   * outage, because its replacement could hide a bug.
+   */
+  private static Map<String, Map<String, Boolean>> serving(CatalogView view, ObservedCluster seen) {
+    Map<String, Map<String, Boolean>> serving = new HashMap<>();
+    for (GroupRecord group : view.getGroupsList()) {
+      String groupId = group.getGroupId();
+      Map<String, ObservedMember> members =
+          seen.getGroupsOrThrow(groupId).getMembersList().stream()
+              .collect(Collectors.toMap(ObservedMember::getNodeId, member -> member));
+      for (String nodeId : group.getReplicasList()) {
+        ObservedMember member = members.getOrDefault(nodeId, ObservedMember.getDefaultInstance());
+        ObservedNode node = seen.getNodesOrDefault(nodeId, ObservedNode.getDefaultInstance());
+        boolean serves =
+            seen.containsNodes(nodeId)
+                ? node.getRunningGroupsList().contains(groupId) && !member.getCutOff()
+                : member.getHeard();
+        if (!node.getDivergedGroupsList().contains(groupId)) {
+          serving.computeIfAbsent(nodeId, any -> new HashMap<>()).put(groupId, serves);
+        }
+      }
+    }
+    return serving;
+  }
+
+  private void addGroups(
+      CatalogView view, ObservedCluster seen, long elapsedMs, ObservedCluster.Builder next) {
+    Map<String, Double> averages = new HashMap<>();
+    for (GroupRecord record : view.getGroupsList()) {
+      String groupId = record.getGroupId();
+      ObservedGroup group = seen.getGroupsOrThrow(groupId);
+      ObservedGroup before = last.getGroupsOrDefault(groupId, group);
+      boolean isStalled = record.hasChange() && group.getCopyProgress() == before.getCopyProgress();
+      long entries =
+          before.getWithoutQuorum() || elapsedMs == 0
+              ? 0
+              : Math.max(0, group.getLogLastIndex() - before.getLogLastIndex());
+      double average =
+          (entriesPerSecond.getOrDefault(groupId, 0.0) * LOAD_WINDOW_MS + entries * 1_000)
+              / (LOAD_WINDOW_MS + elapsedMs);
+      averages.put(groupId, average);
+      next.putGroups(
+          groupId,
+          group.toBuilder()
+              .setEntriesPerSecond(Math.round(average))
+              .setStalledMs(isStalled ? before.getStalledMs() + elapsedMs : 0)
+              .build());
+    }
+    entriesPerSecond = averages;
   }
 }

@@ -67,10 +67,7 @@ record ReplicaBalance(ReplicaLayout layout) {
   }
 
   private Stream<Move> bestMove(PlacedGroup group, Host from) {
-    return layout
-        .bestMove(group, from, ROOMY_DISK)
-        .filter(move -> !move.to().observed.getAvoided())
-        .stream();
+    return layout.bestMove(group, from, ROOMY_DISK).filter(move -> !move.to().isAvoided()).stream();
   }
 
   private Stream<PlacedGroup> movable() {
@@ -95,6 +92,7 @@ record ReplicaBalance(ReplicaLayout layout) {
       List<PlacedGroup> groups =
           from.groups.stream()
               .filter(group -> group.bytes() > 0 && group.isHealthy() && canLeave(group, from))
+              .filter(group -> !group.movesShards())
               .toList();
       for (Host to : hosts) {
         if (from.bytes - to.bytes <= slack
@@ -126,7 +124,7 @@ record ReplicaBalance(ReplicaLayout layout) {
         moves.add(new Move(group, from, to));
       }
     }
-    moves.removeIf(move -> move.crowding() > 0 || to.observed.getAvoided());
+    moves.removeIf(move -> move.crowding() > 0 || to.isAvoided());
     if (moves.isEmpty()) {
       return Optional.empty();
     }

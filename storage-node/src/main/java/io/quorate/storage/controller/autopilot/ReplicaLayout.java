@@ -2,6 +2,7 @@ package io.quorate.storage.controller.autopilot;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
@@ -34,20 +35,25 @@ final class ReplicaLayout {
   /** A new replica has its store, the snapshot that it came from, and soon another. */
   static final int COPIES_ON_DISK = 3;
 
+  /** How long a node gets no replicas for balance, after one has failed there. */
+  private static final long AVOIDED_MS = 3_600_000;
+
   /** A node, and the sums over its replicas. */
   static final class Host {
     final NodeRecord record;
     final ObservedNode observed;
     final boolean isUp;
+    final boolean hasFailedLately;
     final List<PlacedGroup> groups = new ArrayList<>();
     long bytes;
     long load;
     private long freeBytes;
 
-    private Host(NodeRecord record, ObservedNode observed, boolean isUp) {
+    private Host(NodeRecord record, ObservedNode observed, boolean isUp, long nowMs) {
       this.record = record;
       this.observed = observed;
       this.isUp = isUp;
+      this.hasFailedLately = isWithin(AVOIDED_MS, record.getAvoidedAtMs(), nowMs);
       this.freeBytes = observed.getDiskFreeBytes();
     }
 
@@ -56,7 +62,29 @@ final class ReplicaLayout {
     }
 
     boolean isAvailable() {
-      return isUp && !record.getMaintenance() && !isDrained();
+      return isUp && !observed.getRestarting() && !record.getMaintenance() && !isDrained();
+    }
+
+    /** Whether it is the last choice for a repair, and no choice for balancing. */
+    boolean isAvoided() {
+      return hasFailedLately || observed.getDownMsCount() > 0;
+    }
+
+    boolean isSilent() {
+      return observed.hasSilentMs();
+    }
+
+    boolean isDown(PlacedGroup group) {
+      return observed.containsDownMs(group.id());
+    }
+
+    /** The sum of the recent outages of a replica that is down; 0 for one that serves. */
+    long downMs(PlacedGroup group) {
+      return observed.getDownMsOrDefault(group.id(), 0);
+    }
+
+    boolean hasDiverged(PlacedGroup group) {
+      return observed.getDivergedGroupsList().contains(group.id());
     }
 
     /** After a cancelled drain, a node has replicas that no job takes away. */
@@ -90,8 +118,14 @@ final class ReplicaLayout {
    * A group and its nodes.
    *
    * @param isIdle whether no job changes it, and its leader has the members that the catalog has
+   * @param movesShards whether shards are on their way to or from it, so that its size will change
    */
-  record PlacedGroup(GroupRecord record, ObservedGroup observed, List<Host> hosts, boolean isIdle) {
+  record PlacedGroup(
+      GroupRecord record,
+      ObservedGroup observed,
+      List<Host> hosts,
+      boolean isIdle,
+      boolean movesShards) {
     String id() {
       return record.getGroupId();
     }
@@ -113,7 +147,9 @@ final class ReplicaLayout {
     }
 
     boolean isHealthy() {
-      return isIdle && observed.getMembersList().stream().allMatch(ObservedMember::getCaughtUp);
+      return isIdle
+          && observed.getMembersList().stream().allMatch(ObservedMember::getCaughtUp)
+          && hosts.stream().noneMatch(host -> host.observed.getRestarting());
     }
 
     boolean hasCaughtUpQuorum() {
@@ -146,7 +182,11 @@ final class ReplicaLayout {
   /** The replacement of one replica. The new one catches up before the old one leaves. */
   record Move(PlacedGroup group, Host from, Host to) {
     WantedMembers members() {
-      WantedMembers current = Memberships.of(group.record);
+      // During a repair, only the change says whether the replica is a learner.
+      WantedMembers current =
+          group.record.hasChange()
+              ? group.record.getChange().getWanted()
+              : Memberships.of(group.record);
       return WantedMembers.newBuilder()
           .setGroupId(group.id())
           .addAllVoters(replaced(current.getVotersList()))
@@ -176,7 +216,13 @@ final class ReplicaLayout {
           new Host(
               node,
               observed.getNodesOrDefault(node.getNodeId(), ObservedNode.getDefaultInstance()),
-              up.contains(node.getNodeId())));
+              up.contains(node.getNodeId()),
+              observed.getAtMs()));
+    }
+    Set<String> moving = new HashSet<>();
+    for (JobRecord job : view.getJobsList()) {
+      moving.add(job.getMove().getCurrent().getSource());
+      moving.add(job.getMove().getCurrent().getTarget());
     }
     for (GroupRecord record : view.getGroupsList()) {
       ObservedGroup seen =
@@ -194,10 +240,16 @@ final class ReplicaLayout {
               record,
               seen,
               record.getReplicasList().stream().map(hosts::get).filter(Objects::nonNull).toList(),
-              agrees && Memberships.isIdle(record, view));
+              agrees && Memberships.isIdle(record, view),
+              moving.contains(record.getGroupId()));
       groups.add(group);
       group.hosts.forEach(host -> host.add(group));
     }
+  }
+
+  /** Whether a time of the catalog is set and recent. A clock that is set back ends the period. */
+  static boolean isWithin(long periodMs, long atMs, long nowMs) {
+    return atMs != 0 && Math.abs(nowMs - atMs) < periodMs;
   }
 
   /**
@@ -208,7 +260,7 @@ final class ReplicaLayout {
     return hosts.values().stream()
         .filter(host -> host.canTake(group, freeShare))
         .min(
-            Comparator.<Host, Boolean>comparing(host -> host.observed.getAvoided())
+            Comparator.<Host, Boolean>comparing(Host::isAvoided)
                 .thenComparingInt(host -> group.neighbours(host, from))
                 .thenComparingLong(host -> host.bytes)
                 .thenComparingLong(host -> host.load))

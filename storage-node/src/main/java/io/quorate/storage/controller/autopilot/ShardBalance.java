@@ -5,6 +5,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
@@ -50,6 +51,9 @@ final class ShardBalance {
 
   private static final int MAX_DATA_GROUPS = 999;
 
+  /** One less than the catalog allows, so that an operator can still start a move. */
+  private static final int MAX_RUNNING_MOVES = 3;
+
   private final ReplicaLayout layout;
   private final ObservedCluster observed;
   private final TenantDirectory tenants;
@@ -85,7 +89,7 @@ final class ShardBalance {
         new GroupChoice(tenants, view.getGroupsList(), view.getJobsList()).shared();
     this.targets =
         layout.groups.stream()
-            .filter(group -> shared.contains(group.id()) && group.isHealthy())
+            .filter(group -> shared.contains(group.id()) && isSettled(group))
             .sorted(Comparator.comparingDouble(this::weight))
             .toList();
   }
@@ -104,9 +108,14 @@ final class ShardBalance {
       long holdMs) {
     List<PlacedGroup> full =
         layout.groups.stream()
-            .filter(group -> group.isHealthy() && capacity.isExceededBy(group.observed()))
+            .filter(group -> isSettled(group) && capacity.isExceededBy(group.observed()))
             .toList();
-    if (full.isEmpty() || !FormatLevel.MOVES.isActiveIn(view)) {
+    List<JobRecord> moving = view.getJobsList().stream().filter(JobRecord::hasMove).toList();
+    if (full.isEmpty()
+        || !FormatLevel.MOVES.isActiveIn(view)
+        || moving.size() >= MAX_RUNNING_MOVES
+        // The catalog rejects other moves during the removal of a group.
+        || moving.stream().anyMatch(job -> !job.getMove().getRemovedGroup().isEmpty())) {
       return Optional.empty();
     }
     ShardBalance balance = new ShardBalance(view, observed, layout, capacity, holdMs);
@@ -114,6 +123,10 @@ final class ShardBalance {
         .sorted(Comparator.<PlacedGroup>comparingDouble(balance::weight).reversed())
         .flatMap(group -> balance.isolate(group).or(() -> balance.spread(group)).stream())
         .findFirst();
+  }
+
+  private static boolean isSettled(PlacedGroup group) {
+    return group.isHealthy() && !group.movesShards();
   }
 
   private Optional<Autopilot.Verdict> isolate(PlacedGroup source) {
@@ -228,7 +241,9 @@ final class ShardBalance {
     return tenant.getAllowedGroupsCount() == 0
         && !tenant.getSuspended()
         && tenant.getRemoveAtMs() == 0
-        && observed.getHeldTenantsOrDefault(tenant.getTenantId(), holdMs) >= holdMs
+        && !ReplicaLayout.isWithin(holdMs, tenant.getHeldAtMs(), observed.getAtMs())
+        && tenants.view().getJobsList().stream()
+            .noneMatch(job -> job.getMove().getCurrent().getTenantId() == tenant.getTenantId())
         && MoveWorks.blocker(tenants.view().getJobsList(), tenant.getTenantId()).isEmpty();
   }
 
@@ -273,7 +288,7 @@ final class ShardBalance {
   private Optional<Autopilot.Verdict> addGroup(Piece piece, String reason) {
     List<Host> hosts =
         layout.hosts.values().stream()
-            .filter(host -> host.isAvailable() && hasRoom(host, piece))
+            .filter(host -> host.isAvailable() && !host.isAvoided() && hasRoom(host, piece))
             .toList();
     GroupRecord source = piece.source().record();
     int count = source.getReplicasCount() - source.getLearnersCount();
@@ -283,6 +298,7 @@ final class ShardBalance {
             .anyMatch(
                 group ->
                     shards(group) == 0
+                        && !group.movesShards()
                         && !group.id().equals(CatalogKeys.GROUP)
                         && !tenants.reservedGroups().contains(group.id()))) {
       return Optional.empty();

@@ -1,4 +1,7 @@
-/** Replaces dead nodes and spreads replicas without an operator. All of it is pure. */
+/**
+ * Replaces failed replicas, and spreads replicas and shards, without an operator. All of it is
+ * pure.
+ */
 @NullMarked
 package io.quorate.storage.controller.autopilot;
 

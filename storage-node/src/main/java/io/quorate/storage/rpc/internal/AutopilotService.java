@@ -21,10 +21,7 @@ import java.util.function.Supplier;
 
 /** {@code Node/Autopilot}: says what the autopilot does, or would do if it were on. */
 public record AutopilotService(
-    CatalogFeed feed,
-    Groups groups,
-    Autopilot autopilot,
-    Supplier<Optional<ObservedCluster>> observation)
+    CatalogFeed feed, Groups groups, Supplier<Optional<ObservedCluster>> observation)
     implements Service {
   @Override
   public void bind(GrpcServer server) {
@@ -42,10 +39,8 @@ public record AutopilotService(
                     ErrorCode.UNAVAILABLE.error(
                         "the controller has not observed the nodes yet; retry in a few seconds"));
     return AutopilotReply.newBuilder()
-        .setState(autopilot.next(view, observed).reason())
-        .setPlan(
-            ApiJson.encode(
-                Forecast.of(view, observed, autopilot.capacity(), request.getMaxSteps())))
+        .setState(Autopilot.of(observed).next(view, observed).reason())
+        .setPlan(ApiJson.encode(Forecast.of(view, observed, request.getMaxSteps())))
         .build();
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.admin.AutopilotRequests.PlannedMove;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.ObservedGroup;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,21 +31,12 @@ final class AutopilotTest {
 
   @Test
   void aNewNodeGetsItsShareAsForecastOnceTheClusterIsStable() {
-    assertThat(Forecast.of(cluster.view(), cluster.observe(), ModelCluster.CAPACITY, 50).moves())
+    assertThat(Forecast.of(cluster.view(), cluster.observe(), 50).moves())
         .extracting(PlannedMove::to)
         .containsExactly("n4", "n4", "n4");
     assertThat(cluster.settle(4)).isZero();
     assertThat(cluster.settle(60)).isEqualTo(3);
     assertThat(cluster.bytesByNode().values()).containsOnly(3 * ModelCluster.GIB);
-  }
-
-  @Test
-  void aNewLeaderCountsTheSilenceAgain() {
-    cluster.down.add("n1");
-    assertThat(cluster.settle(14)).isZero();
-    cluster.history = new ObservationHistory();
-    assertThat(cluster.settle(14)).isZero();
-    assertThat(cluster.settle(2)).isEqualTo(4);
   }
 
   @Test
@@ -125,11 +118,13 @@ final class AutopilotTest {
   void aStalledMoveIsCancelledAndItsTargetIsLeftOutForAnHour() {
     JobRecord.Builder job = moving();
     cluster.settle(29);
-    assertThat(cluster.decide()).isEmpty();
+    assertThat(cluster.decide().or(cluster::decide)).isEmpty();
     assertThat(cluster.decide().orElseThrow().hasCancelJob()).isTrue();
     cluster.jobs.set(0, job.setCancelledAtMs(1).build());
     assertThat(cluster.decide()).isEmpty();
     cluster.jobs.clear();
+    cluster.nodes.get("n4").setAvoidedAtMs(cluster.nowMs);
+    cluster.elect();
     cluster.groups.get("g1").clearChange().clearReplicas().addAllReplicas(THREE);
     assertThat(cluster.settle(59)).isZero();
     assertThat(cluster.settle(2)).isEqualTo(3);
@@ -143,5 +138,59 @@ final class AutopilotTest {
     assertThat(cluster.decide().orElseThrow().getCancelJob().getJobId()).isEqualTo(7);
     cluster.jobs.set(0, job.setCancelledAtMs(1).build());
     assertThat(cluster.decide()).isEmpty();
+  }
+
+  @Test
+  void aMoveWhoseNewReplicaHasFailedIsCancelled() {
+    moving();
+    cluster.failDisk("n4");
+    cluster.settle(1);
+    assertThat(cluster.decide()).isEmpty();
+    assertThat(cluster.decide().orElseThrow().getCancelJob().getJobId()).isEqualTo(7);
+  }
+
+  @Test
+  void aStuckChangeOfAnOperatorBlocksOnlyItsGroup() {
+    JobRecord job = moving().clearAutopilotReason().build();
+    cluster.jobs.set(0, job);
+    assertThat(cluster.settle(34)).isZero();
+    assertThat(cluster.settle(5)).isEqualTo(2);
+    assertThat(cluster.reason).contains("g1 has a change of members that is stuck");
+  }
+
+  @Test
+  void aWaitingMoveOfShardsDoesNotStopTheReliefOfAFullDisk() {
+    cluster.settle(10);
+    JobRecord.Builder job = JobRecord.newBuilder().setJobId(8).setAutopilotReason("large");
+    job.getMoveBuilder().getCurrentBuilder().setSource("g1").setTarget("g2");
+    cluster.jobs.add(job.build());
+    cluster.disks.put("n1", 9 * ModelCluster.GIB);
+    assertThat(cluster.step()).isOne();
+    assertThat(cluster.reason).isEqualTo("the disk of n1 is nearly full");
+  }
+
+  @Test
+  void withoutBalancingOnlyADeadNodeIsReplaced() {
+    cluster.record.setBalancingDisabled(true);
+    assertWaits("balancing is off");
+    assertThat(Forecast.of(cluster.view(), cluster.observe(), 50).moves()).hasSize(3);
+    cluster.down.add("n1");
+    assertThat(cluster.settle(16)).isEqualTo(4);
+  }
+
+  @Test
+  void aSmallLoadIsMeasured() {
+    ObservationHistory history = new ObservationHistory();
+    ObservedCluster observed = cluster.observe();
+    for (int second = 0; second < 600; second += 2) {
+      ObservedGroup group =
+          observed.getGroupsOrThrow("g1").toBuilder().setLogLastIndex(5L * second).build();
+      observed =
+          history.add(
+              cluster.view(),
+              cluster.observe().toBuilder().putGroups("g1", group).build(),
+              1_000L * second);
+    }
+    assertThat(observed.getGroupsOrThrow("g1").getEntriesPerSecond()).isEqualTo(5);
   }
 }

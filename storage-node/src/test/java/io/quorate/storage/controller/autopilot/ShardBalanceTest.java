@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
@@ -33,6 +34,7 @@ final class ShardBalanceTest {
   private final Random random = new Random(1);
 
   private long nowMs;
+  private long heldAtMs;
 
   private record Tenant(
       int id, long bytes, long operations, double[] parts, List<ShardRangeRecord> routes) {
@@ -97,8 +99,12 @@ final class ShardBalanceTest {
 
   /** Decides every ten minutes for a day, and returns the number of moves of shards. */
   private int day() {
+    return decide(144);
+  }
+
+  private int decide(int times) {
     int moves = 0;
-    for (int i = 0; i < 144; i++) {
+    for (int i = 0; i < times; i++) {
       nowMs += 10 * ModelCluster.MINUTE_MS;
       CatalogView.Builder view = nodes.view().toBuilder();
       view.getClusterBuilder().setFormatLevel(FormatLevel.MOVES.number());
@@ -108,6 +114,7 @@ final class ShardBalanceTest {
                   .addTenantsBuilder()
                   .setTenantId(tenant.id())
                   .setName("" + tenant.id())
+                  .setHeldAtMs(heldAtMs)
                   .setShards(SHARDS));
       ObservedCluster seen = observe();
       CatalogChange change =
@@ -181,6 +188,33 @@ final class ShardBalanceTest {
     Tenant large = add(600, 0, 0);
     day();
     assertThat(large.groups()).containsExactlyInAnyOrder("g1", "g3");
+  }
+
+  @Test
+  void aTenantThatAnOperatorHasMovedRestsForAnHour() {
+    add(600, 0, 0);
+    nowMs = heldAtMs = 1;
+    assertThat(decide(5)).isZero();
+    assertThat(decide(2)).isOne();
+  }
+
+  @Test
+  void aWaitingMoveBlocksOnlyItsOwnGroups() {
+    nodes.addGroup(0, List.of("n4", "n5", "n6"));
+    nodes.addGroup(0, List.of("n4", "n5", "n6"));
+    Tenant waiting = add(600, 0, 0);
+    Tenant other = add(600, 0, 0);
+    other.routes().replaceAll(route -> route.toBuilder().setGroupId("g3").build());
+    JobRecord.Builder job = JobRecord.newBuilder();
+    job.getMoveBuilder()
+        .getCurrentBuilder()
+        .setTenantId(waiting.id())
+        .setSource("g1")
+        .setTarget("g2");
+    nodes.jobs.add(job.build());
+    day();
+    assertThat(waiting.groups()).containsExactly("g1");
+    assertThat(other.groups()).containsExactlyInAnyOrder("g3", "g4");
   }
 
   @RepeatedTest(40)

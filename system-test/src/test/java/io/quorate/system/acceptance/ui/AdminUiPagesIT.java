@@ -571,6 +571,12 @@ final class AdminUiPagesIT {
     screen.button("Turn on…").click();
     screen.button("Turn the autopilot on").click();
     screen.button("Turn off…").waitFor();
+    screen.button("Stop balancing…").click();
+    screen.button("Turn balancing off").click();
+    screen.waitForText("balancing is off, so it only replaces");
+    screen.button("Resume balancing…").click();
+    screen.button("Turn balancing on").click();
+    screen.button("Stop balancing…").waitFor();
 
     String both =
         """
