@@ -87,7 +87,7 @@ public final class ObservationHistory {
     if (outages.isEmpty() || !FormatLevel.MOVE_CONTINUITY.isActiveIn(view)) {
       return Optional.empty();
     }
-    Outages rules = new Outages(Autopilot.of(last).replaceAfterMs());
+    OutageRules rules = new OutageRules(Autopilot.of(last).replaceAfterMs());
     SaveAutopilotRequest.Builder save =
         SaveAutopilotRequest.newBuilder().putAllSettings(last.getAutopilotSettingsMap());
     for (NodeRecord node : view.getNodesList()) {
@@ -106,7 +106,7 @@ public final class ObservationHistory {
   /** Returns whether a node has started or stopped, other than one that keeps doing so. */
   private boolean addNodes(
       CatalogView view, ObservedCluster seen, long elapsedMs, ObservedCluster.Builder next) {
-    Outages rules = new Outages(Autopilot.of(seen).replaceAfterMs());
+    OutageRules rules = new OutageRules(Autopilot.of(seen).replaceAfterMs());
     Set<String> heard = heard(seen);
     Map<String, Map<String, Boolean>> serving = serving(view, seen);
     Map<String, NodeOutages> nextOutages = new HashMap<>();
@@ -118,8 +118,8 @@ public final class ObservationHistory {
       long lastStartMs = starts.getOrDefault(nodeId, 0L);
       // A busy node may miss a status request.
       long startMs = seen.containsNodes(nodeId) ? node.getStartedAtMs() : lastStartMs;
-      Outages.Sample sample =
-          new Outages.Sample(
+      OutageRules.Sample sample =
+          new OutageRules.Sample(
               heard.contains(nodeId),
               lastStartMs != 0 && startMs != lastStartMs,
               serving.getOrDefault(nodeId, Map.of()),
@@ -130,7 +130,7 @@ public final class ObservationHistory {
         nextStarts.put(nodeId, startMs);
       }
       hasChanged |=
-          !Outages.isRestarting(now)
+          !OutageRules.isRestarting(now)
               && (sample.hasRestarted() || sample.isHeard() != starts.containsKey(nodeId));
       next.putNodes(nodeId, withOutages(node, now, sample));
     }
@@ -140,8 +140,8 @@ public final class ObservationHistory {
   }
 
   private static ObservedNode withOutages(
-      ObservedNode node, NodeOutages outages, Outages.Sample sample) {
-    ObservedNode.Builder next = node.toBuilder().setRestarting(Outages.isRestarting(outages));
+      ObservedNode node, NodeOutages outages, OutageRules.Sample sample) {
+    ObservedNode.Builder next = node.toBuilder().setRestarting(OutageRules.isRestarting(outages));
     if (outages.hasSilentMs()) {
       next.setSilentMs(outages.getSilentMs());
     }

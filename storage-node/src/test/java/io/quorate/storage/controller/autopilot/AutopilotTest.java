@@ -121,9 +121,9 @@ final class AutopilotTest {
     assertThat(cluster.decide().or(cluster::decide)).isEmpty();
     assertThat(cluster.decide().orElseThrow().hasCancelJob()).isTrue();
     cluster.jobs.set(0, job.setCancelledAtMs(1).build());
+    cluster.nodes.get("n4").setAvoidedAtMs(cluster.nowMs);
     assertThat(cluster.decide()).isEmpty();
     cluster.jobs.clear();
-    cluster.nodes.get("n4").setAvoidedAtMs(cluster.nowMs);
     cluster.elect();
     cluster.groups.get("g1").clearChange().clearReplicas().addAllReplicas(THREE);
     assertThat(cluster.settle(59)).isZero();

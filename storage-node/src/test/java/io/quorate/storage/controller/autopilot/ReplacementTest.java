@@ -99,6 +99,15 @@ final class ReplacementTest {
   }
 
   @Test
+  void aCrashLoopThatEndsInSilenceIsReportedAsSilence() {
+    cluster.nodes.get("n1").setMaintenance(true);
+    assertThat(crash("n1", 1) + crash("n1", 1) + crash("n1", 1)).isZero();
+    cluster.down.add("n1");
+    cluster.settle(16);
+    assertThat(cluster.reason).isEqualTo("n1 is silent, but is in maintenance");
+  }
+
+  @Test
   void outagesWithSteadyServiceBetweenThemDoNotAddUp() {
     for (int i = 0; i < 10; i++) {
       assertThat(crash("n1", 14) + cluster.settle(6)).isZero();

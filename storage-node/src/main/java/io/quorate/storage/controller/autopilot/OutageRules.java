@@ -1,7 +1,6 @@
 package io.quorate.storage.controller.autopilot;
 
 import io.quorate.internal.v1.NodeOutages;
-import io.quorate.internal.v1.NodeOutages.Replica;
 import java.util.Map;
 
 /**
@@ -10,7 +9,7 @@ import java.util.Map;
  *
  * @param replaceAfterMs the sum of outages at which a replica is replaced
  */
-record Outages(long replaceAfterMs) {
+record OutageRules(long replaceAfterMs) {
   /** A node that returns so often without running steadily in between is in a crash loop. */
   private static final int RESTARTING_RETURNS = 3;
 
@@ -38,8 +37,9 @@ record Outages(long replaceAfterMs) {
     NodeOutages.Builder next = NodeOutages.newBuilder();
     boolean returns = now.isHeard() && (before.hasSilentMs() || now.hasRestarted());
     if (!now.isHeard()) {
-      next.setReturns(before.getReturns())
-          .setSilentMs(before.hasSilentMs() ? before.getSilentMs() + now.elapsedMs() : 0);
+      next.setSilentMs(before.hasSilentMs() ? before.getSilentMs() + now.elapsedMs() : 0);
+      // After this long, it is dead, whatever it did before.
+      next.setReturns(next.getSilentMs() < replaceAfterMs ? before.getReturns() : 0);
     } else if (returns) {
       next.setReturns(before.getReturns() + 1);
     } else if (before.getReturns() > 0 && before.getSteadyMs() + now.elapsedMs() < steadyMs()) {
@@ -51,10 +51,10 @@ record Outages(long replaceAfterMs) {
     now.serves()
         .forEach(
             (groupId, serves) -> {
-              Replica last = before.getReplicasMap().get(groupId);
+              NodeOutages.Replica last = before.getReplicasMap().get(groupId);
               if (last == null) {
                 if (!serves) {
-                  next.putReplicas(groupId, Replica.getDefaultInstance());
+                  next.putReplicas(groupId, NodeOutages.Replica.getDefaultInstance());
                 }
                 return;
               }
@@ -64,7 +64,7 @@ record Outages(long replaceAfterMs) {
               if (servedMs < steadyMs()) {
                 next.putReplicas(
                     groupId,
-                    Replica.newBuilder()
+                    NodeOutages.Replica.newBuilder()
                         .setDownMs(Math.min(downMs, maxDownMs))
                         .setServedMs(servedMs)
                         .build());
@@ -75,7 +75,7 @@ record Outages(long replaceAfterMs) {
 
   /** Whether a new leader would miss much. A node that stays dead causes no writes for ever. */
   boolean needsSaving(NodeOutages saved, NodeOutages current) {
-    return !coarse(saved).equals(coarse(current));
+    return !saved.equals(current) && !coarse(saved).equals(coarse(current));
   }
 
   private NodeOutages coarse(NodeOutages exact) {
@@ -91,7 +91,7 @@ record Outages(long replaceAfterMs) {
               if (parts(replica.getDownMs()) > 0) {
                 coarse.putReplicas(
                     groupId,
-                    Replica.newBuilder()
+                    NodeOutages.Replica.newBuilder()
                         .setDownMs(parts(replica.getDownMs()))
                         .setServedMs(parts(replica.getServedMs()))
                         .build());
