@@ -14,7 +14,6 @@ import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.SaveAutopilotRequest;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.config.SharedSettings;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,8 +44,7 @@ final class ModelCluster {
           SharedSettings.GROUP_OPERATIONS,
           CAPACITY.operationsPerSecond());
 
-  final ClusterRecord.Builder record =
-      ClusterRecord.newBuilder().setFormatLevel(FormatLevel.MOVE_CONTINUITY.number());
+  final ClusterRecord.Builder record = ClusterRecord.newBuilder();
   final Map<String, NodeRecord.Builder> nodes = new LinkedHashMap<>();
   final Map<String, GroupRecord.Builder> groups = new LinkedHashMap<>();
   final Map<String, Long> sizes = new HashMap<>();

@@ -23,7 +23,7 @@ final class ReplacementTest {
     List.of("", "", "", "").forEach(cluster::addNode);
     cluster.addGroup(1, THREE);
     cluster.addGroup(1, THREE);
-    cluster.record.setBalancingDisabled(true);
+    cluster.record.setFormatLevel(FormatLevel.MOVE_CONTINUITY.number()).setBalancingDisabled(true);
   }
 
   private List<String> members(String groupId) {
