@@ -81,6 +81,7 @@ public final class PrefixDeletion {
     Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
     Run run = new Run(exchange, requestKey, range, tenant);
     run.begin()
+        .map(finished -> run.revisionsBefore())
         .andThen(
             ended -> {
               String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
@@ -89,9 +90,9 @@ public final class PrefixDeletion {
                   prefix,
                   result,
                   run.deleted,
-                  new PriorState(receivedMs, ended.succeeded() ? run.revisionsBefore() : Map.of()));
+                  new PriorState(receivedMs, ended.succeeded() ? ended.result() : Map.of()));
             })
-        .onComplete(done -> run.respond(), failure -> run.fail(failure));
+        .onComplete(run::respond, run::fail);
   }
 
   private static void requireConfirmation(byte[] prefix, RawQuery query) {
@@ -196,11 +197,11 @@ public final class PrefixDeletion {
       start();
     }
 
-    void respond() {
+    void respond(Map<String, Long> revisionsBefore) {
       if (exchange.open()) {
         exchange
             .response()
-            .putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore()).text());
+            .putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore).text());
       }
       exchange.json(new JsonObject().put("deleted", deleted));
     }
