@@ -34,6 +34,14 @@ class DeletionLookupTest {
   }
 
   @Test
+  void deletionsOnBothSidesOfAMoveAreUndoneByTheirTime() {
+    Stream<AuditRecord> lines =
+        Stream.of(line("prefix/users/a", "g1:20"), line("prefix/users/b", "g1:5,g2:9"));
+    assertThat(DeletionLookup.before(lines, USERS).map(PriorState::text))
+        .contains("2026-12-31T14:05:00.900Z");
+  }
+
+  @Test
   void aLineOfAnEarlierVersionNamesNoState() {
     assertThat(
             DeletionLookup.before(

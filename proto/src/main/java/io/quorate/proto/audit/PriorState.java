@@ -36,10 +36,13 @@ public record PriorState(long receivedMs, Map<String, Long> revisions) {
         receivedMs, groups.size() == 1 ? Map.of(groups.get(0).groupId(), revision - 1) : Map.of());
   }
 
-  /** A state before both deletions, which may have run at the same time. */
+  /**
+   * A state before both deletions, which may have run at the same time. If a move lies between
+   * them, only its time is known.
+   */
   public PriorState earliest(PriorState other) {
-    Map<String, Long> lowest = new HashMap<>(revisions);
-    lowest.keySet().retainAll(other.revisions.keySet());
+    Map<String, Long> lowest =
+        new HashMap<>(revisions.keySet().equals(other.revisions.keySet()) ? revisions : Map.of());
     lowest.replaceAll(
         (group, revision) -> Math.min(revision, other.revisions.getOrDefault(group, revision)));
     return new PriorState(Math.min(receivedMs, other.receivedMs), lowest);
