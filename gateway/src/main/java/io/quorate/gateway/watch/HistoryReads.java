@@ -66,9 +66,7 @@ final class HistoryReads {
 
     /** This response without the changes that follow a cursor's layout. */
     Response within(WatchCursor cursor, int part) {
-      return result instanceof ReadResult.Changed changed && !cursor.layout().isCurrent()
-          ? new Response(after, cursor.bounded(part, changed))
-          : this;
+      return cursor.layout().isCurrent() ? this : new Response(after, cursor.within(part, result));
     }
 
     /** Whether the response covers the changes that follow a revision. */

@@ -111,8 +111,9 @@ record WatchOpening(
 
   private static Opened checked(WatchCursor cursor, List<HistoryReads.Response> first) {
     for (int part = 0; part < first.size(); part++) {
-      if (!(first.get(part).result() instanceof ReadResult.Changed)) {
-        throw WatchErrors.of(cursor.at().group(part), first.get(part).result());
+      ReadResult result = cursor.within(part, first.get(part).result());
+      if (!(result instanceof ReadResult.Changed)) {
+        throw WatchErrors.of(cursor.at().group(part), result);
       }
     }
     return new Opened(cursor, first);

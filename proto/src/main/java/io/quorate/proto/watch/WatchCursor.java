@@ -47,6 +47,18 @@ public record WatchCursor(ShardLayout layout, Positions at) {
     return -1;
   }
 
+  /**
+   * As {@link #bounded}, for any result. It is no error if only the changes of a later layout are
+   * too old to be read, such as the deletions of the move.
+   */
+  public ReadResult within(int part, ReadResult result) {
+    long last = layout.lastRevision(at.group(part));
+    if (result instanceof ReadResult.Compacted compacted && compacted.after() >= last) {
+      return new ReadResult.Changed(last, List.of());
+    }
+    return result instanceof ReadResult.Changed changed ? bounded(part, changed) : result;
+  }
+
   /** A group's response, without the changes that belong to a later layout. */
   public ReadResult.Changed bounded(int part, ReadResult.Changed changed) {
     long last = layout.lastRevision(at.group(part));

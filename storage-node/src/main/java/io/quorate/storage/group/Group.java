@@ -26,6 +26,7 @@ import io.quorate.storage.memory.MemoryUse;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.watch.ChangePages;
+import io.quorate.storage.watch.HistoryWindows;
 import io.quorate.storage.watch.Watches;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,7 @@ public final class Group implements AutoCloseable {
             machine,
             memory.account(MemoryUse.WATCHES, replica.groupId()),
             readExecutor,
+            reader::windows,
             clock::nowMs,
             clock::nanoTime,
             reads::codeOf);
@@ -391,7 +393,7 @@ public final class Group implements AutoCloseable {
   }
 
   /** Sets the tenants' limits on historical reads. */
-  void limitHistory(ReadExecutor.HistoryWindows windows) {
+  void limitHistory(HistoryWindows windows) {
     reader.limitHistory(windows);
   }
 

@@ -15,6 +15,7 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.watch.ChangePages;
+import io.quorate.storage.watch.HistoryWindows;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,14 +43,12 @@ final class ReadExecutor {
     this.clock = clock;
   }
 
-  /** The tenants' own limits on how far back they read. For any thread. */
-  interface HistoryWindows {
-    /** A tenant's oldest readable revision; may be 0 if that is not above {@code revision}. */
-    long oldestReadable(StateView view, int tenantId, long revision);
-  }
-
   void limitHistory(HistoryWindows newWindows) {
     windows = newWindows;
+  }
+
+  HistoryWindows windows() {
+    return windows;
   }
 
   void admitBy(Admission rules) {
@@ -237,10 +236,12 @@ final class ReadExecutor {
   private ReadResult state(StateView view, ReadOperation.TenantState state) {
     RevisionHistory history = RevisionHistory.of(view, state.tenantId());
     TenantRevision record = history.record();
-    TenantRevision oldest =
-        state.withOldest()
-            ? history.beforeHistory(view.oldestRevision(state)).orElse(TenantRevision.NONE)
-            : TenantRevision.NONE;
+    TenantRevision oldest = TenantRevision.NONE;
+    if (state.withOldest()) {
+      long compact = view.oldestRevision(state);
+      long windowStart = windows.oldestReadable(view, state.tenantId(), compact);
+      oldest = history.beforeHistory(Math.max(compact, windowStart)).orElse(oldest);
+    }
     List<byte[]> oldestKeys = oldest.keys();
     return new ReadResult.TenantState(
         record.isTracked(),

@@ -29,8 +29,14 @@ public final class ChangePages {
    * Reads one page of the changes after a revision, or returns why they cannot be read.
    *
    * @param nowMs the group time, for computing remaining TTLs
+   * @throws RevisionException if a compaction overtakes the search for the tenant's window
    */
-  static ReadResult read(StateView view, ReadOperation.Changes request, long after, long nowMs) {
+  static ReadResult read(
+      StateView view,
+      ReadOperation.Changes request,
+      long after,
+      HistoryWindows windows,
+      long nowMs) {
     ReadResult refused = refusal(view, request);
     if (refused != null) {
       return refused;
@@ -46,6 +52,7 @@ public final class ChangePages {
     }
     int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
     ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
+    ChangePage page;
     try {
       long oldest = view.oldestRevision(request);
       long retained = history.retained(after, oldest);
@@ -58,23 +65,36 @@ public final class ChangePages {
       if (retained == RevisionHistory.COMPACTED) {
         return new ReadResult.Compacted(after, oldest);
       }
-      ChangePage page = view.changes(ranges(request), Math.max(after, retained), budget);
-      List<Change> changes = new ArrayList<>(page.changes().size());
-      for (MvccStore.Change change : page.changes()) {
-        Change shown = change(change, nowMs);
-        if (request.waitMs() == 0 && change.revision() <= history.record().compactRevision()) {
-          shown = withoutPreviousValue(shown);
-        }
-        if (request.filter().wants(shown)) {
-          changes.add(shown);
-        }
-      }
-      return new ReadResult.Changed(page.upTo(), changes);
+      page = view.changes(ranges(request), Math.max(after, retained), budget);
     } catch (RevisionException e) {
       return e.isCompacted()
           ? new ReadResult.Compacted(after, e.position().compactRevision())
           : inFuture(after, e.position());
     }
+    // The window limits the changes, and not the position: that of an idle watch may be older.
+    if (request.waitMs() == 0 && !page.changes().isEmpty()) {
+      long unchangedUpTo = page.changes().get(0).revision() - 1;
+      long windowStart = windows.oldestReadable(view, request.tenantId(), unchangedUpTo);
+      if (unchangedUpTo < windowStart) {
+        return new ReadResult.Compacted(unchangedUpTo, windowStart);
+      }
+    }
+    return changed(page, request, history.record().compactRevision(), nowMs);
+  }
+
+  private static ReadResult changed(
+      ChangePage page, ReadOperation.Changes request, long compactRevision, long nowMs) {
+    List<Change> changes = new ArrayList<>(page.changes().size());
+    for (MvccStore.Change change : page.changes()) {
+      Change shown = change(change, nowMs);
+      if (request.waitMs() == 0 && change.revision() <= compactRevision) {
+        shown = withoutPreviousValue(shown);
+      }
+      if (request.filter().wants(shown)) {
+        changes.add(shown);
+      }
+    }
+    return new ReadResult.Changed(page.upTo(), changes);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.reads.ReadTask;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +49,13 @@ public final class Watches {
   /** The cost of one poll's history read, in gets. */
   private static final int READ_COST = 4;
 
+  /** How often a read starts again because a compaction has overtaken it. */
+  private static final int MAX_RESTARTS = 3;
+
   private final GroupStateMachine machine;
   private final MemoryAccount memory;
   private final Executor executor;
+  private final Supplier<HistoryWindows> windows;
   private final ToLongFunction<Position> nowMs;
   private final LongSupplier nanoTime;
   private final Function<Throwable, ErrorCode> codeOf;
@@ -83,12 +89,14 @@ public final class Watches {
       GroupStateMachine machine,
       MemoryAccount memory,
       Executor executor,
+      Supplier<HistoryWindows> windows,
       ToLongFunction<Position> nowMs,
       LongSupplier nanoTime,
       Function<Throwable, ErrorCode> codeOf) {
     this.machine = machine;
     this.memory = memory;
     this.executor = executor;
+    this.windows = windows;
     this.nowMs = nowMs;
     this.nanoTime = nanoTime;
     this.codeOf = codeOf;
@@ -297,10 +305,12 @@ public final class Watches {
 
     /** Reads pages until there is a reply to send, or the published revision is reached. */
     private void readPages() {
+      int restarts = 0;
       while (!completed) {
         try (StateView view = machine.view()) {
           ReadResult result =
-              ChangePages.read(view, request, scannedUpTo, nowMs.applyAsLong(view.position()));
+              ChangePages.read(
+                  view, request, scannedUpTo, windows.get(), nowMs.applyAsLong(view.position()));
           if (!(result instanceof ReadResult.Changed changed)
               || !changed.changes().isEmpty()
               || request.waitMs() == 0) {
@@ -310,6 +320,10 @@ public final class Watches {
           scannedUpTo = changed.upTo();
           if (changed.upTo() >= view.position().revision()) {
             return;
+          }
+        } catch (RevisionException e) {
+          if (++restarts > MAX_RESTARTS) {
+            throw e;
           }
         }
       }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.Checkpoint;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +100,55 @@ class HousekeepingTest {
     nowMs += 10_000_000;
     assertKeptSince(read(15), 16);
     assertThat(read(16)).isInstanceOf(ReadResult.Found.class);
+  }
+
+  private ReadResult changes(long after, String start, int waitMs) {
+    return fixture
+        .read(
+            false,
+            new ReadOperation.Changes(
+                GroupFixture.TENANT,
+                new int[] {0},
+                GroupFixture.EPOCH,
+                false,
+                after,
+                start.getBytes(StandardCharsets.UTF_8),
+                new byte[0],
+                ChangeFilter.ALL,
+                1 << 20,
+                waitMs))
+        .results()
+        .get(0);
+  }
+
+  /** The revisions 2 to 11 are outside the tenant's window, and 12 to 16 within it. */
+  private void writeAcrossTheWindow() {
+    write(10);
+    tickAfter(10_000);
+    write(5);
+    tenantWindowMs = 10_000;
+    nowMs += 10_000;
+  }
+
+  @Test
+  void aWatchReadsNoFurtherBackThanAGet() {
+    writeAcrossTheWindow();
+    assertThat(changes(10, "k", 0)).isEqualTo(new ReadResult.Compacted(10, 11));
+    assertThat(((ReadResult.Changed) changes(11, "k", 0)).changes()).hasSize(5);
+  }
+
+  @Test
+  void aWatchWhoseKeysHaveNotChangedOutsideTheWindowContinues() {
+    writeAcrossTheWindow();
+    fixture.write(GroupFixture.put(0, "quiet", "v"));
+    assertThat(((ReadResult.Changed) changes(1, "quiet", 0)).changes()).hasSize(1);
+  }
+
+  /** As after an election that has taken longer than the window. */
+  @Test
+  void aConnectedWatcherGetsALateChange() {
+    writeAcrossTheWindow();
+    assertThat(((ReadResult.Changed) changes(10, "k", 1_000)).changes()).hasSize(6);
   }
 
   /** Moves the wall clock and the monotonic one. */

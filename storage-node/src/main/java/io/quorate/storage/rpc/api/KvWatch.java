@@ -84,8 +84,8 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     private final boolean[] polling;
 
     /**
-     * For each group, whether the watch's start was checked. Only a read that does not wait sees
-     * the tenant's compaction.
+     * For each group, whether the watch's position was checked since it was last behind. Only a
+     * read that does not wait sees the tenant's compaction and history window.
      */
     private final boolean[] isChecked;
 
@@ -137,11 +137,12 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     void proceed() {
       for (int part = 0; part < at.count(); part++) {
         boolean isDue = layout.isCurrent() || part == cursor().drainingPart();
-        if (isDue
-            && !hasEnded()
-            && opening == 0
-            && !polling[part]
-            && !grpc.response().writeQueueFull()) {
+        if (!isDue || hasEnded() || opening > 0 || polling[part]) {
+          continue;
+        }
+        if (grpc.response().writeQueueFull()) {
+          isChecked[part] = false;
+        } else {
           int waitMs = isChecked[part] && layout.isCurrent() ? WAIT_MS : 0;
           poll(part, keys.after(at.at(part), shards(part), layout.epoch(), PAGE_BYTES, waitMs));
         }
@@ -169,11 +170,11 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
       }
       Authorizer.requireRead(session.callerNow().get(), keys.start(), keys.end());
       String groupId = at.group(part);
-      ReadResult result = session.leaders().result(groupId, reply);
+      ReadResult result = cursor().within(part, session.leaders().result(groupId, reply));
       if (result instanceof ReadResult.Changed changed && opening > 0) {
         confirm(part, changed);
       } else if (result instanceof ReadResult.Changed changed) {
-        deliver(part, cursor().bounded(part, changed));
+        deliver(part, changed);
       } else if (result instanceof ReadResult.Refused refused
           && refused.code() == ErrorCode.STALE_EPOCH) {
         run = null;
