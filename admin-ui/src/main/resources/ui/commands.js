@@ -173,7 +173,7 @@ export function cancelAction(job) {
     method: 'POST',
     path: `/admin/v1/jobs/${job}:cancel`,
     body: {},
-    effect: 'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place has written stay, and so do shards that have moved.',
+    effect: 'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, and so do shards that have moved.',
     commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
   };
 }

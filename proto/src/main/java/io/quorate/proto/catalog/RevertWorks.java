@@ -1,6 +1,7 @@
 package io.quorate.proto.catalog;
 
 import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertScopeOrBuilder;
 import io.quorate.internal.v1.RevertStep;
@@ -10,6 +11,10 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.key.KeyPrefix;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Queries on revert jobs. Pure. */
 public final class RevertWorks {
@@ -44,16 +49,44 @@ public final class RevertWorks {
             || job.getRevert().getScope().getTenantId() == tenant.getTenantId());
   }
 
+  /** The groups that have the keys now, and write them. */
+  public static List<String> owners(RevertWorkOrBuilder work) {
+    return crossesMoves(work)
+        ? work.getOwnersList()
+        : work.getScope().getTargetMap().keySet().stream().sorted().toList();
+  }
+
+  private static boolean crossesMoves(RevertWorkOrBuilder work) {
+    return work.getOwnersCount() > 0;
+  }
+
   /** Whether a group has yet to finish its writes. */
   public static boolean needs(RevertWork work, String groupId) {
-    return work.getWriting()
-        ? work.getGroupsList().contains(groupId)
-        : work.getScope().containsTarget(groupId);
+    return (work.getWriting() ? work.getGroupsList() : owners(work)).contains(groupId);
+  }
+
+  /**
+   * The oldest revision of a group that a running revert will read; empty if there is none. After a
+   * move, any owner may read any other group, so all keep their history until the job ends.
+   */
+  public static OptionalLong oldestRead(RevertWork work, String groupId) {
+    if (!crossesMoves(work) && !needs(work, groupId)) {
+      return OptionalLong.empty();
+    }
+    Handover handover = work.getHandover();
+    return Stream.of(
+            work.getScope().getTargetMap(),
+            work.getScope().getReplacedMap(),
+            Map.of(handover.getTarget(), handover.getTargetRevision()))
+        .flatMap(position -> Stream.ofNullable(position.get(groupId)))
+        .mapToLong(Long::longValue)
+        .min();
   }
 
   /** Whether a job waits for a step's result. Until it writes, any of its groups can fail it. */
   public static boolean awaits(RevertWorkOrBuilder work, RevertStep step) {
     return step.getWriting() == work.getWriting()
+        && step.getEpoch() == work.getHandover().getEpoch()
         && (work.getGroupsList().contains(step.getGroupId())
             || (!work.getWriting() && !step.getError().isEmpty()));
   }

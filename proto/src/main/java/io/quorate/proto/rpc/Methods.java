@@ -32,6 +32,8 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
+import io.quorate.internal.v1.RevertRead;
+import io.quorate.internal.v1.RevertRows;
 import io.quorate.internal.v1.RoundReply;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
@@ -116,6 +118,7 @@ public final class Methods {
   private static final ServiceName RATES = ServiceName.create("quorate.internal.v1.Rates");
   private static final ServiceName CUTS = ServiceName.create("quorate.internal.v1.Cuts");
   private static final ServiceName MOVES = ServiceName.create("quorate.internal.v1.Moves");
+  private static final ServiceName REVERTS = ServiceName.create("quorate.internal.v1.Reverts");
   private static final ServiceName HEALTH = ServiceName.create("grpc.health.v1.Health");
   private static final ServiceName NODE = ServiceName.create("quorate.internal.v1.Node");
 
@@ -198,6 +201,9 @@ public final class Methods {
 
   public static final Method<MoveCall, MoveReply> MOVES_CALL =
       protobuf(MOVES, "Call", MoveCall.parser(), MoveReply.parser());
+
+  public static final Method<RevertRead, RevertRows> REVERTS_READ =
+      protobuf(REVERTS, "Read", RevertRead.parser(), RevertRows.parser());
 
   public static final Method<TakeCutRequest, Cut> CUTS_TAKE =
       protobuf(CUTS, "Take", TakeCutRequest.parser(), Cut.parser());

@@ -2,27 +2,35 @@ package io.quorate.storage.admin;
 
 import static io.quorate.storage.admin.AdminErrors.conflict;
 
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
-import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.Shards;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.watch.Positions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and
  * any failure ends the job with nothing changed. Then all groups write, and none gives up because
- * of another. Pure.
+ * of another.
+ *
+ * <p>During its first phase, a revert lets one move hand the tenant's shards over, and then starts
+ * that phase again with the new owners. Any further move waits for it. So neither overlapping
+ * reverts nor a series of moves can postpone the other for ever. Pure.
  */
 final class Reverts {
   static final int MAX_PER_TENANT = 8;
@@ -46,7 +54,6 @@ final class Reverts {
           "the keys of a suspended or deleted tenant can't be reverted");
     }
     Backups.requireNoJob(tenant, true, catalog);
-    requireUnmoved(scope, tenant, catalog);
     List<JobRecord> own = running(tenant, catalog);
     for (JobRecord job : own) {
       RevertScope other = job.getRevert().getScope();
@@ -67,38 +74,70 @@ final class Reverts {
       throw ErrorCode.TOO_MANY_REQUESTS.error(
           "too many reverts are running; retry when one has ended");
     }
-    JobRecord.Builder job = Jobs.create(catalog);
-    job.getRevertBuilder().setScope(scope).addAllGroups(groups(scope));
+    RevertWork work = work(scope, tenant, catalog);
+    JobRecord.Builder job = Jobs.create(catalog).setRevert(work);
     audit(job, "begun", catalog);
     return Jobs.save(job, catalog);
   }
 
-  /** Each group reverts from its own history. */
-  private static void requireUnmoved(
+  private static RevertWork work(
       RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
-    int shard =
-        Shards.shardOfRange(RevertWorks.start(scope), RevertWorks.end(scope), tenant.getShards());
-    for (ShardRangeRecord route : catalog.placement().routes(tenant.getTenantId())) {
-      boolean isReverted =
-          shard < 0 || (shard >= route.getFirstShard() && shard <= route.getLastShard());
-      if (isReverted
-          && scope.getTargetOrDefault(route.getGroupId(), 0)
-              < MoveWorks.lastHandover(route).getTargetRevision()) {
+    ShardLayout current = layout(scope, tenant, catalog);
+    boolean mayCrossMoves =
+        FormatLevel.MOVE_CONTINUITY.isActiveIn(
+            CatalogView.newBuilder().setCluster(catalog.cluster()).build());
+    RevertWork.Builder work =
+        RevertWork.newBuilder().setScope(scope).addAllGroups(current.groupIds());
+    if (!current.at(scope.getTargetMap()).isCurrent()) {
+      if (!mayCrossMoves) {
         throw conflict(
-            "the keys moved to group %s at %s, and a revert can't reach back across a move; save the earlier keys with `quorate kv scan --before POSITION -o jsonl`, and write them back with `quorate kv import`"
+            "the keys moved to group %s at %s, and a revert can't reach back across a move until all nodes are upgraded; finish the upgrade"
                 .formatted(
-                    route.getGroupId(),
-                    Instant.ofEpochMilli(MoveWorks.lastHandover(route).getAtMs())));
+                    current.begunBy().getTarget(),
+                    Instant.ofEpochMilli(current.begunBy().getAtMs())));
+      }
+      work.addAllOwners(current.groupIds());
+    }
+    // A move may have been committed since the gateway read the current revisions.
+    ShardLayout requested = current.at(scope.getReplacedMap());
+    if (requested.isCurrent()) {
+      return work.setYields(mayCrossMoves).build();
+    } else if (requested.next().isCurrent()) {
+      return work.setHandover(requested.endedBy()).build();
+    }
+    throw ErrorCode.UNAVAILABLE.error("the keys have moved twice since this request began; retry");
+  }
+
+  private static ShardLayout layout(
+      RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
+    CatalogView.Builder view =
+        CatalogView.newBuilder()
+            .addAllGroups(catalog.groups())
+            .addTenants(tenant)
+            .addAllRoutes(Rerouting.routes(tenant.getTenantId(), catalog));
+    return Objects.requireNonNull(RoutingTable.of(view.build()).find(tenant.getTenantId()))
+        .layout(RevertWorks.start(scope), RevertWorks.end(scope));
+  }
+
+  /** Starts the reverts that have yielded to a handover again, once its routes are written. */
+  static void handedOver(TenantRecord tenant, Handover handover, CatalogTransaction catalog) {
+    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
+      if (RevertWorks.reverts(running, tenant) && running.getRevert().getYields()) {
+        RevertScope scope = running.getRevert().getScope();
+        List<String> owners = layout(scope, tenant, catalog).groupIds();
+        RevertWork.Builder work =
+            RevertWork.newBuilder()
+                .setScope(scope)
+                .setHandover(handover)
+                .addAllOwners(owners)
+                .addAllGroups(owners);
+        var unused = Jobs.save(running.toBuilder().setRevert(work), catalog);
       }
     }
   }
 
   private static RevertScope request(RevertScope scope) {
     return scope.toBuilder().clearReplaced().clearAsOfMs().build();
-  }
-
-  private static List<String> groups(RevertScope scope) {
-    return scope.getTargetMap().keySet().stream().sorted().toList();
   }
 
   private static List<JobRecord> running(TenantRecord tenant, CatalogTransaction catalog) {
@@ -179,7 +218,7 @@ final class Reverts {
           ErrorCode.STORAGE_QUOTA_EXCEEDED.code(),
           excess.formatted(bytes, "bytes", quota.getMaxBytes()));
     } else {
-      work.setWriting(true).addAllGroups(groups(work.getScope()));
+      work.setWriting(true).clearYields().addAllGroups(RevertWorks.owners(work));
       if (plan.getRestored() + plan.getDeleted() > 0) {
         LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
       }

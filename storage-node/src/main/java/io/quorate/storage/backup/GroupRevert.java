@@ -1,30 +1,35 @@
 package io.quorate.storage.backup;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertScope;
-import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
-import io.quorate.storage.apply.RevisionHistory;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
-import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.throttle.BackgroundThrottle;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,56 +37,45 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The writes are the differences between two fixed revisions, and each applies only to a key
  * that has not changed since the later one. So another leader can start over, and every write and
- * deletion of a client is kept. The caller holds the history. Blocks; not thread-safe.
+ * deletion of a client is kept. A shard that has moved since one of these revisions is read from
+ * the group that had it then. The job holds the history in all of them. Blocks; not thread-safe.
  */
 public final class GroupRevert {
   private final Group group;
+  private final long jobId;
   private final RevertScope scope;
-  private final long heldRevision;
-  private final List<ShardRangeRecord> routes;
+  private final TenantRoute tenant;
+  private final ShardLayout current;
+  private final RevertHistory.Remote formerOwners;
   private final WriteBatch batch;
 
   /**
-   * A key that differs; {@code replacedAt} is the revision at which it had the version {@code
-   * replaced}.
-   */
-  private record KeyDifference(
-      Destination shard,
-      byte[] key,
-      RevertEffect effect,
-      @Nullable Version wanted,
-      @Nullable Version replaced,
-      long replacedAt) {
-    long addedBytes() {
-      return bytes(wanted) - bytes(replaced);
-    }
-
-    private long bytes(@Nullable Version version) {
-      return version == null ? 0 : key.length + version.value().length;
-    }
-  }
-
-  /**
-   * @param heldRevision from which on the history is held for this revert
    * @param cancelled true makes the methods throw {@link
    *     java.util.concurrent.CancellationException}
    */
   public GroupRevert(
       Group group,
-      RevertScope scope,
-      long heldRevision,
+      JobRecord job,
       CatalogView catalog,
+      RevertHistory.Remote formerOwners,
       BackgroundThrottle throttle,
       BooleanSupplier cancelled) {
     this.group = group;
-    this.scope = scope;
-    this.heldRevision = heldRevision;
-    this.routes =
-        BackupWriter.routes(
-            TenantRecord.newBuilder().setTenantId(scope.getTenantId()).build(),
-            group.groupId(),
-            catalog);
+    this.jobId = job.getJobId();
+    this.scope = job.getRevert().getScope();
+    TenantRoute found = RoutingTable.of(catalog).find(scope.getTenantId());
+    if (found == null) {
+      throw ErrorCode.NOT_FOUND.error("the tenant was deleted");
+    }
+    this.tenant = found;
+    this.current = found.layout(RevertWorks.start(scope), RevertWorks.end(scope));
+    this.formerOwners = formerOwners;
     this.batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
+  }
+
+  /** Whether each group of the tenant has a share of this revert. */
+  public boolean coversAllGroups() {
+    return current.groups().size() == tenant.groups().size();
   }
 
   /**
@@ -122,30 +116,30 @@ public final class GroupRevert {
   }
 
   private void write(KeyDifference key) {
+    if (key.hasChanged()) {
+      return;
+    }
     if (key.effect() == RevertEffect.DELETE) {
       long[] unchanged = {Objects.requireNonNull(key.replaced()).visibleRevision()};
       batch.delete(key.shard(), key.key(), new Condition.Revisions(unchanged));
     } else if (key.effect() != RevertEffect.SKIP) {
       batch.putUntouched(
-          key.shard(),
-          key.key(),
-          Objects.requireNonNull(key.wanted()).value(),
-          0,
-          key.replacedAt());
+          key.shard(), key.key(), Objects.requireNonNull(key.wanted()).value(), 0, key.since());
     }
   }
 
   private boolean isReverted(StateView view, KeyDifference key) {
-    byte[] storeKey = StoreKeys.of(scope.getTenantId(), key.shard().shard(), key.key());
-    Version current = view.get(storeKey, view.position().revision());
-    if (RevertEffect.of(entry(key.key(), key.wanted()), entry(key.key(), current), false)
+    byte[] storeKey = key.storeKey();
+    Version latest = view.get(storeKey, view.position().revision());
+    if (RevertEffect.of(entry(key.key(), key.wanted()), entry(key.key(), latest), false)
         == RevertEffect.NONE) {
       return true;
     }
     boolean hasChanged =
-        current == null
-            ? view.isSupersededAfter(storeKey, key.replacedAt())
-            : current.modRevision() > key.replacedAt();
+        key.hasChanged()
+            || (latest == null
+                ? view.isSupersededAfter(storeKey, key.since())
+                : latest.modRevision() > key.since());
     if (!hasChanged) {
       throw new IllegalStateException("a key was not reverted, although no client has changed it");
     }
@@ -164,52 +158,98 @@ public final class GroupRevert {
   private void forEachDifference(BiConsumer<StateView, KeyDifference> sink) {
     // A linearizable read ensures that all acknowledged writes are applied here.
     var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
+    ShardLayout earlier = current.at(scope.getTargetMap());
+    ShardLayout requested = current.at(scope.getReplacedMap());
+    Map<Integer, String> earlierOwners = owners(earlier);
+    Map<Integer, String> requestedOwners = owners(requested);
     try (StateView view = group.machine().view()) {
-      long target = retained(view, scope.getTargetOrThrow(group.groupId()));
-      long replacedAt = retained(view, scope.getReplacedOrThrow(group.groupId()));
-      for (Destination shard : shards()) {
-        var range =
-            List.of(
-                new MvccStore.KeyRange(
-                    StoreKeys.of(shard.tenantId(), shard.shard(), RevertWorks.start(scope)),
-                    StoreKeys.endOf(shard.tenantId(), shard.shard(), RevertWorks.end(scope))));
-        StateMerge.join(
-            StateMerge.rowsAt(view, target, range),
-            StateMerge.rowsAt(view, replacedAt, range),
-            (storeKey, wanted, replaced) -> {
-              batch.keyRead();
-              byte[] key = StoreKeys.keyOf(storeKey);
-              RevertEffect effect =
-                  RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
-              if (effect != RevertEffect.NONE) {
-                sink.accept(
-                    view, new KeyDifference(shard, key, effect, wanted, replaced, replacedAt));
-              }
-            });
+      RevertHistory history = RevertHistory.of(group, view, jobId);
+      for (Map.Entry<Integer, String> shard : owners(current).entrySet()) {
+        if (shard.getValue().equals(group.groupId())) {
+          compare(
+              history,
+              state(shard.getKey(), earlierOwners, scope.getTargetMap()),
+              state(shard.getKey(), requestedOwners, scope.getReplacedMap()),
+              requested.endedBy(),
+              key -> sink.accept(view, key));
+        }
       }
     }
   }
 
-  private List<Destination> shards() {
-    return routes.stream()
-        .flatMap(
-            route ->
-                IntStream.rangeClosed(route.getFirstShard(), route.getLastShard())
-                    .mapToObj(
-                        shard -> new Destination(route.getTenantId(), shard, route.getEpoch())))
-        .toList();
+  /**
+   * @param handover the only one since the revert was requested, if any
+   */
+  private void compare(
+      RevertHistory history,
+      RevertRead wanted,
+      RevertRead replaced,
+      Handover handover,
+      Consumer<KeyDifference> sink) {
+    if (isLocal(replaced)) {
+      join(history, wanted, replaced, history.retained(replaced.getRevision()), sink);
+      return;
+    }
+    ChangesBeforeHandover changes =
+        new ChangesBeforeHandover(
+            history.view(), formerOwners, replaced, handover.getSourceRevision(), sink);
+    join(history, wanted, replaced, history.retained(handover.getTargetRevision()), changes::add);
+    changes.flush();
   }
 
-  private long retained(StateView view, long revision) {
-    int tenantId = scope.getTenantId();
-    long retained =
-        RevisionHistory.of(view, tenantId)
-            .retained(revision, Math.max(heldRevision, view.compactRevision(tenantId)));
-    if (retained == RevisionHistory.COMPACTED || retained > view.position().revision()) {
-      throw ErrorCode.REVISION_COMPACTED.error(
-          "revision %s is no longer in the history; restore a backup instead".formatted(revision));
+  private void join(
+      RevertHistory history,
+      RevertRead wantedState,
+      RevertRead replacedState,
+      long since,
+      Consumer<KeyDifference> sink) {
+    Destination shard =
+        new Destination(scope.getTenantId(), wantedState.getShard(), tenant.epoch());
+    StateMerge.join(
+        rows(history, wantedState),
+        rows(history, replacedState),
+        (storeKey, wanted, replaced) -> {
+          batch.keyRead();
+          byte[] key = StoreKeys.keyOf(storeKey);
+          RevertEffect effect =
+              RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
+          if (effect != RevertEffect.NONE) {
+            sink.accept(new KeyDifference(shard, key, effect, wanted, replaced, since, false));
+          }
+        });
+  }
+
+  private StateMerge.SortedRows rows(RevertHistory history, RevertRead state) {
+    return isLocal(state)
+        ? history.rows(state)
+        : new RemoteRows(formerOwners, scope.getTenantId(), state);
+  }
+
+  private boolean isLocal(RevertRead state) {
+    return state.getGroupId().equals(group.groupId());
+  }
+
+  private static Map<Integer, String> owners(ShardLayout layout) {
+    Map<Integer, String> owners = new TreeMap<>();
+    for (TenantRoute.GroupShards part : layout.groups()) {
+      Arrays.stream(part.shards()).forEach(shard -> owners.put(shard, part.groupId()));
     }
-    return retained;
+    return owners;
+  }
+
+  /** The read of a shard's keys at a position. */
+  private RevertRead state(int shard, Map<Integer, String> owners, Map<String, Long> position) {
+    String owner = Objects.requireNonNull(owners.get(shard));
+    return RevertRead.newBuilder()
+        .setJobId(jobId)
+        .setGroupId(owner)
+        .setShard(shard)
+        .setRevision(Objects.requireNonNull(position.get(owner)))
+        .setRange(
+            RevertRead.Range.newBuilder()
+                .setStart(scope.getKeys())
+                .setEnd(ByteString.copyFrom(RevertWorks.end(scope))))
+        .build();
   }
 
   private static @Nullable Entry entry(byte[] key, @Nullable Version version) {

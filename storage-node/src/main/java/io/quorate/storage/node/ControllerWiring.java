@@ -95,11 +95,11 @@ final class ControllerWiring {
         new CutCoordinator(
             feed, CutRounds.of(process.nodeId, participant, peerCalls), System::currentTimeMillis);
     this.cuts = new CutService(coordinator, participant);
-    this.backups = backups(local, coordinator, peerCalls);
-
-    this.moves = new MoveService(replicas, feed);
     // Large pages have their own connections, so that they don't delay cuts.
     PeerCalls moveCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    this.backups = backups(local, coordinator, peerCalls, moveCalls);
+
+    this.moves = new MoveService(replicas, feed);
     this.moveJobs =
         new MoveJobs(
             new MoveCalls(process.nodeId, moves, moveCalls, feed),
@@ -146,7 +146,7 @@ final class ControllerWiring {
   }
 
   private NodeBackups backups(
-      ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls) {
+      ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls, PeerCalls pageCalls) {
     BackupConfig config = process.config.backup();
     CutRecorder recorder =
         new CutRecorder(
@@ -171,6 +171,7 @@ final class ControllerWiring {
             coordinator,
             recorder::recordSoon,
             peerCalls,
+            pageCalls,
             local.throttle.limitedTo(config.bytesPerSecond()),
             local.throttle,
             local.disk,

@@ -6,6 +6,7 @@ import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.backup.RevertService;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.DamageCounts.FileKind;
 import io.quorate.storage.health.Readiness;
@@ -140,6 +141,7 @@ public final class StorageNode {
         new RatesService(feed, replicas, new RateShares(System::nanoTime)),
         controller.cuts,
         controller.moves,
+        new RevertService(replicas),
         status.service,
         new ReplicaService(replicas, local.archives),
         new ScrubService(replicas, local.scrubber),

@@ -32,7 +32,8 @@ public final class MoveCatalog {
         .forEach(
             id ->
                 records.put(
-                    CatalogKeys.group(id), GroupRecord.newBuilder().setGroupId(id).build()));
+                    CatalogKeys.group(id),
+                    GroupRecord.newBuilder().setGroupId(id).addReplicas("n1").build()));
     records.put(
         CatalogKeys.tenant("acme"),
         TenantRecord.newBuilder().setName("acme").setTenantId(TENANT).setShards(4).build());

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.RevertScope;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeySource;
@@ -29,6 +31,20 @@ class RevertsTest {
     tenant.getStorageQuotaBuilder().setMaxKeys(100);
     catalog.put(CatalogKeys.tenant("acme"), tenant.build());
     catalog.put(CatalogKeys.CLUSTER, ClusterRecord.getDefaultInstance());
+    for (int shard = 0; shard < 2; shard++) {
+      String groupId = "g" + (shard + 1);
+      catalog.put(
+          CatalogKeys.group(groupId),
+          GroupRecord.newBuilder().setGroupId(groupId).addReplicas("n1").build());
+      catalog.put(
+          CatalogKeys.route(3, shard),
+          ShardRangeRecord.newBuilder()
+              .setTenantId(3)
+              .setFirstShard(shard)
+              .setLastShard(shard)
+              .setGroupId(groupId)
+              .build());
+    }
   }
 
   private JobRecord change(CatalogChange.Builder change) {

@@ -31,23 +31,32 @@ public final class GroupHarness {
   }
 
   public static Group group(Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {
-    GroupStateMachine machine =
-        GroupStateMachine.open(
-            "g1", directory, new InMemoryStores(), new InMemorySnapshots(), Runnable::run);
-    Group group =
-        new Group(
-            new LocalReplica(new LocalLog(), machine),
-            machine,
-            GroupLimits.DEFAULT,
-            MemoryBudget.ofHeap(),
-            Runnable::run,
-            new GroupClock(1_000, wallClockMs, System::nanoTime),
-            diskFull);
+    Group group = open("g1", directory, diskFull, wallClockMs);
     var unused =
         group
             .propose(new Command.AssignShards(TENANT, 0, 0, EPOCH, true))
             .toCompletableFuture()
             .join();
     return group;
+  }
+
+  /** A group without shards. */
+  public static Group emptyGroup(String groupId, Path directory) {
+    return open(groupId, directory, () -> false, System::currentTimeMillis);
+  }
+
+  private static Group open(
+      String groupId, Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {
+    GroupStateMachine machine =
+        GroupStateMachine.open(
+            groupId, directory, new InMemoryStores(), new InMemorySnapshots(), Runnable::run);
+    return new Group(
+        new LocalReplica(groupId, new LocalLog(), machine),
+        machine,
+        GroupLimits.DEFAULT,
+        MemoryBudget.ofHeap(),
+        Runnable::run,
+        new GroupClock(1_000, wallClockMs, System::nanoTime),
+        diskFull);
   }
 }

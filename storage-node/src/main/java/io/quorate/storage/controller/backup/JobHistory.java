@@ -97,8 +97,8 @@ final class JobHistory {
   }
 
   private static OptionalLong neededRevision(JobRecord job, String groupId) {
-    if (RevertWorks.needs(job.getRevert(), groupId)) {
-      return OptionalLong.of(job.getRevert().getScope().getTargetOrThrow(groupId));
+    if (job.hasRevert()) {
+      return RevertWorks.oldestRead(job.getRevert(), groupId);
     }
     return job.getOverwrite().getGroupsList().contains(groupId)
         ? BackupCopier.savedRevision(job, groupId)

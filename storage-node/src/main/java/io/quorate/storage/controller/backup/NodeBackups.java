@@ -44,6 +44,7 @@ public final class NodeBackups {
    * Opens the configured store.
    *
    * @param recordCutSoon triggers the next periodic cut
+   * @param pageCalls for calls with large responses
    * @param throttle limits backups and the archive
    * @param restores limits restores and reverts, which have no rate setting of their own
    */
@@ -57,6 +58,7 @@ public final class NodeBackups {
       Cuts cuts,
       Runnable recordCutSoon,
       PeerCalls peers,
+      PeerCalls pageCalls,
       BackgroundThrottle throttle,
       BackgroundThrottle restores,
       DiskSpace disk,
@@ -86,6 +88,7 @@ public final class NodeBackups {
             restores,
             (group, tenantId) ->
                 usage.total(group.groupId(), tenantId, group.machine().share(tenantId)),
+            new RevertCalls(nodeId, new RevertService(groups), pageCalls, feed, stopping),
             stopping,
             System::currentTimeMillis);
     var unused =

@@ -7,12 +7,14 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
+import io.quorate.internal.v1.RevertWork;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.apply.HistoryHolds.HeldRevision;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.GroupRevert;
+import io.quorate.storage.backup.RevertHistory;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -54,9 +56,21 @@ final class RevertSteps {
     Usage of(Group group, int tenantId);
   }
 
-  private record Phase(long jobId, String groupId, boolean writing) {
+  /**
+   * @param epoch of the handover that has started the job again; 0 if none has
+   */
+  private record Phase(long jobId, String groupId, boolean writing, long epoch) {
+    static Phase of(JobRecord job, String groupId) {
+      RevertWork work = job.getRevert();
+      return new Phase(job.getJobId(), groupId, work.getWriting(), work.getHandover().getEpoch());
+    }
+
     RevertStep.Builder result() {
-      return RevertStep.newBuilder().setJobId(jobId).setGroupId(groupId).setWriting(writing);
+      return RevertStep.newBuilder()
+          .setJobId(jobId)
+          .setGroupId(groupId)
+          .setWriting(writing)
+          .setEpoch(epoch);
     }
   }
 
@@ -69,6 +83,7 @@ final class RevertSteps {
 
   private final BackgroundThrottle throttle;
   private final TenantUsages usages;
+  private final RevertHistory.Remote formerOwners;
   private final BooleanSupplier stopping;
   private final LongSupplier wallClockMs;
   private final Map<Phase, PhaseRun> runs = new ConcurrentHashMap<>();
@@ -81,10 +96,12 @@ final class RevertSteps {
   RevertSteps(
       BackgroundThrottle throttle,
       TenantUsages usages,
+      RevertHistory.Remote formerOwners,
       BooleanSupplier stopping,
       LongSupplier wallClockMs) {
     this.throttle = throttle;
     this.usages = usages;
+    this.formerOwners = formerOwners;
     this.stopping = stopping;
     this.wallClockMs = wallClockMs;
   }
@@ -98,7 +115,7 @@ final class RevertSteps {
     Map<Phase, JobRecord> wanted = new HashMap<>();
     for (JobRecord job : view.getJobsList()) {
       if (RevertWorks.needs(job.getRevert(), groupId) && group.replica().isLeader()) {
-        wanted.put(new Phase(job.getJobId(), groupId, job.getRevert().getWriting()), job);
+        wanted.put(Phase.of(job, groupId), job);
       }
     }
     runs.keySet().removeIf(phase -> phase.groupId().equals(groupId) && !wanted.containsKey(phase));
@@ -119,7 +136,7 @@ final class RevertSteps {
               && job.getRevert().getGroupsList().contains(groupId)
               && held != null) {
             run.isDue = false;
-            submit(held.tenantId(), () -> attempt(group, job, held, view, phase, run));
+            submit(held.tenantId(), () -> attempt(group, job, view, phase, run));
           }
         });
   }
@@ -132,8 +149,7 @@ final class RevertSteps {
     lastAttempts.put(tenantId, last.whenCompleteAsync((result, error) -> attempt.run(), threads));
   }
 
-  private void attempt(
-      Group group, JobRecord job, HeldRevision held, CatalogView view, Phase phase, PhaseRun run) {
+  private void attempt(Group group, JobRecord job, CatalogView view, Phase phase, PhaseRun run) {
     BooleanSupplier cancelled =
         () ->
             !run.equals(runs.get(phase)) || stopping.getAsBoolean() || !group.replica().isLeader();
@@ -141,19 +157,14 @@ final class RevertSteps {
     try {
       GroupRevert revert =
           new GroupRevert(
-              group,
-              scope,
-              held.revision(),
-              view,
-              throttle.withPriority(() -> run.priority),
-              cancelled);
+              group, job, view, formerOwners, throttle.withPriority(() -> run.priority), cancelled);
       RevertCounts.Builder counts = phase.writing() ? revert.write() : revert.plan();
       if (!phase.writing()) {
-        // A revert has one group, or all of the tenant's, whose exact usages the job then adds up.
+        // A revert has one shard, or all groups, whose exact usages the job then adds up.
         Usage used =
-            scope.getTargetCount() == 1
-                ? usages.of(group, scope.getTenantId())
-                : group.machine().usage(scope.getTenantId());
+            revert.coversAllGroups()
+                ? group.machine().usage(scope.getTenantId())
+                : usages.of(group, scope.getTenantId());
         counts.setUsedKeys(used.keys()).setUsedBytes(used.bytes());
       }
       LOG.info(
@@ -171,6 +182,7 @@ final class RevertSteps {
               ? known
               : ErrorCode.INTERNAL.error(String.valueOf(e.getMessage()), e);
       if (failure.code() == ErrorCode.REVISION_COMPACTED
+          || failure.code() == ErrorCode.NOT_FOUND
           || (!failure.code().retryable() && ageMs(job) > MAX_WRITING_MS)) {
         LOG.warn("revert step failed job={} group={}", phase.jobId(), phase.groupId(), failure);
         run.result = failed(phase, failure);

@@ -4,6 +4,7 @@ import static io.quorate.storage.backup.GroupHarness.EPOCH;
 import static io.quorate.storage.backup.GroupHarness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RevertCounts;
@@ -36,7 +37,11 @@ class RevertStepsTest {
   private final Semaphore reports = new Semaphore(0);
   private final RevertSteps steps =
       new RevertSteps(
-          BackgroundThrottle.unlimited(), (led, tenant) -> Usage.NONE, () -> false, nowMs::get);
+          BackgroundThrottle.unlimited(),
+          (led, tenant) -> Usage.NONE,
+          read -> fail("no shard has moved"),
+          () -> false,
+          nowMs::get);
   private final CatalogView.Builder catalog = CatalogView.newBuilder().setRevision(10);
   private Group group;
 
@@ -46,6 +51,8 @@ class RevertStepsTest {
     group.markTime();
     steps.onProgress(reports::release);
     catalog.getClusterBuilder().setFormatLevel(FormatLevel.UNDO.number());
+    catalog.addGroupsBuilder().setGroupId("g1").addReplicas("n1");
+    catalog.addTenantsBuilder().setTenantId(TENANT).setShards(1);
     catalog.addRoutesBuilder().setTenantId(TENANT).setGroupId("g1").setEpoch(EPOCH);
     catalog
         .addJobsBuilder()
