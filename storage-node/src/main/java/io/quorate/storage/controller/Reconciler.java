@@ -113,6 +113,8 @@ public final class Reconciler {
   private void tick() {
     replicas.retireFailed();
     replicas.rebuildFailed();
+    // Until meta is recovered, this node may follow a catalog that the recovery makes void.
+    boolean trustsRemovals = !directory.isMetaToRecover();
     localCatalog.refresh();
     metaLeader.tick(localCatalog);
     CatalogView view = feed.current().orElse(null);
@@ -121,6 +123,9 @@ public final class Reconciler {
     }
     if (view.getRevision() != learnedRevision) {
       learn(view);
+      if (trustsRemovals) {
+        directory.recordRemovals(view);
+      }
       learnedRevision = view.getRevision();
     }
     // A node that the others reject must not create new logs under its old name.
@@ -137,7 +142,9 @@ public final class Reconciler {
               () -> backups.archiver().remove(group.getGroupId()));
     }
     if (accepted) {
-      deleteRemovedGroups(view);
+      if (trustsRemovals) {
+        deleteRemovedGroups(view);
+      }
       members.reconciled(view);
     }
     spreader.tick(replicas, view);
@@ -249,6 +256,5 @@ public final class Reconciler {
     String clusterId = view.getCluster().getClusterId();
     peers.learn(clusterId, addresses.keySet(), incarnations);
     directory.recordCatalog(clusterId, incarnations, addresses);
-    directory.recordRemovals(view);
   }
 }
