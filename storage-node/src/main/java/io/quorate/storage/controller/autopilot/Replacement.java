@@ -128,9 +128,10 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs) 
       return "%s has not served %s for %s".formatted(host.id(), named(down), rounded(downMs));
     }
     long silentMs = host.observed.getSilentMs();
-    return "%s has been silent for %s%s"
-        .formatted(
-            host.id(), rounded(silentMs), downMs - silentMs < SHOWN_DIFFERENCE_MS ? "" : total);
+    String silence = host.id() + " has been silent for ";
+    return downMs - silentMs < SHOWN_DIFFERENCE_MS
+        ? silence + rounded(Math.max(silentMs, downMs))
+        : silence + rounded(silentMs) + total;
   }
 
   private static String named(List<PlacedGroup> groups) {
