@@ -11,7 +11,7 @@ secret: quorate
 nodes:
   # Storage nodes of the new cluster. Final: those above this number join the cluster with a token.
   initial: 3
-  # At least initial. An upgrade can lower it by one.
+  # At least initial. An upgrade can lower it by one, if the last node has no replicas.
   replicas: 3
   storage: {size: 20Gi, className: ""}
   # Data is in mapped files: leave most memory to the page cache. Kubernetes counts what is in use of it, and evicts pods that use
@@ -51,7 +51,7 @@ gateways:
   nodeSelector: {}
   tolerations: []
 
-# The job that restarts storage nodes in an upgrade. Annotations of its pod can, for example, turn off a service mesh's sidecar.
+# The jobs that check an upgrade and restart storage nodes. Annotations of their pods can, for example, turn off a service mesh's sidecar.
 rollout: {annotations: {}}
 
 # Storage nodes accept connections from this release's pods only. Metrics are read from the namespaces with these labels.

@@ -57,7 +57,7 @@ readinessProbe:
   httpGet: {path: /readyz, port: metrics, scheme: {{ $scheme }}}
   periodSeconds: 2
   timeoutSeconds: 5
-  # Of a node: time to catch up before the next one is restarted.
+  # Of a node: time to get its leaderships back and warm up before the next one is restarted.
   successThreshold: {{ .successes | default 1 }}
 resources: {{- toYaml .part.resources | nindent 2 }}
 {{- end }}

@@ -187,5 +187,8 @@ spec:
     - from:
         - namespaceSelector:
             matchLabels: {{- toYaml .Values.networkPolicy.monitoring | nindent 14 }}
+        - podSelector:
+            matchLabels: {{- include "quorate.labels" . | nindent 14 }}
+              app.kubernetes.io/component: rollout
       ports: [{port: metrics}]
 {{- end }}

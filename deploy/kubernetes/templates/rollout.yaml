@@ -1,4 +1,4 @@
-{{/* Hooks that restart the outdated pods of storage nodes. Their objects, and so their rights, exist only during an upgrade. */}}
+{{/* Hooks that keep pods with replicas, and restart the outdated pods of storage nodes. Their objects, and so their rights, exist only during an upgrade. */}}
 
 {{/* The metadata of a hook's object: root, name, events, weight. */}}
 {{- define "quorate.hook" }}
@@ -9,9 +9,11 @@ metadata:
     helm.sh/hook: {{ .events }}
     helm.sh/hook-weight: {{ .weight | quote }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 {{- end }}
 
-{{/* A job that runs quorate kubernetes-rollout with a role of its own: root, name, events, rules, args. */}}
+{{/* A job that runs quorate kubernetes-rollout with a role of its own: root, name, events, rules, args. Optional: retries, and
+ca for a job that mounts the cluster's authority. */}}
 {{- define "quorate.rollout" }}
 {{- $values := .root.Values }}
 ---
@@ -34,7 +36,7 @@ apiVersion: batch/v1
 kind: Job
 {{- include "quorate.hook" (set . "weight" 4) }}
 spec:
-  backoffLimit: 2
+  backoffLimit: {{ hasKey . "retries" | ternary .retries 2 }}
   template:
     metadata:
       labels: {{- include "quorate.labels" .root | nindent 8 }}
@@ -57,6 +59,11 @@ spec:
           {{- include "quorate.image" .root | indent 10 }}
           args: {{ toJson (prepend .args "kubernetes-rollout") }}
           resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 256Mi}}
+      {{- if .ca }}
+          volumeMounts: [{name: ca, mountPath: /etc/quorate-keys, readOnly: true}]
+      volumes:
+        - {name: ca, secret: {secretName: {{ $values.secret }}, optional: true, items: [{key: ca.pem, path: ca.pem}]}}
+      {{- end }}
 {{- end }}
 
 {{- $node := include "quorate.node" . }}
@@ -76,11 +83,30 @@ spec:
     (merge (dict "verbs" (list "get") "resources" (list "pods")) $pods)
     (merge (dict "verbs" (list "create") "resources" (list "pods/eviction")) $pods))) }}
 
-{{- /* Server-side apply can't replace the strategy RollingUpdate: it keeps the defaults below it, which OnDelete forbids. */}}
 {{- $installed := dict }}
 {{- if .Release.IsUpgrade }}
 {{- $installed = lookup "apps/v1" "StatefulSet" .Release.Namespace $node }}
 {{- end }}
+
+{{- /*
+A rollback renders nothing: it runs the hooks that are stored with its target. So every revision has this hook, with its own number of
+pods. An upgrade skips it only if it is known to remove no pod, which "helm template" can't know.
+*/}}
+{{- $events := "pre-upgrade,pre-rollback" }}
+{{- if and $installed (le (int $installed.spec.replicas) (int .Values.nodes.replicas)) }}
+{{- $events = "pre-rollback" }}
+{{- end }}
+{{- $tls := not .Values.nodes.config.plaintext }}
+{{- $url := printf "%s://POD.%s.%s.svc:7201/placement" (ternary "https" "http" $tls) $node .Release.Namespace }}
+{{- $args := list (printf "--check-size=%d" (int .Values.nodes.replicas)) (printf "--placement-url=%s" $url) }}
+{{- if $tls }}
+{{- $args = append $args "--node-ca=/etc/quorate-keys/ca.pem" }}
+{{- end }}
+{{- include "quorate.rollout" (dict "root" . "name" (printf "%s-check" .Release.Name) "events" $events "retries" 0 "ca" $tls
+  "args" (append $args $node)
+  "rules" (list (merge (dict "verbs" (list "get")) $set))) }}
+
+{{- /* Server-side apply can't replace the strategy RollingUpdate: it keeps the defaults below it, which OnDelete forbids. */}}
 {{- if and $installed (ne $installed.spec.updateStrategy.type "OnDelete") }}
 {{- include "quorate.rollout" (dict "root" . "name" (printf "%s-take-over" .Release.Name) "events" "pre-upgrade"
   "args" (list "--take-over" $node)

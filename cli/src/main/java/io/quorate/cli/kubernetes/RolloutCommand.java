@@ -4,16 +4,21 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.kubernetes.RolloutState.Pod;
+import io.quorate.proto.tls.CaFile;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,6 +47,32 @@ public final class RolloutCommand extends ShellCommand implements Callable<Integ
       names = "--take-over",
       description = "Only stop the StatefulSet controller from restarting pods.")
   boolean takesOver;
+
+  @ArgGroup(exclusive = false)
+  @Nullable Shrinking shrinking;
+
+  /** The options of the check before an upgrade or a rollback. */
+  static final class Shrinking {
+    @Option(
+        names = "--check-size",
+        required = true,
+        paramLabel = "PODS",
+        description = "Only check that the pods beyond this number have no replicas.")
+    int size;
+
+    @Option(
+        names = "--placement-url",
+        required = true,
+        paramLabel = "URL",
+        description = "The URL of /placement on a pod's metrics port, with POD for its name.")
+    String url;
+
+    @Option(
+        names = "--node-ca",
+        paramLabel = "FILE",
+        description = "The authority of the nodes' certificates.")
+    @Nullable Path ca;
+  }
 
   @Option(
       names = "--job",
@@ -72,6 +103,10 @@ public final class RolloutCommand extends ShellCommand implements Callable<Integ
       set.disableRollingUpdates();
       return ExitCode.OK;
     }
+    if (shrinking != null) {
+      checkRemoval(set.podNames(), shrinking);
+      return ExitCode.OK;
+    }
     deadlineNanos = System.nanoTime() + STEP_TIMEOUT.toNanos();
     while (!step(set)) {
       if (System.nanoTime() - deadlineNanos > 0) {
@@ -86,6 +121,24 @@ public final class RolloutCommand extends ShellCommand implements Callable<Integ
       Thread.sleep(POLL_INTERVAL.toMillis());
     }
     return ExitCode.OK;
+  }
+
+  private void checkRemoval(List<String> pods, Shrinking to) throws InterruptedException {
+    if (pods.size() <= to.size) {
+      report("no pod is removed");
+      return;
+    }
+    HttpClient.Builder http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(RemovalCheck.TIMEOUT);
+    if (to.ca != null) {
+      http.sslContext(CaFile.sslContext(to.ca));
+    }
+    List<String> removed = pods.subList(to.size, pods.size());
+    new RemovalCheck(http.build(), pod -> URI.create(to.url.replace("POD", pod)))
+        .require(pods.subList(0, to.size), removed);
+    report("the pods to be removed have no replicas: " + removed);
   }
 
   /** Evicts at most one pod, and returns whether the rollout is complete. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The StatefulSet of the storage nodes, read and changed through the Kubernetes API. */
 record StatefulSet(KubernetesApi api, String namespace, String name) {
@@ -31,6 +32,12 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
       pods.add(pod(ordinal, set.at("/status/updateRevision").asText()));
     }
     return Optional.of(new RolloutState(pods));
+  }
+
+  /** The names of the pods that it is meant to have; none if it does not exist yet. */
+  List<String> podNames() throws IOException, InterruptedException {
+    int replicas = api.get(path()).map(set -> set.at("/spec/replicas").asInt()).orElse(0);
+    return IntStream.range(0, replicas).mapToObj(ordinal -> name + "-" + ordinal).toList();
   }
 
   /** When a job of the same namespace was created, by the clock that also dates the pods. */

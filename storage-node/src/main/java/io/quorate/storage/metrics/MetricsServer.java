@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * {@code /livez}, {@code /readyz} and {@code /metrics}, on a port of their own that users never
- * reach. Scraping runs on a worker thread: it can take a while with many groups.
+ * {@code /livez}, {@code /readyz}, {@code /placement} and {@code /metrics}, on a port of their own
+ * that users never reach. Scraping runs on a worker thread: it can take a while with many groups.
  */
 public final class MetricsServer {
   private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
@@ -30,6 +30,7 @@ public final class MetricsServer {
   private final Vertx vertx;
   private final PrometheusMeterRegistry registry;
   private final Supplier<Readiness> readiness;
+  private final Supplier<Optional<String>> placement;
   private final Optional<LiveCredentials> tls;
   private final HttpServerOptions options;
   private final HttpServer server;
@@ -37,6 +38,7 @@ public final class MetricsServer {
   /**
    * Creates the server without binding its port.
    *
+   * @param placement supplies the nodes' replicas as text; empty until the catalog is known
    * @param tls for a port that other machines can reach
    */
   public MetricsServer(
@@ -44,10 +46,12 @@ public final class MetricsServer {
       HostPort address,
       PrometheusMeterRegistry registry,
       Supplier<Readiness> readiness,
+      Supplier<Optional<String>> placement,
       Optional<LiveCredentials> tls) {
     this.vertx = vertx;
     this.registry = registry;
     this.readiness = readiness;
+    this.placement = placement;
     this.tls = tls;
     this.options =
         new HttpServerOptions()
@@ -80,6 +84,7 @@ public final class MetricsServer {
     switch (request.path()) {
       case "/livez" -> response.end("ok\n");
       case "/readyz" -> ready(request, response);
+      case "/placement" -> placement(response);
       case "/metrics" -> scrape(response);
       default -> response.setStatusCode(404).end("not found\n");
     }
@@ -96,6 +101,11 @@ public final class MetricsServer {
     }
     text.append(now.isReady() ? "ok\n" : "not ready\n");
     response.setStatusCode(now.isReady() ? 200 : 503).end(text.toString());
+  }
+
+  private void placement(HttpServerResponse response) {
+    Optional<String> text = placement.get();
+    response.setStatusCode(text.isPresent() ? 200 : 503).end(text.orElse("no catalog yet\n"));
   }
 
   private void scrape(HttpServerResponse response) {

@@ -13,6 +13,7 @@ import io.quorate.storage.metrics.NodeMetrics;
 import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.status.NodeReadiness;
+import io.quorate.storage.status.PlacementText;
 import io.quorate.storage.status.StatusService;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,7 @@ final class StatusWiring {
             config.node().metricsListen(),
             process.registry,
             readiness::current,
+            () -> process.feed.current().map(PlacementText::of),
             config.metricsTls() ? process.tls : Optional.empty());
     this.metrics =
         new NodeMetrics(

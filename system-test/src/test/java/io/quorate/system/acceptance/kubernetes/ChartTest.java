@@ -92,6 +92,23 @@ final class ChartTest {
   }
 
   @Test
+  void aJobChecksThePodsThatAnUpgradeOrARollbackRemoves(@TempDir Path copy) throws IOException {
+    Chart chart = Chart.renderWithHooks(copy);
+    JsonNode job = tree(chart, "Job", "quorate-check");
+    assertThat(job.at("/metadata/annotations/hook").asText()).isEqualTo("pre-upgrade,pre-rollback");
+    assertThat(job.at("/spec/template/spec/containers/0/args"))
+        .map(JsonNode::asText)
+        .contains(
+            "--check-size=3",
+            "--placement-url=https://POD.quorate-node.default.svc:7201/placement");
+    assertThat(job.at("/spec/template/spec/volumes/0/secret").findValuesAsText("key"))
+        .containsExactly("ca.pem");
+    assertThat(tree(chart, "NetworkPolicy", "quorate-node").at("/spec/ingress/1/from"))
+        .map(peer -> peer.at("/podSelector/matchLabels"))
+        .contains(job.at("/spec/template/metadata/labels"));
+  }
+
+  @Test
   void theHooksAreValid(@TempDir Path copy) throws Exception {
     for (Map<String, Object> object : Chart.renderWithHooks(copy).objects()) {
       judge(object);

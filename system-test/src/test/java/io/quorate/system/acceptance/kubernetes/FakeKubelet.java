@@ -1,9 +1,12 @@
 package io.quorate.system.acceptance.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +23,8 @@ import java.util.concurrent.Executors;
 /**
  * Plays the kubelet for the pods of one namespace. The pod of a storage node becomes ready two
  * seconds after its creation, if a majority of three pods exists. The pod of a job runs its command
- * in this JVM, with the token of its service account. Thread-safe.
+ * in this JVM, with the token of its service account. One server on loopback stands for the metrics
+ * ports of all nodes. Thread-safe.
  */
 final class FakeKubelet {
   private static final long START_NANOS = 2_000_000_000L;
@@ -31,6 +35,7 @@ final class FakeKubelet {
 
   private final ControlPlane plane;
   private final String namespace;
+  private final HttpServer metricsPort;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Map<String, Long> createdNanos = new HashMap<>();
   private final Set<String> startedJobs = new HashSet<>();
@@ -42,7 +47,23 @@ final class FakeKubelet {
   /** The number of ready pods at each poll. None is missed, since only this class readies pods. */
   final List<Long> readyCounts = new CopyOnWriteArrayList<>();
 
-  FakeKubelet(ControlPlane plane, String namespace) {
+  /** What the nodes serve at {@code /placement}. */
+  volatile String placement = "revision 1\n";
+
+  /** What the last job that ended has written to its standard error. */
+  volatile String jobLog = "";
+
+  FakeKubelet(ControlPlane plane, String namespace) throws IOException {
+    metricsPort = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    metricsPort.createContext(
+        "/placement",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(placement.getBytes(StandardCharsets.UTF_8));
+          }
+        });
+    metricsPort.start();
     this.plane = plane;
     this.namespace = namespace;
     var unused = threads.submit(this::pollUntilStopped);
@@ -54,6 +75,7 @@ final class FakeKubelet {
 
   void stop() {
     threads.shutdownNow();
+    metricsPort.stop(0);
   }
 
   private Void pollUntilStopped() throws InterruptedException {
@@ -99,7 +121,14 @@ final class FakeKubelet {
     Files.writeString(files.resolve("namespace"), namespace);
     Files.copy(plane.certificate(), files.resolve("ca.crt"));
     List<String> arguments = new ArrayList<>();
-    pod.at("/spec/containers/0/args").forEach(argument -> arguments.add(argument.asText()));
+    String nodesUrl = "http://127.0.0.1:" + metricsPort.getAddress().getPort();
+    for (JsonNode argument : pod.at("/spec/containers/0/args")) {
+      arguments.add(
+          argument
+              .asText()
+              .replace("https://POD.quorate-node." + namespace + ".svc:7201", nodesUrl)
+              .replace("/etc/quorate-keys/ca.pem", plane.certificate().toString()));
+    }
     arguments.add("--service-account=" + files);
     Command.Ended ended =
         Cli.runInProcess(
@@ -111,6 +140,7 @@ final class FakeKubelet {
             new byte[0],
             arguments);
     System.out.println(name(pod) + " exited with " + ended.exitCode() + "\n" + ended.err());
+    jobLog = ended.err();
     setStatus(pod, ended.exitCode() == 0 ? "Succeeded" : "Failed", false);
     return null;
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Helm upgrades the chart against Kubernetes' own controllers. The state of the three pods is
  * written as their image tags, with an exclamation mark for a pod that is not ready.
  */
-@LongTest(seconds = 150)
+@LongTest(seconds = 200)
 @EnabledIfSystemProperty(named = ControlPlane.PROGRAMS, matches = ".+")
 final class HelmUpgradeIT {
   private static final String RELEASED_COMMIT = "73c84f75";
@@ -139,6 +139,27 @@ final class HelmUpgradeIT {
         .contains("nodes.replicas can't fall from 5 to 3");
     helm("upgrade", Chart.DIRECTORY, "--reuse-values --set nodes.replicas=4").orFail();
     awaitPods("old old old old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"upgrade", "rollback"})
+  void aPodIsRemovedOnlyWhenItHasNoReplicas(String action) throws Exception {
+    install(Chart.DIRECTORY, "--set image.tag=old");
+    helm("upgrade", Chart.DIRECTORY, "--reuse-values --set nodes.replicas=4").orFail();
+    awaitPods("old old old old");
+    String shrink =
+        action.equals("upgrade")
+            ? arguments("upgrade", Chart.DIRECTORY, "--reuse-values --set nodes.replicas=3")
+            : "rollback quorate 1 -n " + namespace;
+
+    kubelet.placement = "revision 2\nquorate-node-3 g1\n";
+    assertThat(PLANE.helm(shrink).exitCode()).isNotZero();
+    assertThat(kubelet.jobLog).contains("quorate-node-3 has replicas of g1");
+    assertPodsStay("old old old old");
+
+    kubelet.placement = "revision 3\nquorate-node-3\n";
+    PLANE.helm(shrink).orFail();
+    awaitPods("old old old");
   }
 
   private void install(Path chart, String options) throws Exception {
