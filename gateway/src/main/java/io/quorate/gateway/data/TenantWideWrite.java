@@ -93,7 +93,7 @@ public final class TenantWideWrite {
       return writeAll(route);
     } else if (route.groups().size() == 1 && !request.prepares(route)) {
       // The only write is its own look-up.
-      return writeAll(route).compose(all -> stored.with(all.get(all.firstKey()), route));
+      return writeAll(route).compose(all -> stored.with(all.values().iterator().next(), route));
     }
     return stored
         .ofLastWrite()
