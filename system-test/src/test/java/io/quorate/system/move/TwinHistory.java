@@ -59,7 +59,7 @@ final class TwinHistory {
       scan();
     }
     Mark last = marks.get(marks.size() - 1);
-    marks.removeIf(mark -> mark != last && !twins.reaches(mark.moves()));
+    marks.removeIf(mark -> !mark.equals(last) && !twins.reaches(mark.moves()));
     return writes.pick(marks);
   }
 
