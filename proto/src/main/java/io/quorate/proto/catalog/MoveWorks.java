@@ -35,7 +35,8 @@ public final class MoveWorks {
         .filter(
             job ->
                 BackupWorks.copies(job, tenant)
-                    || job.getRevert().getScope().getTenantId() == tenantId)
+                    || (job.getRevert().getScope().getTenantId() == tenantId
+                        && !job.getRevert().getYields()))
         .findFirst();
   }
 

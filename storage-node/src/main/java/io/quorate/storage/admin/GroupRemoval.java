@@ -15,6 +15,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -145,7 +146,8 @@ public final class GroupRemoval {
                     || job.getStepsList().stream()
                         .anyMatch(step -> step.getGroupId().equals(groupId))
                     || job.getBackup().getGroupsList().contains(groupId)
-                    || job.getOverwrite().getGroupsList().contains(groupId));
+                    || job.getOverwrite().getGroupsList().contains(groupId)
+                    || RevertWorks.oldestRead(job.getRevert(), groupId).isPresent());
   }
 
   static void finish(MoveDecision archiveEnd, JobRecord.Builder job, CatalogTransaction catalog) {

@@ -67,6 +67,7 @@ final class Rerouting {
       next.clearAllowedGroups().addAllAllowedGroups(allowed);
     }
     catalog.put(next.build());
+    Reverts.handedOver(tenant, handover, catalog);
   }
 
   private static LongSummaryStatistics floors(

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.admin.GroupRemoval;
 import io.quorate.storage.health.NodeStates;
@@ -41,6 +42,9 @@ public final class JobSteps {
 
   /** How long the removal of an emptied group waits for its archive, and for other jobs. */
   static final long REMOVAL_DEADLINE_MS = TimeUnit.HOURS.toMillis(1);
+
+  /** How long a revert waits for a handover, which in turn may wait for earlier reverts. */
+  private static final long MAX_YIELD_MS = 600_000;
 
   private JobSteps() {}
 
@@ -207,13 +211,38 @@ public final class JobSteps {
             job -> AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setRaised(true).build());
   }
 
-  static Optional<AdvanceJobRequest> nextOfReverts(CatalogView view, NodeStates states) {
+  /**
+   * A result of a revert's group. A revert that yields makes no progress while a move of its tenant
+   * is ready, because its writes would postpone the handover.
+   *
+   * @param handingOver the tenants whose moves are ready for their handover
+   */
+  static Optional<AdvanceJobRequest> nextOfReverts(
+      CatalogView view, NodeStates states, Set<Integer> handingOver, long nowMs) {
     return view.getJobsList().stream()
-        .flatMap(job -> states.revertStep(job).stream())
+        .flatMap(
+            job ->
+                states.revertStep(job).stream()
+                    .filter(
+                        step ->
+                            !step.getError().isEmpty()
+                                || !waitsForHandover(job, view, handingOver, nowMs)))
         .findFirst()
         .map(
             step ->
                 AdvanceJobRequest.newBuilder().setJobId(step.getJobId()).setRevert(step).build());
+  }
+
+  /** A revert is urgent, so it does not wait for a move that waits for a backup. */
+  private static boolean waitsForHandover(
+      JobRecord job, CatalogView view, Set<Integer> handingOver, long nowMs) {
+    int tenantId = job.getRevert().getScope().getTenantId();
+    List<JobRecord> others = view.getJobsList().stream().filter(any -> !any.hasRevert()).toList();
+    // The absolute value ends the wait when the clock is set back.
+    return job.getRevert().getYields()
+        && handingOver.contains(tenantId)
+        && MoveWorks.blocker(others, tenantId).isEmpty()
+        && Math.abs(nowMs - job.getStartedAtMs()) < MAX_YIELD_MS;
   }
 
   private static Stream<AdvanceJobRequest> copied(JobRecord job, NodeStates states) {

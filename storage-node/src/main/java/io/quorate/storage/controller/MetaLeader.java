@@ -128,7 +128,7 @@ public final class MetaLeader {
                         change.getChangeCase().name().toLowerCase(Locale.ROOT)));
       }
       if (revertStep.isDone()) {
-        JobSteps.nextOfReverts(catalog.view(), states)
+        JobSteps.nextOfReverts(catalog.view(), states, moves.readyToHandOver(), nowMs)
             .map(event -> CatalogChange.newBuilder().setAdvanceJob(event))
             .ifPresent(
                 change ->

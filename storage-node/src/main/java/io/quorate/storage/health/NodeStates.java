@@ -121,7 +121,7 @@ public final class NodeStates {
 
   /** A reported result of one of a revert's groups that the job has not recorded yet. */
   public synchronized Optional<RevertStep> revertStep(JobRecord job) {
-    return job.getRevert().getScope().getTargetMap().keySet().stream()
+    return RevertWorks.owners(job.getRevert()).stream()
         .flatMap(groupId -> led(groupId).stream())
         .flatMap(led -> led.group().getRevertStepsList().stream())
         .filter(

@@ -132,9 +132,10 @@ final class MoveIT {
         .isEqualTo(Map.of("middle", 40L, "-", 1L, "new", 40L));
     assertThat(
             new Cli(cluster, new Session(cluster.url(), "history", "ann", PASSWORD))
-                .runInProcess("kv", "revert", "--prefix", "k", "--before", position, "--yes")
-                .err())
-        .contains("can't reach back across a move");
+                .runInProcess("kv", "revert", "--prefix", "k", "--before", position, "--dry-run")
+                .orFail()
+                .out())
+        .contains("40 restored");
     try (KvApi http =
         new KvApi(cluster.url(), new Session(cluster.url(), "history", "ann", PASSWORD))) {
       JsonNode split =
