@@ -25,9 +25,12 @@ public final class MoveCatalog {
   final MapCatalog records = new MapCatalog();
 
   public MoveCatalog() {
+    this(FormatLevel.SUPPORTED);
+  }
+
+  public MoveCatalog(FormatLevel level) {
     records.put(
-        CatalogKeys.CLUSTER,
-        ClusterRecord.newBuilder().setFormatLevel(FormatLevel.SUPPORTED.number()).build());
+        CatalogKeys.CLUSTER, ClusterRecord.newBuilder().setFormatLevel(level.number()).build());
     List.of("meta", "g1", "g2", "g3")
         .forEach(
             id ->

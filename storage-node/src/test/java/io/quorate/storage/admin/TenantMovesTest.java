@@ -70,7 +70,10 @@ final class TenantMovesTest {
   @Test
   void aJobThatDependsOnTheRoutesPreventsTheHandover() {
     JobRecord job = catalog.begin("g2", 0, 3);
-    revert();
+    // Until it writes, a revert lets the handover pass.
+    CatalogChange.Builder plan = CatalogChange.newBuilder();
+    plan.getAdvanceJobBuilder().setJobId(revert().getJobId()).getRevertBuilder().setGroupId("g1");
+    catalog.change(plan);
     assertThat(commit(job).getMove().getAbortReason()).contains("began during the handover");
     assertThat(groups()).containsExactly("g1");
   }

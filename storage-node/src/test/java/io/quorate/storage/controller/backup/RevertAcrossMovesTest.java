@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertStep;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.storage.admin.GroupRemoval;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class RevertAcrossMovesTest {
 
   @BeforeEach
   void makeAMistake() throws IOException {
-    cluster = new RevertCluster(directory);
+    cluster = new RevertCluster(directory, FormatLevel.SUPPORTED);
     for (int i = 0; i < 8; i++) {
       cluster.put("deleted" + i, "right");
       cluster.put("overwritten" + i, "right");
@@ -47,7 +48,6 @@ final class RevertAcrossMovesTest {
   }
 
   private JobRecord begin() {
-    cluster.upgrade();
     return cluster.begin(before, cluster.position());
   }
 
@@ -104,10 +104,13 @@ final class RevertAcrossMovesTest {
   }
 
   @Test
-  void itWaitsForTheUpgradeOfAllNodes() {
-    cluster.move("g2", 0, 3);
-    assertThatThrownBy(() -> cluster.begin(before, cluster.position()))
-        .hasMessageContaining("until all nodes are upgraded");
+  void itWaitsForTheUpgradeOfAllNodes(@TempDir Path other) throws IOException {
+    try (RevertCluster older = new RevertCluster(other, FormatLevel.MOVES)) {
+      Map<String, Long> position = older.position();
+      older.move("g2", 0, 3);
+      assertThatThrownBy(() -> older.begin(position, older.position()))
+          .hasMessageContaining("until all nodes are upgraded");
+    }
   }
 
   @Test
@@ -169,7 +172,6 @@ final class RevertAcrossMovesTest {
 
   @Test
   void aHandoverMayComeBetweenTheRequestAndTheJob() throws InterruptedException {
-    cluster.upgrade();
     Map<String, Long> requested = cluster.position();
     changeKeys(0);
     cluster.move("g2", 0, 2);
@@ -208,7 +210,6 @@ final class RevertAcrossMovesTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void anyEarlierStateIsReached(long seed) throws InterruptedException {
-    cluster.upgrade();
     Random random = new Random(seed);
     TreeMap<Integer, Map<String, Long>> positions = new TreeMap<>();
     TreeMap<Integer, Map<String, String>> states = new TreeMap<>();

@@ -50,7 +50,7 @@ import java.util.concurrent.TimeUnit;
  * tenant's four shards begin in g1.
  */
 final class RevertCluster implements AutoCloseable {
-  final MoveCatalog catalog = new MoveCatalog();
+  final MoveCatalog catalog;
   final Map<String, Group> groups = new TreeMap<>();
 
   private final Semaphore reports = new Semaphore(0);
@@ -63,18 +63,13 @@ final class RevertCluster implements AutoCloseable {
           () -> 0);
   private long viewRevision;
 
-  RevertCluster(Path directory) throws IOException {
+  RevertCluster(Path directory, FormatLevel level) throws IOException {
+    catalog = new MoveCatalog(level);
     for (String id : List.of("g1", "g2", "g3")) {
       groups.put(id, GroupHarness.emptyGroup(id, Files.createDirectory(directory.resolve(id))));
     }
     apply("g1", new Command.AssignShards(TENANT, 0, 3, 1, true));
     steps.onProgress(reports::release);
-  }
-
-  void upgrade() {
-    CatalogChange.Builder change = CatalogChange.newBuilder();
-    change.getRaiseFormatLevelBuilder().setLevel(FormatLevel.MOVE_CONTINUITY.number());
-    catalog.change(change);
   }
 
   private RevertRows read(RevertRead read) {
