@@ -84,7 +84,7 @@ class TenantPage extends Page {
   /** @param {Tenant} tenant */
   askToAcceptLoss(tenant) {
     this.open({
-      ...plainAction(`Accept the loss of ${tenant.name}`, `Shards ${tenant.lost_shards} serve again, without their lost keys. To bring the keys back instead, restore the tenant in place.`,
+      ...plainAction(`Accept the loss of ${tenant.name}`, `Shards ${tenant.lost_shards} serve again, without their lost keys, and schedules may then delete the backups that have them. To bring the keys back instead, restore the tenant in place.`,
         'POST', this.path(':accept-loss'), `tenant accept-loss ${tenant.name}`, { body: {} }),
       word: tenant.name,
     });

@@ -148,7 +148,8 @@ public final class TenantCommand extends CommandGroup {
     if (lost != null) {
       confirmation.ask(
           shell,
-          "Shards %s of %s will serve without their lost keys.".formatted(lost, tenant.name),
+          "Shards %s of %s will serve without their lost keys, and schedules may then delete the backups that have them."
+              .formatted(lost, tenant.name),
           tenant.name);
     }
     options.print(admin.call(new AcceptLoss(tenant.name)), TenantCommand::state);

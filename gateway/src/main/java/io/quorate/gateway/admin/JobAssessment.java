@@ -45,7 +45,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     long keys = work.getPlanned().getRestored() + work.getPlanned().getDeleted();
     return work.getWriting()
         ? "reverting %s %s; waiting for %s".formatted(keys, keys == 1 ? "key" : "keys", groupIds)
-        : "checking the history of " + groupIds + (work.getYields() ? ", after any handover of shards that is ready" : "");
+        : "checking the history of "
+            + groupIds
+            + (work.getYields() ? ", after any handover of shards that is ready" : "");
   }
 
   private static @Nullable String warning(JobRecord job) {

@@ -149,13 +149,19 @@ record MemberActions(
   private Future<Planned> plan(MembersPlanRequest.Builder request) {
     return newestViews
         .get()
-        .compose(view -> request.getKind().equals("group.recover") ? withCurrentCatalog(view) : Future.succeededFuture(view))
+        .compose(
+            view ->
+                request.getKind().equals("group.recover")
+                    ? withCurrentCatalog(view)
+                    : Future.succeededFuture(view))
         .compose(view -> planner.members(request, view).map(reply -> Planned.of(reply, view)));
   }
 
   /** Just after the recovery of {@code meta}, this gateway may still have the lost catalog. */
   private Future<ClusterView> withCurrentCatalog(ClusterView view) {
-    return view.group(CatalogKeys.GROUP).filter(meta -> !HealthState.isWithoutQuorum(meta)).isEmpty()
+    return view.group(CatalogKeys.GROUP)
+            .filter(meta -> !HealthState.isWithoutQuorum(meta))
+            .isEmpty()
         ? Future.succeededFuture(view)
         : client.catchUp().compose(current -> newestViews.get());
   }

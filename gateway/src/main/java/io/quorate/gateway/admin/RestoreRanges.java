@@ -81,6 +81,7 @@ record RestoreRanges(BackupActions backups, NodeClient nodes) {
                                   .anyMatch(
                                       saved ->
                                           (tenant == null || saved.name().equals(tenant))
+                                              && saved.lostShards() == null
                                               && idByName.getOrDefault(
                                                       saved.name(), saved.tenantId())
                                                   == saved.tenantId()))

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -91,10 +92,17 @@ public record BackupInfo(
       String name,
       @Schema("The tenant's id, which prefixes its stored keys") int tenantId,
       int shards,
-      @Schema("The groups that held its shards; empty from an earlier version")
-          List<String> groups) {
+      @Schema("The groups that held its shards; empty from an earlier version") List<String> groups,
+      @Schema("The shards that a recovery had lost; only a cluster restore takes such a tenant")
+          @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable String lostShards) {
     public Tenant {
       groups = Lists.copyOrEmpty(groups);
+    }
+
+    /** Creates a tenant without lost shards. */
+    public Tenant(String name, int tenantId, int shards, List<String> groups) {
+      this(name, tenantId, shards, groups, null);
     }
 
     /** Creates a tenant whose groups are not recorded. */

@@ -24,10 +24,11 @@ public final class LostShards {
         && (bits.byteAt(shard / Byte.SIZE) & (1 << (shard % Byte.SIZE))) != 0;
   }
 
-  /** The tenant with a further range of lost shards. */
-  public static TenantRecord with(TenantRecord tenant, int firstShard, int lastShard) {
+  /** The tenant with a range of shards marked as lost, or no longer. */
+  public static TenantRecord with(
+      TenantRecord tenant, int firstShard, int lastShard, boolean areLost) {
     BitSet shards = of(tenant);
-    shards.set(firstShard, lastShard + 1);
+    shards.set(firstShard, lastShard + 1, areLost);
     return tenant.toBuilder().setLostShards(ByteString.copyFrom(shards.toByteArray())).build();
   }
 

@@ -102,7 +102,9 @@ final class Rerouting {
       Handover handover,
       CatalogTransaction catalog) {
     apply(
-        handover.getLost() ? LostShards.with(tenant, firstShard, lastShard) : tenant,
+        handover.getLost() || handover.getFound()
+            ? LostShards.with(tenant, firstShard, lastShard, handover.getLost())
+            : tenant,
         firstShard,
         lastShard,
         handover,

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.group.Group;
 import java.time.Instant;
@@ -117,7 +118,8 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
                         one.getShards(),
                         groups.getOrDefault(one.getTenantId(), List.of()).stream()
                             .distinct()
-                            .toList()))
+                            .toList(),
+                        LostShards.isDamaged(one) ? LostShards.text(one) : null))
             .toList(),
         work.getGroup().isEmpty() ? null : work.getGroup(),
         work.hasCut() ? Instant.ofEpochMilli(work.getCut().getAtMs()).toString() : null,

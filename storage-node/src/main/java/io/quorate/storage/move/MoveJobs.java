@@ -17,6 +17,7 @@ import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.apply.Ownership;
+import io.quorate.storage.apply.ShardExport;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
@@ -228,7 +229,7 @@ public final class MoveJobs {
         usage.decided(move, call.getCommand().getResolveTarget(), monotonicMs());
       }
       return calls
-          .call(call, timeoutMs)
+          .call(ShardExport.atLevel(call, view().getCluster().getFormatLevel()), timeoutMs)
           .thenApply(
               reply -> {
                 MovePhase phase = reply.getStatus().getPhase();

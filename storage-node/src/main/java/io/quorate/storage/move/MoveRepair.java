@@ -13,6 +13,7 @@ import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.GroupChoice;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * a group owns them since a later epoch than the route's  to that group
+ * they are marked as lost, and a former owner is back     to that group, and no longer lost
  * a job is handing them over, or they are new             unchanged
  * another group owns a newer copy than the routed one     to that group
  * the routed group owns them, or has a verified copy      unchanged
@@ -57,14 +60,19 @@ final class MoveRepair {
   private final Set<String> missing = new TreeSet<>();
   private final List<ShardCopies> shards = new ArrayList<>();
 
+  private final Reports reports;
+
   /**
-   * @param ledGroups whose leaders report to {@code meta}, even if the catalog has lost them
+   * What the nodes have reported to the leader of {@code meta}.
+   *
+   * @param areComplete false while a new leader may not have heard from all nodes
+   * @param ledGroups even those that the catalog has lost
    */
-  MoveRepair(
-      TenantDirectory tenants,
-      Map<String, ShardInventory> inventories,
-      Set<String> ledGroups,
-      Map<String, LostRemoval> lostRemovals) {
+  record Reports(
+      boolean areComplete, Set<String> ledGroups, Map<String, LostRemoval> lostRemovals) {}
+
+  MoveRepair(TenantDirectory tenants, Map<String, ShardInventory> inventories, Reports reports) {
+    this.reports = reports;
     this.tenants = tenants;
     this.view = tenants.view();
     this.inventories = inventories;
@@ -74,15 +82,18 @@ final class MoveRepair {
     // A replica that has missed the removal may have the only copy of shards, and can be recovered.
     boolean areAllFound =
         shards.stream().allMatch(copies -> copies.areServed() || copies.newerRoute().isPresent());
-    lostRemovals.forEach(
-        (groupId, removal) -> {
-          if (!ledGroups.contains(groupId)
-              && isUnusedSince(groupId, removal.epoch())
-              && (areAllFound || !removal.hasReplica())) {
-            gone.add(groupId);
-          }
-        });
-    missing.addAll(ledGroups);
+    reports
+        .lostRemovals()
+        .forEach(
+            (groupId, removal) -> {
+              if (reports.areComplete()
+                  && !reports.ledGroups().contains(groupId)
+                  && isUnusedSince(groupId, removal.epoch())
+                  && (areAllFound || !removal.hasReplica())) {
+                gone.add(groupId);
+              }
+            });
+    missing.addAll(reports.ledGroups());
     missing.addAll(groups.keySet());
     view.getCluster().getRemovedGroupsList().forEach(missing::remove);
     missing.remove(CatalogKeys.GROUP);
@@ -132,9 +143,13 @@ final class MoveRepair {
     return missing;
   }
 
+  private boolean knowsAllGroups() {
+    return reports.areComplete() && missing.isEmpty();
+  }
+
   /** Whether nothing is unknown. A running move may still leave work for a repair. */
   boolean isConclusive() {
-    return missing.isEmpty() && running().allMatch(move -> move.getMoveId() == 0);
+    return knowsAllGroups() && running().allMatch(move -> move.getMoveId() == 0);
   }
 
   /** Whether all shards are accounted for without the groups that are being removed. */
@@ -143,7 +158,8 @@ final class MoveRepair {
         view.getJobsList().stream()
             .map(job -> job.getMove().getRemovedGroup())
             .collect(Collectors.toSet());
-    return removed.containsAll(missing)
+    return reports.areComplete()
+        && removed.containsAll(missing)
         && shards.stream().allMatch(copies -> copies.areServed() || isNew(copies));
   }
 
@@ -177,7 +193,14 @@ final class MoveRepair {
     if (isAhead(copies)) {
       return Optional.empty();
     }
-    Optional<ShardRangeRecord> newer = copies.newerRoute();
+    Optional<ShardRangeRecord> newer =
+        copies
+            .newerRoute()
+            .or(
+                () ->
+                    isLost(copies)
+                        ? copies.routeToFoundCopy(view.getEpoch() + 1)
+                        : Optional.empty());
     if (newer.isPresent()
         || missing.contains(route.getGroupId())
         || isHandedOver(route)
@@ -185,19 +208,29 @@ final class MoveRepair {
       return newer;
     }
     // A group that is still missing must be able to win with a later epoch.
-    long epoch = 1 + (missing.isEmpty() ? view.getEpoch() : route.getEpoch());
+    long epoch = 1 + (knowsAllGroups() ? view.getEpoch() : route.getEpoch());
     Optional<ShardRangeRecord> former =
-        copies.routeToFormerOwner(epoch).filter(any -> missing.isEmpty() || !copies.haveLeft());
-    if (former.isEmpty() && copies.areServed() && copies.haveLeft() && missing.isEmpty()) {
+        copies.routeToFormerOwner(epoch).filter(any -> knowsAllGroups() || !copies.haveLeft());
+    if (former.isEmpty() && copies.areServed() && copies.haveLeft() && knowsAllGroups()) {
       // The group that has released them rejects all requests of the tenant with an earlier epoch.
       return copies.renewedRoute(epoch);
     } else if (former.isPresent()
         || copies.areServed()
         || copies.ownWholeCopy().isPresent()
-        || !missing.isEmpty()) {
+        || !knowsAllGroups()) {
       return former;
     }
     return fallback(route).map(groupId -> copies.routeWithoutOwner(epoch, groupId));
+  }
+
+  private boolean isLost(ShardCopies copies) {
+    return tenants
+        .find(copies.route().getTenantId())
+        .filter(
+            tenant ->
+                IntStream.rangeClosed(copies.first(), copies.last())
+                    .allMatch(shard -> LostShards.contains(tenant, shard)))
+        .isPresent();
   }
 
   /** Whether a group is ahead of a catalog that was rolled back, and has not skipped epochs yet. */
@@ -294,14 +327,14 @@ final class MoveRepair {
           ? Optional.of(commit(moved))
           : Optional.empty();
     }
-    return missing.isEmpty() || moved.stream().allMatch(ShardCopies::areServed)
+    return knowsAllGroups() || moved.stream().allMatch(ShardCopies::areServed)
         ? Optional.of(MoveDecision.getDefaultInstance())
             .filter(any -> isOtherSideKnown(status.getMove()))
         : Optional.empty();
   }
 
   private boolean isOtherSideKnown(ShardMove move) {
-    return missing.isEmpty()
+    return knowsAllGroups()
         || inventories.values().stream()
                 .flatMap(inventory -> inventory.getMovesList().stream())
                 .filter(side -> side.getMove().getMoveId() == move.getMoveId())
@@ -349,6 +382,7 @@ final class MoveRepair {
     for (ShardCopies copies : shards) {
       int tenantId = copies.route().getTenantId();
       if (copies.areServed()
+          && !copies.wereStartedEmpty()
           && !isAhead(copies)
           && running().noneMatch(move -> move.getTenantId() == tenantId)) {
         copies

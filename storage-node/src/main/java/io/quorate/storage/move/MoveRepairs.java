@@ -108,8 +108,10 @@ final class MoveRepairs {
         new MoveRepair(
             feed.tenants(),
             inventories,
-            states.ledGroups(nowMs),
-            states.hasHadTimeForReports(nowMs) ? states.lostRemovals(view) : Map.of());
+            new MoveRepair.Reports(
+                states.hasHadTimeForReports(nowMs),
+                states.ledGroups(nowMs),
+                states.lostRemovals(view)));
     if (repair.hasChangedSince(view)) {
       return false;
     }

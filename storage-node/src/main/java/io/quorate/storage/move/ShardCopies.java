@@ -100,7 +100,11 @@ record ShardCopies(
     return newestOwner()
         .filter(owner -> owner.epoch() > route.getEpoch())
         // Only lost shards are assigned to a group without a move.
-        .map(owner -> routeTo(owner, owner.epoch(), owner.shards.getAdoptedRevision() == 0));
+        .map(
+            owner ->
+                routeTo(
+                    handover(owner, owner.epoch())
+                        .setLost(owner.shards.getAdoptedRevision() == 0)));
   }
 
   /**
@@ -112,7 +116,39 @@ record ShardCopies(
     return newestOwner()
         .filter(owner -> !areRoutedTo(owner.groupId) && !hasBeenChosen)
         .filter(owner -> ownWholeCopy().filter(copy -> copy.moveId() >= owner.epoch()).isEmpty())
-        .map(owner -> routeTo(owner, epoch, false));
+        .map(owner -> routeTo(handover(owner, epoch)));
+  }
+
+  /** The route to an owner from before the shards were marked as lost. */
+  Optional<ShardRangeRecord> routeToFoundCopy(long epoch) {
+    long lostEpoch = lastLossEpoch();
+    return owners()
+        .filter(owner -> owner.epoch() < lostEpoch && !areRoutedTo(owner.groupId))
+        .max(Comparator.comparingLong(Listing::epoch))
+        .map(owner -> routeTo(handover(owner, epoch).setFound(true)));
+  }
+
+  /**
+   * Whether the routed group has not got the shards from their former owners, which then keep their
+   * rows: these may be the only copy of keys that were given up.
+   */
+  boolean wereStartedEmpty() {
+    return MoveWorks.lastHandover(route).getLost()
+        || (route.getHandoversCount() > 0
+            && owners()
+                .filter(owner -> areRoutedTo(owner.groupId))
+                .anyMatch(
+                    owner ->
+                        owner.epoch() == route.getEpoch()
+                            && owner.shards.getAdoptedRevision() == 0));
+  }
+
+  private long lastLossEpoch() {
+    return route.getHandoversList().stream()
+        .filter(Handover::getLost)
+        .mapToLong(Handover::getEpoch)
+        .max()
+        .orElse(0);
   }
 
   /** The same route in a later epoch, if its group owns the shards. */
@@ -120,7 +156,7 @@ record ShardCopies(
     return owners()
         .filter(owner -> areRoutedTo(owner.groupId))
         .findFirst()
-        .map(owner -> routeTo(owner, epoch, false));
+        .map(owner -> routeTo(handover(owner, epoch)));
   }
 
   /** The verified copy in the group of the route, which only has to adopt it. */
@@ -146,13 +182,11 @@ record ShardCopies(
     return owners().max(Comparator.comparingLong(Listing::epoch));
   }
 
-  private ShardRangeRecord routeTo(Listing owner, long epoch, boolean isLost) {
-    return routeTo(
-        Handover.newBuilder()
-            .setEpoch(epoch)
-            .setTarget(owner.groupId)
-            .setTargetRevision(owner.shards.getAdoptedRevision())
-            .setLost(isLost));
+  private static Handover.Builder handover(Listing owner, long epoch) {
+    return Handover.newBuilder()
+        .setEpoch(epoch)
+        .setTarget(owner.groupId)
+        .setTargetRevision(owner.shards.getAdoptedRevision());
   }
 
   private ShardRangeRecord routeTo(Handover.Builder handover) {

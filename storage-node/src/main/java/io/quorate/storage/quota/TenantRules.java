@@ -7,6 +7,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.ReadOperation;
@@ -73,7 +74,9 @@ public final class TenantRules implements Admission {
   public @Nullable ErrorCode refusalOfRead(ReadOperation read) {
     TenantRecord tenant = tenant(read.tenantId());
     ErrorCode suspended = suspension(tenant);
-    if (suspended != null || !LostShards.isDamaged(tenant)) {
+    if (suspended != null
+        || !LostShards.isDamaged(tenant)
+        || read.plain() instanceof ReadOperation.OfLeases) {
       return suspended;
     }
     return Arrays.stream(ReadRoutes.shards(read))
@@ -95,7 +98,7 @@ public final class TenantRules implements Admission {
     ErrorCode suspended = suspension(tenant);
     if (suspended != null) {
       return suspended;
-    } else if (LostShards.contains(tenant, operation.shard())) {
+    } else if (LostShards.contains(tenant, operation.shard()) && !isOfWholeGroup(operation)) {
       return ErrorCode.SHARD_LOST;
     }
     int maxLeases = tenant.getRates().getLeases();
@@ -130,6 +133,12 @@ public final class TenantRules implements Admission {
       return ErrorCode.STORAGE_QUOTA_EXCEEDED;
     }
     return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
+  }
+
+  /** A lease of all shards only names one to address the group, and holds keys of intact ones. */
+  private static boolean isOfWholeGroup(Operation operation) {
+    return plain(operation) instanceof Operation.OfLease lease
+        && !LeaseIds.isOfShard(lease.leaseId());
   }
 
   /** Whether routes that know the group's last handover have all shards of a tenant in it. */

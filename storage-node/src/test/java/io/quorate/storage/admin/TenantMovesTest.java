@@ -172,7 +172,7 @@ final class TenantMovesTest {
   void aDamagedTenantIsNotBackedUpUntilItsLossIsAccepted() {
     CatalogChange.Builder accept = CatalogChange.newBuilder().setAcceptLoss("acme");
     assertThatThrownBy(() -> catalog.change(accept)).hasMessageContaining("has no lost shards");
-    catalog.records.put(CatalogKeys.tenant("acme"), LostShards.with(tenant(), 1, 2));
+    catalog.records.put(CatalogKeys.tenant("acme"), LostShards.with(tenant(), 1, 2, true));
     assertThatThrownBy(
             () ->
                 catalog.change(

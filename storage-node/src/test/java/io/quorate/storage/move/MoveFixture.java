@@ -56,6 +56,7 @@ final class MoveFixture implements MoveDriver.Ports {
   int pageRows = 2;
   int largestPage;
   long nowMs;
+  boolean hasAllReports = true;
   boolean isSourceDiskFull;
 
   /** What the catalog and the groups have stored of the move, in order. */
@@ -129,7 +130,10 @@ final class MoveFixture implements MoveDriver.Ports {
   MoveRepair repair(Set<String> led, Map<String, LostRemoval> lostRemovals) {
     Map<String, ShardInventory> inventories = new TreeMap<>();
     groups.keySet().forEach(id -> inventories.put(id, ownership(id).inventory()));
-    return new MoveRepair(TenantDirectory.of(catalog.view()), inventories, led, lostRemovals);
+    return new MoveRepair(
+        TenantDirectory.of(catalog.view()),
+        inventories,
+        new MoveRepair.Reports(hasAllReports, led, lostRemovals));
   }
 
   /** Runs the repair to its end, and assigns new and lost shards as the groups' leaders do. */

@@ -202,6 +202,31 @@ final class MoveRecoveryTest {
   }
 
   @Test
+  void aNewLeaderMarksNothingAsLostBeforeAllNodesHaveReported() throws IOException {
+    MoveFixture cluster = after(2, log("g1").size(), 0);
+    cluster.hasAllReports = false;
+    assertThat(repair(cluster, Set.of()).changes()).isEmpty();
+    assertThat(repair(cluster, Set.of()).isConclusive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyOfLostShardsThatTurnsUpIsNeverDeleted(boolean isLossAccepted) throws IOException {
+    MoveFixture cluster = after(2, log("g1").size(), 0);
+    repairAll(cluster);
+    if (isLossAccepted) {
+      cluster.catalog.change(CatalogChange.newBuilder().setAcceptLoss("acme"));
+    }
+    cluster.groups.put("g1", filled().groups.get("g1"));
+    repairAll(cluster);
+
+    assertThat(cluster.keys("g1")).hasSize(KEYS);
+    assertThat(cluster.catalog.view().getRoutes(0).getGroupId())
+        .isEqualTo(isLossAccepted ? "g2" : "g1");
+    assertThat(LostShards.isDamaged(cluster.tenant())).isFalse();
+  }
+
+  @Test
   void aTenantThatIsNewerThanTheSurvivorIsMarkedAsLost() throws IOException {
     MoveFixture cluster = after(0, 0, 0);
     cluster.catalog.recover();

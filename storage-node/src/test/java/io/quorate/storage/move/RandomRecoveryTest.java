@@ -1,14 +1,12 @@
 package io.quorate.storage.move;
 
-import io.quorate.internal.v1.ShardRangeRecord;
 import static io.quorate.storage.admin.MoveCatalog.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.op.Lifetime;
-import io.quorate.proto.routing.RoutingTable;
-import io.quorate.proto.routing.TenantRoute;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +96,11 @@ final class RandomRecoveryTest {
     List<ShardRangeRecord> routes = cluster.catalog.view().getRoutesList();
     long epoch = routes.stream().mapToLong(ShardRangeRecord::getEpoch).max().orElseThrow();
     String routed =
-        routes.stream().filter(route -> shard <= route.getLastShard()).findFirst().orElseThrow().getGroupId();
+        routes.stream()
+            .filter(route -> shard <= route.getLastShard())
+            .findFirst()
+            .orElseThrow()
+            .getGroupId();
     assertThat(owners(cluster, shard)).as(name).containsExactly(routed);
     assertThat(cluster.ownership(routed).owns(TENANT, shard, epoch)).as(name).isTrue();
     for (String id : GROUPS) {

@@ -9,10 +9,13 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RateQuota;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
@@ -153,6 +156,20 @@ class TenantRulesTest {
     limit(10, 2);
     fixture.apply(new Operation.Delete(TENANT, 0, 1, Condition.ALWAYS, "a".getBytes(UTF_8)));
     assertThat(refusal(put("c", ""))).isNull();
+  }
+
+  @Test
+  void aLostShardServesNoKeysButItsGroupRenewsLeases() {
+    learn(LostShards.with(TenantRecord.getDefaultInstance(), 0, 0, true).toBuilder());
+    assertThat(refusal(put("a", ""))).isEqualTo(ErrorCode.SHARD_LOST);
+    assertThat(rules.refusalOfRead(get(0))).isEqualTo(ErrorCode.SHARD_LOST);
+    assertThat(rules.refusalOfRead(get(1))).isNull();
+    assertThat(refusal(new Operation.KeepLease(TENANT, 0, 1, 5))).isNull();
+    assertThat(refusal(grant(LeaseIds.ofShard(0, 5)))).isEqualTo(ErrorCode.SHARD_LOST);
+  }
+
+  private static ReadOperation get(int shard) {
+    return new ReadOperation.Get(TENANT, shard, 1, 0, false, new byte[] {1});
   }
 
   @Test

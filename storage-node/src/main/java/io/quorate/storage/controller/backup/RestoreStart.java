@@ -1,7 +1,6 @@
 package io.quorate.storage.controller.backup;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupSize;
 import io.quorate.internal.v1.BackupStep;
@@ -13,12 +12,10 @@ import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.RestoreCatalogRequest;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.backup.Archiver;
@@ -166,27 +163,15 @@ final class RestoreStart {
   }
 
   /** A cluster restore keeps a damaged tenant marked as such, but a tenant's restore would not. */
-  private void requireWhole(BackupInfo backup, BackupWork work) {
-    if (backup.shards() > 0 || backup.group() != null || work.getTenant().getShards() == 0) {
+  private static void requireWhole(BackupInfo backup, BackupWork work) {
+    if (work.getTenant().getShards() == 0) {
       return;
     }
-    String source = BackupReader.source(backup, work.getSource()).name();
-    new BackupContents(store, backup)
-        .forEachCatalogRecord(
-            (name, record) -> {
-              if (name.equals(CatalogKeys.tenant(source)) && LostShards.isDamaged(tenant(record))) {
-                throw ErrorCode.CONFLICT.error(
-                    "tenant %s had lost shards when this backup was made; restore one from before the recovery"
-                        .formatted(source));
-              }
-            });
-  }
-
-  private static TenantRecord tenant(byte[] record) {
-    try {
-      return TenantRecord.parseFrom(record);
-    } catch (InvalidProtocolBufferException e) {
-      throw ErrorCode.BACKUP_DAMAGED.error("the backup's record of the tenant can't be read", e);
+    BackupInfo.Tenant source = BackupReader.source(backup, work.getSource());
+    if (source.lostShards() != null) {
+      throw ErrorCode.CONFLICT.error(
+          "tenant %s had lost shards %s when this backup was made; restore one from before the recovery"
+              .formatted(source.name(), source.lostShards()));
     }
   }
 
