@@ -1,5 +1,6 @@
 package io.quorate.cli.kubernetes;
 
+import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +21,7 @@ final class RemovalCheckTest {
 
   @BeforeEach
   void start() throws IOException {
-    pods = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    pods = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     pods.start();
   }
 

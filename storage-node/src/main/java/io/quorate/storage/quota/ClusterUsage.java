@@ -73,7 +73,7 @@ public final class ClusterUsage {
     Usage sum = totals.getOrDefault(tenantId, Usage.NONE);
     for (Transfer transfer : transfers.values()) {
       if (transfer.move().getTenantId() == tenantId) {
-        long missing =
+        int missing =
             (hasReported(transfer.move().getTarget(), transfer) ? 0 : 1)
                 - (isCountedBySource(transfer) ? 1 : 0);
         sum =
