@@ -274,7 +274,7 @@ final class AdminRoutesTest {
                 """
                 {"name":"default","tenant_id":2,"state":"active","shards":16,
                  "created_at":"1970-01-01T00:00:01Z","history_window":null,"quota":null,"rates":{},
-                 "allowed_groups":[],"removed_at":null,"expires_at":null,"groups":["g1"],"etcd":false}
+                 "allowed_groups":[],"removed_at":null,"expires_at":null,"groups":["g1"],"etcd":false,"lost_shards":null}
                 """));
     assertThat(json(get(TENANT))).isEqualTo(tenant);
     JsonObject changed = json(patch("admin", "{\"history_window\":\"120s\"}"));
