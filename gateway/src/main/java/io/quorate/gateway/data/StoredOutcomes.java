@@ -48,6 +48,26 @@ record StoredOutcomes(
     return find(requestKey.only(), 0);
   }
 
+  /** Whether a group has applied the request in a layout before this one. */
+  Future<Boolean> hasBegunBefore(ShardLayout layout) {
+    if (!layout.hasPrevious()) {
+      return Future.succeededFuture(false);
+    }
+    ShardLayout earlier = layout.previous();
+    List<Future<Optional<Outcome>>> lookUps =
+        earlier.groups().stream()
+            .map(group -> group.shards()[0])
+            .filter(shard -> shard != 0)
+            .map(shard -> find(origin(earlier, shard), shard))
+            .toList();
+    return Future.all(lookUps)
+        .compose(
+            all ->
+                lookUps.stream().anyMatch(found -> found.result().isPresent())
+                    ? Future.succeededFuture(true)
+                    : hasBegunBefore(earlier));
+  }
+
   /** Stores a record at shard 0 for a request that has changed nothing there. */
   Future<Outcome> markComplete() {
     byte[] bound = {0};

@@ -34,12 +34,16 @@ public final class TenantWideWrite {
     /** The write to a group, which is addressed by its first shard. */
     Operation at(int shard);
 
+    /** Whether a group's rejection only means that it had nothing to do. */
+    default boolean tolerates(ErrorCode rejection) {
+      return false;
+    }
+
     /**
-     * Whether a group's rejection only means that it had nothing to do.
-     *
-     * @param isLast whether it is the group of shard 0
+     * Whether an attempt from before a move can cause this rejection in a group other than the
+     * last. It is tolerated only if there was such an attempt.
      */
-    default boolean tolerates(ErrorCode rejection, boolean isLast, TenantRoute route) {
+    default boolean canCause(ErrorCode rejection) {
       return false;
     }
 
@@ -89,7 +93,10 @@ public final class TenantWideWrite {
   private Future<SortedMap<String, Outcome>> attempt() {
     attempts++;
     TenantRoute route = route();
-    if (requestKey.key() == null) {
+    // An older gateway writes to all groups at once, so its record at shard 0 proves nothing.
+    boolean mayFollowOlderGateway =
+        !route.hasMoved() && !dispatcher.routing().table().hasMoveContinuity();
+    if (requestKey.key() == null || mayFollowOlderGateway) {
       return writeAll(route);
     } else if (route.groups().size() == 1 && !request.prepares(route)) {
       // The only write is its own look-up.
@@ -148,17 +155,29 @@ public final class TenantWideWrite {
                 mayBeApplied |=
                     reply.failed()
                         && Problems.codeOf(reply.cause()).fate() == ErrorCode.Fate.UNKNOWN)
-        .map(
+        .compose(
             outcome -> {
               if (!(outcome instanceof Outcome.Refused refused)) {
                 isApplied = true;
                 outcomes.put(route.groupOf(shard).groupId(), outcome);
-                return Optional.empty();
-              } else if (request.tolerates(refused.code(), shard == 0, route)) {
-                return Optional.of(outcome);
+                return Future.succeededFuture(Optional.empty());
               }
-              throw Refusals.of(outcome);
+              return isTolerated(refused.code(), layout, shard)
+                  .compose(
+                      tolerated ->
+                          tolerated
+                              ? Future.succeededFuture(Optional.of(outcome))
+                              : Future.failedFuture(Refusals.of(outcome)));
             });
+  }
+
+  private Future<Boolean> isTolerated(ErrorCode rejection, ShardLayout layout, int shard) {
+    if (shard == 0 || !request.canCause(rejection)) {
+      return Future.succeededFuture(request.tolerates(rejection));
+    }
+    return wasRestarted() || requestKey.key() == null
+        ? Future.succeededFuture(wasRestarted())
+        : stored.hasBegunBefore(layout);
   }
 
   /** The last group had nothing to do, so it has no record yet of what the others have done. */

@@ -209,11 +209,14 @@ record KeyService(
     }
     RequestKey unnamed = new RequestKey(call.tenantId(), null);
     return new TenantCompaction(plane.dispatcher(), unnamed, revision, 0, plane.deadline())
-        .completed(store.revise(call.tenantId(), Operation.Revise.Action.COMPACT, revision))
-        .onSuccess(
-            now ->
-                journal.compacted(
-                    KeyEvents.actor(caller, call.transport().request().remoteAddress()), revision))
+        .completed(
+            store
+                .revise(call.tenantId(), Operation.Revise.Action.COMPACT, revision)
+                .onSuccess(
+                    now ->
+                        journal.compacted(
+                            KeyEvents.actor(caller, call.transport().request().remoteAddress()),
+                            revision)))
         .map(call::response);
   }
 }

@@ -71,8 +71,8 @@ public final class LeaseOperations {
      * the last group, because a group only keeps the leases that both sides of a move have.
      */
     @Override
-    public boolean tolerates(ErrorCode rejection, boolean isLast, TenantRoute route) {
-      return rejection == ErrorCode.LEASE_EXISTS && !isLast && route.hasMoved();
+    public boolean canCause(ErrorCode rejection) {
+      return rejection == ErrorCode.LEASE_EXISTS;
     }
   }
 
@@ -83,7 +83,7 @@ public final class LeaseOperations {
     }
 
     @Override
-    public boolean tolerates(ErrorCode rejection, boolean isLast, TenantRoute route) {
+    public boolean tolerates(ErrorCode rejection) {
       return rejection == ErrorCode.LEASE_NOT_FOUND;
     }
   }

@@ -3,13 +3,17 @@ package io.quorate.gateway.server;
 import static io.quorate.gateway.server.KeyRoutesTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.RequestId;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -113,6 +117,51 @@ final class LeaseRoutesTest {
         409,
         "lease_exists");
     assertThat(lease("DELETE", "77").status()).isEqualTo(204);
+  }
+
+  @Test
+  void aTenantThatHasMovedGetsNoLeaseThatOneGroupStillHas() {
+    try (EdgeFixture moved = EdgeFixture.start()) {
+      moved.cluster().move(FakeCluster.TENANT, 3, "g1", "g2", true);
+      // A write to the moved shard succeeds only with the new routes.
+      for (int i = 0; i < 40; i++) {
+        assertThat(
+                RawHttp.once(moved.port(), "PUT", "/v1/kv/m" + i, EdgeFixture.OWNER, new byte[1])
+                    .status())
+            .isEqualTo(201);
+      }
+      moved
+          .cluster()
+          .group("g2")
+          .apply(new Operation.GrantLease(FakeCluster.TENANT, 1, 2, 42, 30_000));
+      assertProblem(grantOnce(moved, 42), 409, "lease_exists");
+    }
+  }
+
+  @Test
+  void aRetryCompletesAGrantThatAnOlderGatewayHasBegun() {
+    RequestId first =
+        Objects.requireNonNull(new RequestKey(FakeCluster.TENANT, "once").part(0).requestId());
+    edge.cluster()
+        .group("g1")
+        .apply(
+            Operation.Idempotent.of(
+                first, new Operation.GrantLease(FakeCluster.TENANT, 0, 1, 43, 30_000)));
+    assertThat(grantOnce(edge, 43).status()).isEqualTo(201);
+    assertThat(inGroups("43")).containsOnly(true);
+    assertThat(lease("DELETE", "43").status()).isEqualTo(204);
+  }
+
+  private static Answer grantOnce(EdgeFixture gateway, long id) {
+    byte[] body = ("{\"ttl\":\"30s\",\"id\":" + id + "}").getBytes(StandardCharsets.UTF_8);
+    return RawHttp.once(
+        gateway.port(),
+        "POST",
+        "/v1/leases",
+        EdgeFixture.OWNER,
+        body,
+        "Content-Type: application/json",
+        "Idempotency-Key: once");
   }
 
   @Test

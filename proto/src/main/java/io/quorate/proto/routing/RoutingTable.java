@@ -190,6 +190,11 @@ public final class RoutingTable {
     }
   }
 
+  /** Whether all nodes have the format level {@link FormatLevel#MOVE_CONTINUITY}. */
+  public boolean hasMoveContinuity() {
+    return FormatLevel.MOVE_CONTINUITY.isActiveIn(directory.view());
+  }
+
   public boolean hasGroup(String groupId) {
     return groups.containsKey(groupId);
   }
