@@ -87,7 +87,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         return running(job);
       }
     }
-    Replacement replacement = new Replacement(view, layout, replaceAfterMs);
+    Replacement replacement = new Replacement(view, layout, replaceAfterMs, observed.getAtMs());
     List<String> reasons = new ArrayList<>();
     for (Host host : layout.hosts.values()) {
       Optional<Verdict> repair = replacement.next(host);

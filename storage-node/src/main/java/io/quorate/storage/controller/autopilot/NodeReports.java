@@ -1,11 +1,13 @@
 package io.quorate.storage.controller.autopilot;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.TreeSet;
 public final class NodeReports {
   private static final Set<String> NOT_RUNNING = Set.of("failed", "starting", "stopping");
   private static final String DIVERGED = "replica_diverged";
+  private static final String COPY_STALLED = "replica_copy_stalled";
 
   private NodeReports() {}
 
@@ -40,7 +43,8 @@ public final class NodeReports {
     for (NodeStatus status : statuses) {
       if (observed.containsNodes(status.getNodeId())) {
         observed.putNodes(
-            status.getNodeId(), withReplicas(observed.getNodesOrThrow(status.getNodeId()), status));
+            status.getNodeId(),
+            withReplicas(observed.getNodesOrThrow(status.getNodeId()), status, round.catalog()));
       }
     }
     boolean hasQuorum =
@@ -63,16 +67,27 @@ public final class NodeReports {
     return observed.build();
   }
 
-  private static ObservedNode withReplicas(ObservedNode node, NodeStatus status) {
+  private static ObservedNode withReplicas(ObservedNode node, NodeStatus status, CatalogView view) {
     ObservedNode.Builder next = node.toBuilder();
     for (ReplicaStatus replica : status.getReplicasList()) {
-      if (!NOT_RUNNING.contains(replica.getRole())) {
+      if (!NOT_RUNNING.contains(replica.getRole()) && !isStuck(replica, status.getNodeId(), view)) {
         next.addRunningGroups(replica.getGroupId());
-      } else if (replica.getFindingsList().stream()
-          .anyMatch(finding -> finding.getCode().equals(DIVERGED))) {
+      } else if (hasFinding(replica, DIVERGED)) {
         next.addDivergedGroups(replica.getGroupId());
       }
     }
     return next.build();
+  }
+
+  /** A member replies while its download fails. A new one's job has a deadline of its own. */
+  private static boolean isStuck(ReplicaStatus replica, String nodeId, CatalogView view) {
+    return hasFinding(replica, COPY_STALLED)
+        && Memberships.group(view, replica.getGroupId())
+            .filter(group -> !Memberships.added(group.getChange()).contains(nodeId))
+            .isPresent();
+  }
+
+  private static boolean hasFinding(ReplicaStatus replica, String code) {
+    return replica.getFindingsList().stream().anyMatch(finding -> finding.getCode().equals(code));
   }
 }

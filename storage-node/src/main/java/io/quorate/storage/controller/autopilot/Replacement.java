@@ -22,7 +22,7 @@ import java.util.Optional;
  *
  * @param replaceAfterMs the sum of outages at which a replica is replaced
  */
-record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs) {
+record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, long nowMs) {
   /** As many as a job runs at once. Later moves are planned later, when the node may be back. */
   private static final int MOVES_PER_JOB = 3;
 
@@ -55,9 +55,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs) 
           trouble);
     }
     List<PlacedGroup> placeable =
-        repairable.stream()
-            .filter(group -> layout.bestMove(group, host, ReplicaBalance.LOW_DISK).isPresent())
-            .toList();
+        repairable.stream().filter(group -> bestMove(group, host).isPresent()).toList();
     if (placeable.isEmpty()) {
       return waiting(
           "%s, and no other node can take its replicas; add a node, or free disk space", trouble);
@@ -70,6 +68,15 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs) 
         : job(host, due);
   }
 
+  /** A node on which a replica has just failed gets no other before the waiting time has passed. */
+  private Optional<Move> bestMove(PlacedGroup group, Host from) {
+    return layout
+        .bestMove(group, from, ReplicaBalance.LOW_DISK)
+        .filter(
+            move ->
+                !ReplicaLayout.isWithin(replaceAfterMs, move.to().record.getAvoidedAtMs(), nowMs));
+  }
+
   private Verdict job(Host host, List<PlacedGroup> due) {
     // A job can take over only one other.
     Optional<PlacedGroup> repaired = due.stream().filter(group -> !group.isIdle()).findFirst();
@@ -78,8 +85,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs) 
         .sorted(Comparator.comparingLong(PlacedGroup::bytes).reversed())
         .forEachOrdered(
             group ->
-                layout
-                    .bestMove(group, host, ReplicaBalance.LOW_DISK)
+                bestMove(group, host)
                     .ifPresent(
                         move -> {
                           move.to().take(group);

@@ -72,6 +72,12 @@ final class NodeReportsTest {
   }
 
   @Test
+  void aVoterWhoseDownloadIsStuckDoesNotRun() {
+    replies("n1", 10).getReplicasBuilder(0).addFindingsBuilder().setCode("replica_copy_stalled");
+    assertThat(observedBy("n1").getNodesOrThrow("n1").getRunningGroupsList()).isEmpty();
+  }
+
+  @Test
   void failedStartingAndDivergedReplicasDoNotRun() {
     NodeStatus.Builder status = replies("n1", 10);
     status.addReplicasBuilder().setGroupId("g1").setRole("starting");

@@ -52,6 +52,16 @@ final class ReplacementTest {
   }
 
   @Test
+  void aSpareOnWhichAReplicaHasJustFailedIsNotTriedAgainAtOnce() {
+    cluster.down.add("n1");
+    assertThat(cluster.settle(14)).isZero();
+    cluster.nodes.get("n4").setAvoidedAtMs(cluster.nowMs);
+    assertThat(cluster.settle(13)).isZero();
+    assertThat(cluster.reason).contains("no other node can take its replicas; add a node");
+    assertThat(cluster.settle(3)).isEqualTo(2);
+  }
+
+  @Test
   void onlyTheReplicaThatHasFailedIsReplaced() {
     cluster.failed.add("g2@n1");
     assertThat(cluster.settle(16)).isOne();
