@@ -207,9 +207,12 @@ final class MoveRun {
    * only for a tracked tenant, whose revisions rise across moves.
    */
   private long compactRevision(int tenantId, TenantRevision ofSource) {
+    if (ofSource.isTracked()) {
+      return ofSource.compactRevision();
+    }
     long own = tenants.of(tenantId).compactRevision();
     boolean returns = moves.of(tenantId).fence().minEpoch() != 0;
-    return returns && !ofSource.isTracked() ? own : Math.max(own, ofSource.compactRevision());
+    return returns ? own : Math.max(own, ofSource.compactRevision());
   }
 
   private boolean hasOtherShards(MoveState state) {

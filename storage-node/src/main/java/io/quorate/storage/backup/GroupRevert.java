@@ -166,6 +166,10 @@ public final class GroupRevert {
       RevertHistory history = RevertHistory.of(group, view, jobId);
       for (Map.Entry<Integer, String> shard : owners(current).entrySet()) {
         if (shard.getValue().equals(group.groupId())) {
+          if (view.ownership().since(scope.getTenantId(), shard.getKey()) == 0) {
+            // Until then, the group's usage does not include the shard either.
+            throw ErrorCode.UNAVAILABLE.error("the group has not adopted the tenant's shards yet");
+          }
           compare(
               history,
               state(shard.getKey(), earlierOwners, scope.getTargetMap()),

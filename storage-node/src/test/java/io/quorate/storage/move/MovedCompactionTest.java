@@ -104,6 +104,18 @@ final class MovedCompactionTest {
   }
 
   @Test
+  void aTrackedTenantThatReturnsCanReadItsCurrentRevision() {
+    revise("g1", cluster.catalog.view().getEpoch(), Action.TRACK, 0);
+    finish(FormatLevel.MOVE_CONTINUITY);
+    compactAtFormerOwner(
+        cluster.catalog.view().getRoutes(0).getHandovers(0).getSourceRevision() + 1);
+    compactAtOwner("g2");
+    moveBack(FormatLevel.MOVE_CONTINUITY);
+    assertThat(compactRevision("g1"))
+        .isEqualTo(cluster.groups.get("g1").machine().tenantRevision(TENANT).lastChange());
+  }
+
+  @Test
   void aTrackedTenantReturnsWithItsLaterCompaction() {
     revise("g1", cluster.catalog.view().getEpoch(), Action.TRACK, 0);
     finish(FormatLevel.MOVE_CONTINUITY);

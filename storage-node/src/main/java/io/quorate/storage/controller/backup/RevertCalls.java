@@ -70,7 +70,8 @@ final class RevertCalls implements RevertHistory.Remote {
         }
         failures.put(groupId, failed + 1);
         if (System.nanoTime() - endNanos >= 0 || stopping.getAsBoolean()) {
-          throw ErrorCode.UNAVAILABLE.error(
+          // A step is retried after this code too, but not for ever: the job holds history.
+          throw ErrorCode.CONFLICT.error(
               "can't read the history of former group " + groupId + ": " + cause.getMessage(), e);
         }
         LockSupport.parkNanos(PAUSE_NANOS);
