@@ -92,7 +92,7 @@ public final class StatusService implements Service {
       status.putAllConfiguration(config.settings());
     }
     findings.addTo(status);
-    backups.addTo(status);
+    backups.addTo(status, request);
     status.addAllCopies(moves.progress());
     return status.build();
   }

@@ -7,6 +7,8 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
@@ -63,6 +65,16 @@ class ClusterCloneTest extends BackupCalls {
     String newest = scheduledBackup();
 
     assertThat(list("")).extracting(BackupInfo::backupId).containsExactly(newest);
+  }
+
+  @Test
+  void theOriginalDoesNotPassItsOriginToAClone() {
+    StatusRequest.Builder request = StatusRequest.newBuilder().setCallerAddress("127.0.0.1:1");
+    assertThat(cluster.call("n1", Methods.NODE_STATUS, request.build()).hasCopyBeganAtMs())
+        .isFalse();
+    request.setCallerAddress(cluster.status("n2").getAddress());
+    assertThat(cluster.call("n1", Methods.NODE_STATUS, request.build()).hasCopyBeganAtMs())
+        .isTrue();
   }
 
   private static String scheduledBackup() {

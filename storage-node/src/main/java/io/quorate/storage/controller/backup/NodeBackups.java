@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.backup.BackupStore;
@@ -66,7 +67,7 @@ public final class NodeBackups {
       BooleanSupplier stopping) {
     String nodeId = config.node().id();
     this.origin = origin;
-    this.gossip = new OriginGossip(nodeId, origin, peers);
+    this.gossip = new OriginGossip(nodeId, config.node().advertise().toString(), origin, peers);
     this.feed = feed;
     this.groups = groups;
     this.store = new BackupStore(config.backup());
@@ -145,11 +146,15 @@ public final class NodeBackups {
   /**
    * Adds findings, the progress of running steps and the origin of this copy to the node's status.
    */
-  public void addTo(NodeStatus.Builder status) {
-    status
-        .addAllFindings(findings())
-        .addAllCopies(steps.progress())
-        .setCopyBeganAtMs(origin.beganAtMs());
+  public void addTo(NodeStatus.Builder status, StatusRequest request) {
+    status.addAllFindings(findings()).addAllCopies(steps.progress());
+    // A clone's catalog has the original's addresses, so its nodes may call this one.
+    String caller = request.getCallerAddress();
+    if (caller.isEmpty()
+        || feed.tenants().view().getNodesList().stream()
+            .anyMatch(node -> node.getAddress().equals(caller))) {
+      status.setCopyBeganAtMs(origin.beganAtMs());
+    }
   }
 
   private List<Finding> findings() {

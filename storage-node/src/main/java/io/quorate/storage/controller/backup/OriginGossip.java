@@ -28,6 +28,7 @@ final class OriginGossip {
   private static final int LATER_EVERY_TICKS = 30;
 
   private final String nodeId;
+  private final StatusRequest request;
   private final CopyOrigin origin;
   private final PeerCalls peers;
   private CompletableFuture<NodeStatus> reply =
@@ -35,8 +36,9 @@ final class OriginGossip {
   private long ticks;
   private int turn;
 
-  OriginGossip(String nodeId, CopyOrigin origin, PeerCalls peers) {
+  OriginGossip(String nodeId, String address, CopyOrigin origin, PeerCalls peers) {
     this.nodeId = nodeId;
+    this.request = StatusRequest.newBuilder().setCallerAddress(address).build();
     this.origin = origin;
     this.peers = peers;
   }
@@ -58,7 +60,7 @@ final class OriginGossip {
     String peer = others.get(turn);
     reply =
         peers
-            .call(peer, Methods.NODE_STATUS, StatusRequest.getDefaultInstance(), TIMEOUT_MS)
+            .call(peer, Methods.NODE_STATUS, request, TIMEOUT_MS)
             .toCompletableFuture()
             .exceptionally(
                 e -> {
