@@ -78,7 +78,7 @@ public enum Plant {
       Server.NODE, new Graft("watch.Watches$LongPoll", "wake", 1, WatchBugs.SkippedRevision.class)),
   /** A watch from a compacted revision gets the remaining changes instead of an error. */
   COMPACTION_HIDDEN(
-      Server.NODE, new Graft("watch.ChangePages", "read", 4, WatchBugs.CompactionHidden.class)),
+      Server.NODE, new Graft("watch.ChangePages", "read", 5, WatchBugs.CompactionHidden.class)),
   /** Expired keys are gone for readers, but watchers are not notified. */
   END_NOT_TOLD(
       Server.NODE,
