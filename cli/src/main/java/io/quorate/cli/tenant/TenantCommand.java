@@ -14,6 +14,7 @@ import io.quorate.client.admin.MoveRequests.ShareGroups;
 import io.quorate.client.admin.TenantInfo;
 import io.quorate.client.admin.TenantRequests.AcceptLoss;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
+import io.quorate.proto.error.ErrorCode;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -142,16 +143,19 @@ public final class TenantCommand extends CommandGroup {
   void acceptLoss(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun,
       @Mixin TenantArgument tenant) {
     Admin admin = options.admin();
     String lost = admin.tenant(tenant.name).lostShards();
-    if (lost != null) {
-      confirmation.ask(
-          shell,
-          "Shards %s of %s will serve without their lost keys, and schedules may then delete the backups that have them."
-              .formatted(lost, tenant.name),
-          tenant.name);
+    if (lost == null) {
+      throw ErrorCode.CONFLICT.error("tenant " + tenant.name + " has no lost shards");
     }
+    dryRun.confirm(
+        shell,
+        confirmation,
+        "Shards %s of %s will serve without their lost keys, and schedules may then delete the backups that have them."
+            .formatted(lost, tenant.name),
+        tenant.name);
     options.print(admin.call(new AcceptLoss(tenant.name)), TenantCommand::state);
   }
 
