@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ final class FakeKubelet {
   volatile String jobLog = "";
 
   FakeKubelet(ControlPlane plane, String namespace) throws IOException {
-    metricsPort = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    metricsPort = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     metricsPort.createContext(
         "/placement",
         exchange -> {
