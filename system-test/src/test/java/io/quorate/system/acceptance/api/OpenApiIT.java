@@ -49,6 +49,7 @@ final class OpenApiIT {
           "replaceMember",
           "drainNode",
           "recoverGroup",
+          "acceptLoss",
           "restartNodes",
           "getJob",
           "updateJob",
