@@ -9,15 +9,18 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -48,9 +51,15 @@ record ClusterView(
         catalog.getNodesList().stream()
             .map(record -> NodeAssessment.assess(record, observation))
             .toList();
+    Map<String, List<String>> reservations = reservations(catalog);
     List<GroupInfo> groups =
         catalog.getGroupsList().stream()
-            .map(record -> GroupAssessment.assess(record, observation))
+            .map(
+                record ->
+                    GroupAssessment.assess(
+                        record,
+                        reservations.getOrDefault(record.getGroupId(), List.of()),
+                        observation))
             .toList();
     JobAssessment assessment = new JobAssessment(observation, groups);
     List<JobInfo> jobs = catalog.getJobsList().stream().map(assessment::running).toList();
@@ -82,6 +91,17 @@ record ClusterView(
         groups,
         jobs,
         observation);
+  }
+
+  /** By group, the names of the tenants that it is dedicated to. */
+  private static Map<String, List<String>> reservations(CatalogView catalog) {
+    Map<String, List<String>> tenants = new HashMap<>();
+    for (TenantRecord tenant : catalog.getTenantsList()) {
+      for (String groupId : Set.copyOf(tenant.getAllowedGroupsList())) {
+        tenants.computeIfAbsent(groupId, id -> new ArrayList<>()).add(tenant.getName());
+      }
+    }
+    return tenants;
   }
 
   /** The nodes that lack a format level that another node has, and the cluster does not. */

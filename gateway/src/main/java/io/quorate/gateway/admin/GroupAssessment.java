@@ -5,7 +5,6 @@ import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ReplicaStatus;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
@@ -43,11 +42,12 @@ final class GroupAssessment {
     this.votersUp = merged.votersUp();
   }
 
-  static GroupInfo assess(GroupRecord group, ClusterObservation observation) {
-    return new GroupAssessment(group, observation).view();
+  static GroupInfo assess(
+      GroupRecord group, List<String> dedicatedTo, ClusterObservation observation) {
+    return new GroupAssessment(group, observation).view(dedicatedTo);
   }
 
-  private GroupInfo view() {
+  private GroupInfo view(List<String> dedicatedTo) {
     List<Finding> found = check();
     ReplicaStatus best = merged.best().orElse(ReplicaStatus.getDefaultInstance());
     return new GroupInfo(
@@ -69,10 +69,7 @@ final class GroupAssessment {
         Math.max(0, votersUp - quorum),
         members,
         found,
-        observation.catalog().getTenantsList().stream()
-            .filter(tenant -> tenant.getAllowedGroupsList().contains(groupId))
-            .map(TenantRecord::getName)
-            .toList(),
+        dedicatedTo,
         observation.catalog().getJobsList().stream()
             .filter(job -> job.getMove().getRemovedGroup().equals(groupId))
             .map(job -> Long.toUnsignedString(job.getJobId()))
