@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * The text of {@code /placement}, by which a deployment tool without credentials learns whether it
- * may stop a node for good. The first line has the catalog's revision. Each further line has a node
- * and the groups of its replicas, including those that a job is adding. Pure.
+ * may stop a node permanently. The first line has the catalog's revision. Each further line has a
+ * node and the groups of its replicas, including those that a job is adding. Pure.
  *
  * <pre>
  * revision 57

@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Makes both {@link Twins} full for the time of two moves, and compares their rejections and their
  * usage. Groups learn of each other's usage late, so the quota is one that the keys of the barriers
- * fill for good.
+ * fill permanently.
  */
 record TwinQuotas(Twins twins, AdminApi staff, RandomMover mover) {
   private static final Call CREATE = Twins.putIntoAllShards("probe/", "new");
