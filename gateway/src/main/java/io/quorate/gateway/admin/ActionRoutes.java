@@ -5,6 +5,7 @@ import io.quorate.client.admin.AdminRoute;
 import io.quorate.client.admin.Tagged;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.JsonResponse;
@@ -12,6 +13,8 @@ import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.AdminAction.Location;
 import io.quorate.proto.admin.ApiJson;
@@ -52,6 +55,11 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
 
   /** An authorized request and its caller. */
   public record Call<Q extends AdminRequest<?>>(Q request, Principal caller, Actor actor) {
+    /** Makes a change of the catalog, or only checks it if this request is a dry run. */
+    Future<CatalogChanged> submit(CatalogClient client, CatalogChange.Builder change) {
+      return request.dryRun() ? client.dryRun(actor, change) : client.change(actor, change);
+    }
+
     /** Returns a handler that audits the failure of this request's plan, unless it is a dry run. */
     Handler<Throwable> auditRejection(AuditTrail trail, String action, String target) {
       return reason -> {

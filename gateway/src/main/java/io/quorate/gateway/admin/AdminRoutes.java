@@ -67,8 +67,9 @@ public record AdminRoutes(
     routes.serve(GetConfiguration.class, call -> configuration());
     new GroupActions(nodes, this::view).mount(routes);
     PlanClient planner = new PlanClient(catalogs, nodes);
-    MemberActions members = new MemberActions(planner, client, trail, this::view, this::newestView);
-    members.mount(routes);
+    new MemberActions(planner, client, trail, this::view, this::newestView).mount(routes);
+    JobActions jobs = new JobActions(client, this::view);
+    jobs.mount(routes);
     new MoveActions(catalogs, client, trail, this::newestView).mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
@@ -98,7 +99,7 @@ public record AdminRoutes(
         .handler(
             context -> {
               Principal caller = access.require(context.request(), Permission.BACKUP_VIEW);
-              Supplier<Future<JobInfo>> job = () -> members.job(caller, context.pathParam("job"));
+              Supplier<Future<JobInfo>> job = () -> jobs.job(caller, context.pathParam("job"));
               job.get()
                   .map(
                       found -> {

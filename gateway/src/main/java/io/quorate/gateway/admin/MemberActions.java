@@ -6,13 +6,10 @@ import io.quorate.client.admin.GroupPlan;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.JoinTokenInfo;
 import io.quorate.client.admin.MemberRequests.AddMember;
-import io.quorate.client.admin.MemberRequests.CancelJob;
 import io.quorate.client.admin.MemberRequests.CreateGroup;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.client.admin.MemberRequests.DemoteMember;
 import io.quorate.client.admin.MemberRequests.DrainNode;
-import io.quorate.client.admin.MemberRequests.GetJob;
-import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.client.admin.MemberRequests.PromoteMember;
 import io.quorate.client.admin.MemberRequests.RaiseRevisions;
 import io.quorate.client.admin.MemberRequests.RecoverGroup;
@@ -21,7 +18,6 @@ import io.quorate.client.admin.MemberRequests.RemoveNode;
 import io.quorate.client.admin.MemberRequests.RepairMember;
 import io.quorate.client.admin.MemberRequests.ReplaceMember;
 import io.quorate.client.admin.MemberRequests.RestartNodes;
-import io.quorate.client.admin.MemberRequests.UpdateJob;
 import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
@@ -29,29 +25,24 @@ import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MembersPlanRequest;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
-import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
@@ -64,7 +55,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Actions on members of groups and on nodes, and the jobs that do them. One per event loop.
+ * Actions on members of groups and on nodes. One per event loop.
  *
  * @param views supplies a recent view of the cluster
  * @param newestViews supplies a view probed after the call, for plans, which may name a node that
@@ -97,10 +88,6 @@ record MemberActions(
     routes.serve(RemoveNode.class, call -> remove(call).mapEmpty());
     routes.serve(CreateJoinToken.class, this::createJoinToken);
     routes.serve(RestartNodes.class, this::restart);
-    routes.serve(ListJobs.class, call -> jobs());
-    routes.serve(GetJob.class, call -> job(call.caller(), call.request().job()));
-    routes.serve(UpdateJob.class, this::updateJob);
-    routes.serve(CancelJob.class, this::cancel);
   }
 
   private <Q extends GroupChangeRequest> void serve(
@@ -247,18 +234,12 @@ record MemberActions(
         UpdateNodeRequest.newBuilder()
             .setNodeId(call.request().node())
             .setMaintenance(call.request().maintenance());
-    return changed(call, CatalogChange.newBuilder().setUpdateNode(update));
+    return call.submit(client, CatalogChange.newBuilder().setUpdateNode(update));
   }
 
   private Future<CatalogChanged> remove(Call<RemoveNode> call) {
     var remove = RemoveNodeRequest.newBuilder().setNodeId(call.request().node());
-    return changed(call, CatalogChange.newBuilder().setRemoveNode(remove));
-  }
-
-  private Future<CatalogChanged> changed(Call<?> call, CatalogChange.Builder change) {
-    return call.request().dryRun()
-        ? client.dryRun(call.actor(), change)
-        : client.change(call.actor(), change);
+    return call.submit(client, CatalogChange.newBuilder().setRemoveNode(remove));
   }
 
   private Future<MembershipPlan> createGroup(Call<CreateGroup> call) {
@@ -266,7 +247,7 @@ record MemberActions(
         .onFailure(call.auditRejection(trail, "group.create", "group"))
         .compose(
             reply ->
-                changed(call, reply.change().toBuilder())
+                call.submit(client, reply.change().toBuilder())
                     .map(created -> named(reply.groups().get(0), created.getGroup().getGroupId())))
         .map(plan -> new MembershipPlan(List.of(plan), null));
   }
@@ -296,7 +277,8 @@ record MemberActions(
             : Future.succeededFuture(named))
         .compose(
             nodeIds ->
-                begin(
+                JobActions.begin(
+                    client,
                     call,
                     CatalogChange.newBuilder()
                         .setRestartNodes(RestartNodesRequest.newBuilder().addAllNodeIds(nodeIds))));
@@ -313,97 +295,15 @@ record MemberActions(
         .toList();
   }
 
-  private Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {
-    return changed(call, change)
-        .map(CatalogChanged::getJob)
-        .map(job -> call.request().dryRun() ? JobAssessment.planned(job) : JobAssessment.info(job));
-  }
-
   private Future<JobInfo> raiseRevisions(Call<RaiseRevisions> call) {
     return newestViews
         .get()
         .map(view -> view.groups().stream().mapToLong(GroupInfo::revision).max().orElse(0))
         .map(highest -> Math.max(highest, Objects.requireNonNullElse(call.request().above(), 0L)))
         .map(highest -> RaiseRevisionsRequest.newBuilder().setHighestRevision(highest))
-        .compose(raise -> begin(call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
-  }
-
-  private Future<List<JobInfo>> jobs() {
-    return views
-        .get()
         .compose(
-            view ->
-                client
-                    .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
-                    .map(
-                        ended ->
-                            JobAssessment.newestFirst(
-                                view.jobs(), ended.stream().map(JobAssessment::info).toList())));
-  }
-
-  /** Looks up a job among the running, then the ended ones: jobs move only in that direction. */
-  static Future<Optional<JobRecord>> findJob(CatalogClient client, String name) {
-    long jobId = number(name);
-    return client
-        .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
-        .compose(
-            running ->
-                running.isPresent()
-                    ? Future.succeededFuture(running)
-                    : client.get(CatalogKeys.endedJob(jobId), JobRecord.parser()));
-  }
-
-  Future<JobInfo> job(Principal caller, String name) {
-    long jobId = number(name);
-    return findJob(client, name)
-        .compose(
-            found -> {
-              JobRecord job =
-                  found
-                      .filter(
-                          any ->
-                              TenantActions.maySee(caller, any.getBackup().getTenant())
-                                  || (any.hasRevert()
-                                      && any.getRevert().getScope().getTenantId()
-                                          == caller.tenantId()))
-                      .orElseThrow(MemberActions::noJob);
-              if (job.getEndedAtMs() > 0) {
-                return client.hasEnded(jobId).map(shown -> JobAssessment.info(job));
-              }
-              JobInfo info = JobAssessment.info(job);
-              return views
-                  .get()
-                  .map(
-                      view ->
-                          caller.isStaff()
-                              ? view.job(jobId).orElse(info)
-                              : view.withTransfer(info));
-            });
-  }
-
-  private Future<JobInfo> updateJob(Call<UpdateJob> call) {
-    var update =
-        UpdateJobRequest.newBuilder()
-            .setJobId(number(call.request().job()))
-            .setPriority(JobPriorities.parse(call.request().priority()));
-    return begin(call, CatalogChange.newBuilder().setUpdateJob(update));
-  }
-
-  private Future<JobInfo> cancel(Call<CancelJob> call) {
-    var cancel = CancelJobRequest.newBuilder().setJobId(number(call.request().job()));
-    return changed(call, CatalogChange.newBuilder().setCancelJob(cancel))
-        .map(changed -> JobAssessment.info(changed.getJob()));
-  }
-
-  private static long number(String jobId) {
-    try {
-      return Long.parseUnsignedLong(jobId);
-    } catch (NumberFormatException e) {
-      throw noJob();
-    }
-  }
-
-  static QuorateException noJob() {
-    return ErrorCode.NOT_FOUND.error("there is no such job");
+            raise ->
+                JobActions.begin(
+                    client, call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
   }
 }

@@ -74,13 +74,13 @@ public record RevertRoutes(
     routes.serve(
         GetRevert.class,
         call ->
-            MemberActions.findJob(client, call.request().job())
+            JobActions.findJob(client, call.request().job())
                 .map(
                     found ->
                         found
                             .filter(job -> maySee(call.caller(), job))
                             .map(RevertRoutes::info)
-                            .orElseThrow(MemberActions::noJob)));
+                            .orElseThrow(JobActions::noJob)));
   }
 
   private Future<RevertPreview> preview(Call<PreviewRevert> call) {
