@@ -3,6 +3,8 @@ package io.quorate.gateway.admin;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.catalog.MoveWorks;
 import java.util.List;
 
@@ -49,9 +51,9 @@ final class MoveText {
     if (!work.hasCurrent()) {
       return "waiting until watches, jobs and the archive are done with " + work.getRemovedGroup();
     } else if (work.hasDecision()) {
+      boolean isAborted = MoveCodec.outcome(work.getDecision()) instanceof MoveOutcome.Aborted;
       return "deleting the copy of %s in %s"
-          .formatted(
-              shards, work.getDecision().getEpoch() == 0 ? move.getTarget() : move.getSource());
+          .formatted(shards, isAborted ? move.getTarget() : move.getSource());
     }
     return "copying %s from %s to %s".formatted(shards, move.getSource(), move.getTarget())
         + MoveWorks.blocker(running, move.getTenantId())

@@ -3,17 +3,18 @@ package io.quorate.storage.admin;
 import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
 
-import io.quorate.internal.v1.ArchivedMove;
+import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.MoveWorkOrBuilder;
 import io.quorate.internal.v1.PlannedTarget;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.ArchivedEvent;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.catalog.TenantDirectory;
@@ -150,7 +151,7 @@ public final class GroupRemoval {
                     || RevertWorks.oldestRead(job.getRevert(), groupId).isPresent());
   }
 
-  static void finish(MoveDecision archiveEnd, JobRecord.Builder job, CatalogTransaction catalog) {
+  static void finish(HistoryPoint archiveEnd, JobRecord.Builder job, CatalogTransaction catalog) {
     String groupId = job.getMove().getRemovedGroup();
     if (job.getMove().getEmptiedAtMs() == 0 || isInUse(groupId, Jobs.running(catalog))) {
       throw conflict("the group is still in use");
@@ -175,10 +176,10 @@ public final class GroupRemoval {
     Rerouting.failJobs(
         job -> isInUse(groupId, List.of(job)), "group " + groupId + " was removed", catalog);
     TenantMoves.groupIsGone(groupId, catalog);
-    delete(groupId, MoveDecision.getDefaultInstance(), catalog);
+    delete(groupId, HistoryPoint.getDefaultInstance(), catalog);
   }
 
-  private static void delete(String groupId, MoveDecision archiveEnd, CatalogTransaction catalog) {
+  private static void delete(String groupId, HistoryPoint archiveEnd, CatalogTransaction catalog) {
     for (TenantRecord listed : catalog.placement().view().getTenantsList()) {
       if (listed.getAllowedGroupsList().contains(groupId)) {
         catalog.put(
@@ -196,11 +197,7 @@ public final class GroupRemoval {
         CatalogKeys.CLUSTER, catalog.cluster().toBuilder().addRemovedGroups(groupId).build());
     catalog.put(
         CatalogKeys.LAST_MOVE,
-        ArchivedMove.newBuilder()
-            .setMove(ShardMove.newBuilder().setSource(groupId))
-            .setDecision(archiveEnd)
-            .setAtMs(catalog.nowMs())
-            .build());
+        MoveCodec.encode(new ArchivedEvent.GroupRemoved(groupId, archiveEnd), catalog.nowMs()));
     var unused = CatalogNumbers.nextEpoch(catalog);
   }
 }

@@ -4,22 +4,24 @@ import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
 import static io.quorate.storage.admin.Rerouting.routes;
 
-import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.ArchivedEvent;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -154,7 +156,7 @@ final class TenantMoves {
       return;
     }
     switch (event.getEventCase()) {
-      case COMMIT -> commit(event.getCommit(), job, catalog);
+      case COMMIT -> commit(MoveCodec.copy(event.getCommit()), job, catalog);
       case ABORT -> {
         if (job.getMove().hasCurrent()) {
           abort(event.getAbort(), job, catalog);
@@ -162,8 +164,8 @@ final class TenantMoves {
           GroupRemoval.giveUp(event.getAbort(), job);
         }
       }
-      case TAKE_BACK -> takeBack(job, catalog);
-      case LOSE_COPY -> loseCopy(job, catalog);
+      case TAKE_BACK -> takeBack(committedCopy(job.getMove()).orElseThrow(), job, catalog);
+      case LOSE_COPY -> loseCopy(committedCopy(job.getMove()).orElseThrow(), job, catalog);
       case CLEANED -> {
         MoveWork.Builder work = job.getMoveBuilder();
         int tenantId = work.getCurrent().getTenantId();
@@ -176,7 +178,8 @@ final class TenantMoves {
           GroupRemoval.proceed(job, catalog);
         }
       }
-      case REMOVE_GROUP -> GroupRemoval.finish(event.getRemoveGroup(), job, catalog);
+      case REMOVE_GROUP ->
+          GroupRemoval.finish(MoveCodec.archiveEnd(event.getRemoveGroup()), job, catalog);
       case EVENT_NOT_SET -> throw Administration.unknownChange();
     }
   }
@@ -184,15 +187,22 @@ final class TenantMoves {
   private static boolean isExpected(MoveEvent event, MoveWork work) {
     return event.getMoveId() == work.getCurrent().getMoveId()
         && ((event.hasTakeBack() || event.hasLoseCopy())
-            ? work.getDecision().getTargetRevision() != 0
+            ? committedCopy(work).isPresent()
             : event.hasCleaned() == work.hasDecision());
   }
 
+  private static Optional<VerifiedCopy> committedCopy(MoveWork work) {
+    return MoveCodec.outcome(work).orElse(null) instanceof MoveOutcome.Committed committed
+        ? Optional.of(committed.copy())
+        : Optional.empty();
+  }
+
   /** Routes the shards to the target once more, as lost. It keeps what it has of them. */
-  private static void loseCopy(JobRecord.Builder job, CatalogTransaction catalog) {
+  private static void loseCopy(
+      VerifiedCopy copy, JobRecord.Builder job, CatalogTransaction catalog) {
     ShardMove move = job.getMove().getCurrent();
     long epoch = CatalogNumbers.nextEpoch(catalog);
-    job.getMoveBuilder().getDecisionBuilder().setEpoch(epoch).clearTargetRevision();
+    job.getMoveBuilder().setDecision(MoveCodec.encode(new MoveOutcome.Forced(epoch, copy)));
     job.setResult(ErrorCode.SHARD_LOST.code())
         .setError(
             "the recovery of group " + move.getTarget() + " has lost keys that had moved there");
@@ -222,15 +232,15 @@ final class TenantMoves {
   }
 
   /** Turns a commit into an abort. The target has not kept any write to the shards. */
-  private static void takeBack(JobRecord.Builder job, CatalogTransaction catalog) {
+  private static void takeBack(
+      VerifiedCopy undone, JobRecord.Builder job, CatalogTransaction catalog) {
     MoveWork.Builder work = job.getMoveBuilder();
     ShardMove move = work.getCurrent();
-    MoveDecision undone = work.getDecision();
     Handover back =
         Handover.newBuilder()
             .setEpoch(CatalogNumbers.nextEpoch(catalog))
             .setTarget(move.getSource())
-            .setTargetRevision(undone.getSourceRevision())
+            .setTargetRevision(undone.frozenAt().getRevision())
             .setAtMs(catalog.nowMs())
             .build();
     Rerouting.carryLongFloor(move.getTarget(), move.getSource(), catalog);
@@ -240,15 +250,15 @@ final class TenantMoves {
                 Rerouting.correct(
                     tenant, move.getFirstShard(), move.getLastShard(), back, catalog));
     work.setMovedShards(work.getMovedShards() - MoveWorks.shards(move))
-        .setMovedKeys(work.getMovedKeys() - undone.getKeys())
-        .setMovedBytes(work.getMovedBytes() - undone.getBytes());
+        .setMovedKeys(work.getMovedKeys() - undone.keys())
+        .setMovedBytes(work.getMovedBytes() - undone.bytes());
     abort("the recovery of group " + move.getTarget() + " has lost the copy", job, catalog);
-    work.getDecisionBuilder()
-        .setRevisionFloor(Memberships.revisionFloor(Rerouting.group(move.getTarget(), catalog)));
+    long floor = Memberships.revisionFloor(Rerouting.group(move.getTarget(), catalog));
+    work.setDecision(MoveCodec.encode(new MoveOutcome.Aborted(floor)));
   }
 
   private static void commit(
-      MoveDecision sealed, JobRecord.Builder job, CatalogTransaction catalog) {
+      VerifiedCopy sealed, JobRecord.Builder job, CatalogTransaction catalog) {
     MoveWork.Builder work = job.getMoveBuilder();
     ShardMove move = work.getCurrent();
     Optional<TenantRecord> tenant = tenantOf(move, catalog);
@@ -272,28 +282,24 @@ final class TenantMoves {
             .setEpoch(epoch)
             .setSource(move.getSource())
             .setTarget(move.getTarget())
-            .setSourceRevision(sealed.getSourceRevision())
-            .setTargetRevision(sealed.getTargetRevision())
+            .setSourceRevision(sealed.frozenAt().getRevision())
+            .setTargetRevision(sealed.sealedAt().getRevision())
             .setAtMs(catalog.nowMs())
             .build(),
         catalog);
 
-    work.setDecision(sealed.toBuilder().setEpoch(epoch))
+    work.setDecision(MoveCodec.encode(new MoveOutcome.Committed(epoch, sealed)))
         .setMovedShards(work.getMovedShards() + MoveWorks.shards(move))
-        .setMovedKeys(work.getMovedKeys() + sealed.getKeys())
-        .setMovedBytes(work.getMovedBytes() + sealed.getBytes())
+        .setMovedKeys(work.getMovedKeys() + sealed.keys())
+        .setMovedBytes(work.getMovedBytes() + sealed.bytes())
         .clearAborted()
         .clearAbortReason();
+    boolean emptiesSource =
+        routes(move.getTenantId(), catalog).stream()
+            .noneMatch(route -> route.getGroupId().equals(move.getSource()));
     catalog.put(
         CatalogKeys.LAST_MOVE,
-        ArchivedMove.newBuilder()
-            .setMove(move)
-            .setDecision(sealed)
-            .setAtMs(catalog.nowMs())
-            .setEmptiesSource(
-                routes(move.getTenantId(), catalog).stream()
-                    .noneMatch(route -> route.getGroupId().equals(move.getSource())))
-            .build());
+        MoveCodec.encode(new ArchivedEvent.Moved(move, sealed, emptiesSource), catalog.nowMs()));
     catalog.audit().setTenant(tenant.get().getName());
     catalog.detail(
         "moved",
@@ -312,7 +318,7 @@ final class TenantMoves {
 
   private static void abort(String reason, JobRecord.Builder job, CatalogTransaction catalog) {
     MoveWork.Builder work = job.getMoveBuilder();
-    work.setDecision(MoveDecision.getDefaultInstance())
+    work.setDecision(MoveCodec.encode(MoveOutcome.ABORTED))
         .setAborted(work.getAborted() + 1)
         .setAbortReason(reason);
     catalog.detail("aborted", reason);
@@ -334,7 +340,7 @@ final class TenantMoves {
       job.getMoveBuilder().clearEmptiedAtMs();
     }
     if (job.getMove().hasCurrent() && !job.getMove().hasDecision()) {
-      job.getMoveBuilder().setDecision(MoveDecision.getDefaultInstance());
+      job.getMoveBuilder().setDecision(MoveCodec.encode(MoveOutcome.ABORTED));
     }
   }
 

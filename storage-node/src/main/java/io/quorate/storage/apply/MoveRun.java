@@ -1,11 +1,12 @@
 package io.quorate.storage.apply;
 
 import io.quorate.internal.v1.MoveCommand;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MovePage;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.command.Command;
@@ -71,7 +72,8 @@ final class MoveRun {
       return MoveState.NONE.next(move).status();
     }
     MoveState state = moves.of(move.getTenantId());
-    if (command.getResolveTarget().getTargetRevision() != 0 && lacksVerifiedCopy(state, move)) {
+    if (MoveCodec.outcome(command.getResolveTarget()) instanceof MoveOutcome.Committed
+        && lacksVerifiedCopy(state, move)) {
       return state.next(move).in(MovePhase.MOVE_PHASE_MISMATCHED, 0, 0).status();
     } else if (move.getMoveId() == state.move().getMoveId()) {
       proceed(state, command);
@@ -96,14 +98,10 @@ final class MoveRun {
       moves.set(state.in(MovePhase.MOVE_PHASE_EXPORTING, ++revision, stampMs));
     } else if (command.hasBeginImport() && owned == 0) {
       moves.set(state.in(MovePhase.MOVE_PHASE_IMPORTING, ++revision, stampMs));
-    } else if (isDecision(command)) {
+    } else {
       // The move was aborted before it began here, or a recovery has lost its beginning.
       resolve(state, command);
     }
-  }
-
-  private static boolean isDecision(MoveCommand command) {
-    return command.hasResolveSource() || command.hasResolveTarget();
   }
 
   private void proceed(MoveState state, MoveCommand command) {
@@ -114,9 +112,9 @@ final class MoveRun {
     } else if (command.hasFreeze() && state.phase() == MovePhase.MOVE_PHASE_EXPORTING) {
       moves.set(state.in(MovePhase.MOVE_PHASE_FROZEN, ++revision, stampMs));
       leases.leases().pause(state.tenantId());
-    } else if (isDecision(command) && state.isUndecided()) {
+    } else if (state.isUndecided()) {
       resolve(state, command);
-    } else if (command.hasClean() && !state.isUndecided() && !state.isDone()) {
+    } else if (command.hasClean() && !state.isDone()) {
       clean(state);
     }
   }
@@ -219,17 +217,21 @@ final class MoveRun {
     return !ownership.shards(state.tenantId()).allMatch(state::covers);
   }
 
+  /** Applies the catalog's decision, if the command has one. */
   private void resolve(MoveState state, MoveCommand command) {
-    MoveDecision decision =
-        command.hasResolveSource() ? command.getResolveSource() : command.getResolveTarget();
-    advanceAbove(state.isSource() ? decision.getRevisionFloor() : 0);
+    MoveOutcome outcome = MoveCodec.outcome(command).orElse(null);
+    if (outcome == null) {
+      return;
+    }
+    advanceAbove(
+        state.isSource() && outcome instanceof MoveOutcome.Aborted aborted
+            ? aborted.revisionFloor()
+            : 0);
     SortedMap<Long, LeaseRow> kept;
-    if (decision.getEpoch() == 0) {
-      kept = abort(state);
-    } else if (command.hasResolveSource()) {
-      kept = release(state, decision);
+    if (outcome instanceof MoveOutcome.Rerouted rerouted) {
+      kept = command.hasResolveSource() ? release(state, rerouted) : adopt(state, rerouted);
     } else {
-      kept = adopt(state, decision);
+      kept = abort(state);
     }
     leases.resume(
         state.tenantId(),
@@ -250,12 +252,12 @@ final class MoveRun {
     return leases.unchanged(state.tenantId(), revision);
   }
 
-  private SortedMap<Long, LeaseRow> release(MoveState state, MoveDecision decision) {
-    assign(state.move(), decision.getEpoch(), false);
+  private SortedMap<Long, LeaseRow> release(MoveState state, MoveOutcome.Rerouted outcome) {
+    assign(state.move(), outcome.epoch(), false);
     drop(
         state
-            .with(state.fence().after(state.move(), decision.getEpoch(), 0))
-            .with(new ShardDigest(decision.getKeys(), decision.getBytes(), 0)));
+            .with(state.fence().after(state.move(), outcome.epoch(), 0))
+            .with(new ShardDigest(outcome.copy().keys(), outcome.copy().bytes(), 0)));
     return leases.released(state, hasOtherShards(state), revision);
   }
 
@@ -267,14 +269,16 @@ final class MoveRun {
   }
 
   /** A target that is not sealed serves what it has, because no other copy is left. */
-  private SortedMap<Long, LeaseRow> adopt(MoveState state, MoveDecision decision) {
-    revision = Math.max(revision, decision.getTargetRevision());
-    assign(state.move(), decision.getEpoch(), true);
+  private SortedMap<Long, LeaseRow> adopt(MoveState state, MoveOutcome.Rerouted outcome) {
+    if (outcome instanceof MoveOutcome.Committed) {
+      revision = Math.max(revision, outcome.copy().sealedAt().getRevision());
+    }
+    assign(state.move(), outcome.epoch(), true);
     long adoptedAt = state.phase() == MovePhase.MOVE_PHASE_SEALED ? state.revision() : revision;
     moves.set(
         state
             .in(MovePhase.MOVE_PHASE_KEEPING, revision, stampMs)
-            .with(state.fence().after(state.move(), decision.getEpoch(), adoptedAt)));
+            .with(state.fence().after(state.move(), outcome.epoch(), adoptedAt)));
     return leases.adopted(state.tenantId(), hasOtherShards(state), revision);
   }
 

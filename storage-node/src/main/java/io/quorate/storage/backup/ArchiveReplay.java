@@ -4,8 +4,9 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,14 +71,12 @@ final class ArchiveReplay {
     }
     for (ArchivedMove move : cut.getMovesList()) {
       String source = move.getMove().getSource();
-      MoveDecision at = move.getDecision();
-      if (at.getSourceRevision() > reached.getOrDefault(source, Long.MAX_VALUE)) {
-        legs.add(
-            new Leg(
-                open(source, cut), Segment.point(at.getSourceRevision(), at.getSourceHistoryId())));
-        reached.put(source, at.getSourceRevision());
+      VerifiedCopy copy = MoveCodec.copy(move.getDecision());
+      if (copy.frozenAt().getRevision() > reached.getOrDefault(source, Long.MAX_VALUE)) {
+        legs.add(new Leg(open(source, cut), copy.frozenAt()));
+        reached.put(source, copy.frozenAt().getRevision());
       }
-      reached.putIfAbsent(move.getMove().getTarget(), at.getTargetRevision());
+      reached.putIfAbsent(move.getMove().getTarget(), copy.sealedAt().getRevision());
     }
     for (Map.Entry<String, HistoryPoint> end :
         new TreeMap<>(cut.getGroupsMap())
@@ -108,12 +107,10 @@ final class ArchiveReplay {
     if (cut.hasCatalog()) {
       return HistoryPoint.getDefaultInstance();
     }
-    MoveDecision arrival =
-        cut.getMovesList().stream()
-            .filter(move -> move.getMove().getTarget().equals(groupId))
-            .findFirst()
-            .orElseThrow()
-            .getDecision();
-    return Segment.point(arrival.getTargetRevision(), arrival.getTargetHistoryId());
+    return cut.getMovesList().stream()
+        .filter(move -> move.getMove().getTarget().equals(groupId))
+        .map(move -> MoveCodec.copy(move.getDecision()).sealedAt())
+        .findFirst()
+        .orElseThrow();
   }
 }

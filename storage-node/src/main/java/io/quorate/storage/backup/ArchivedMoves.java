@@ -5,9 +5,9 @@ import io.quorate.internal.v1.ArchivedMove;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.internal.v1.MoveDecision;
-import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.catalog.ArchivedEvent;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.io.IOException;
@@ -74,20 +74,20 @@ final class ArchivedMoves {
       moves.forEach(archived -> owners.putIfAbsent(archived.getMove().getSource(), 0L));
     }
     for (ArchivedMove archived : moves) {
-      ShardMove move = archived.getMove();
-      if (move.getTarget().isEmpty()) {
+      ArchivedEvent event = MoveCodec.event(archived);
+      if (event instanceof ArchivedEvent.GroupRemoved removed) {
         // A removed group has the last changes of the tenants that were purged in it.
-        Long lowest = owners.remove(move.getSource());
-        MoveDecision end = archived.getDecision();
-        if (lowest != null && end.getSourceRevision() > lowest) {
-          cut.putGroups(
-              move.getSource(), Segment.point(end.getSourceRevision(), end.getSourceHistoryId()));
+        Long lowest = owners.remove(removed.groupId());
+        if (lowest != null && removed.archiveEnd().getRevision() > lowest) {
+          cut.putGroups(removed.groupId(), removed.archiveEnd());
         }
-      } else if (owners.containsKey(move.getSource()) && !precedes(all, archived)) {
+      } else if (event instanceof ArchivedEvent.Moved moved
+          && owners.containsKey(moved.move().getSource())
+          && !precedes(all, moved)) {
         cut.addMoves(archived);
-        owners.merge(move.getTarget(), archived.getDecision().getTargetRevision(), Math::max);
-        if (tenantId != 0 && archived.getEmptiesSource()) {
-          owners.remove(move.getSource());
+        owners.merge(moved.move().getTarget(), moved.copy().sealedAt().getRevision(), Math::max);
+        if (tenantId != 0 && moved.emptiesSource()) {
+          owners.remove(moved.move().getSource());
         }
       }
     }
@@ -102,9 +102,9 @@ final class ArchivedMoves {
   }
 
   /** A move can be committed between a cut's instant and its record. */
-  private static boolean precedes(Cut cut, ArchivedMove move) {
-    HistoryPoint target = cut.getGroupsMap().get(move.getMove().getTarget());
-    return target != null && target.getRevision() < move.getDecision().getTargetRevision();
+  private static boolean precedes(Cut cut, ArchivedEvent.Moved moved) {
+    HistoryPoint target = cut.getGroupsMap().get(moved.move().getTarget());
+    return target != null && target.getRevision() < moved.copy().sealedAt().getRevision();
   }
 
   /** The moves of the restored keys since the backup, in order. */

@@ -6,8 +6,8 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.NodeState.LedGroup;
@@ -18,6 +18,7 @@ import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.admin.GroupRemoval;
@@ -101,11 +102,8 @@ public final class JobSteps {
   }
 
   private static CatalogChange.Builder removal(JobRecord job, LedGroup report) {
-    MoveDecision.Builder archiveEnd =
-        MoveDecision.newBuilder()
-            .setSourceRevision(report.getArchivedRevision())
-            .setSourceHistoryId(report.getArchivedHistoryId());
-    return event(job, MoveEvent.newBuilder().setRemoveGroup(archiveEnd));
+    HistoryPoint end = MoveCodec.point(report.getArchivedRevision(), report.getArchivedHistoryId());
+    return event(job, MoveEvent.newBuilder().setRemoveGroup(MoveCodec.encodeArchiveEnd(end)));
   }
 
   static Optional<CatalogChange.Builder> next(

@@ -3,7 +3,6 @@ package io.quorate.storage.move;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MovePage;
 import io.quorate.internal.v1.MovePhase;
@@ -11,6 +10,9 @@ import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
@@ -69,7 +71,7 @@ public final class MoveDriver {
 
   private final Ports ports;
   private final ShardMove move;
-  private @Nullable MoveDecision decision;
+  private @Nullable MoveOutcome outcome;
   private @Nullable String abortReason;
 
   // The last replies; null if a call has failed since.
@@ -104,7 +106,7 @@ public final class MoveDriver {
    */
   public CompletionStage<Pace> step(MoveWork work, boolean mayPause) {
     learn(work);
-    return (decision == null ? prepare(mayPause) : complete(decision))
+    return (outcome == null ? prepare(mayPause) : complete(outcome))
         .whenComplete(
             (pace, error) -> {
               if (error != null) {
@@ -115,16 +117,18 @@ public final class MoveDriver {
 
   /** Whether only the handover is left, which takes moments once no other job prevents it. */
   boolean isReadyToHandOver() {
-    return caughtUpMs.isPresent() && decision == null && abortReason == null;
+    return caughtUpMs.isPresent() && outcome == null && abortReason == null;
   }
 
   private void learn(MoveWork work) {
     // A decision changes only once, and only if the target has lost its copy.
+    MoveOutcome known = MoveCodec.outcome(work).orElse(null);
     boolean isNewer =
-        decision == null
-            || (decision.getTargetRevision() != 0 && work.getDecision().getTargetRevision() == 0);
-    if (isNewer && work.hasDecision() && work.getCurrent().equals(move)) {
-      decision = work.getDecision();
+        outcome == null
+            || (outcome instanceof MoveOutcome.Committed
+                && !(known instanceof MoveOutcome.Committed));
+    if (isNewer && known != null && work.getCurrent().equals(move)) {
+      outcome = known;
       source = null;
       target = null;
     }
@@ -257,19 +261,16 @@ public final class MoveDriver {
   }
 
   private CompletionStage<Pace> commit(MoveStatus frozen, MoveStatus sealed) {
-    return record(
-        MoveEvent.newBuilder()
-            .setCommit(
-                MoveDecision.newBuilder()
-                    .setSourceRevision(frozen.getRevision())
-                    .setTargetRevision(sealed.getRevision())
-                    .setSourceHistoryId(frozen.getHistoryId())
-                    .setTargetHistoryId(sealed.getHistoryId())
-                    .setKeys(sealed.getKeys())
-                    .setBytes(sealed.getBytes())));
+    VerifiedCopy copy =
+        new VerifiedCopy(
+            MoveCodec.point(frozen.getRevision(), frozen.getHistoryId()),
+            MoveCodec.point(sealed.getRevision(), sealed.getHistoryId()),
+            sealed.getKeys(),
+            sealed.getBytes());
+    return record(MoveEvent.newBuilder().setCommit(MoveCodec.encode(copy)));
   }
 
-  private CompletionStage<Pace> complete(MoveDecision decided) {
+  private CompletionStage<Pace> complete(MoveOutcome decided) {
     if (source == null || target == null) {
       return resolve(decided);
     }
@@ -322,11 +323,13 @@ public final class MoveDriver {
    * The source gives its rows up only after the target owns them, so they survive a loss of the
    * catalog. After an abort, neither group waits for the other, which may be down.
    */
-  private CompletionStage<Pace> resolve(MoveDecision decided) {
-    MoveCommand.Builder release = MoveCommand.newBuilder().setResolveSource(decided);
+  private CompletionStage<Pace> resolve(MoveOutcome decided) {
+    MoveCommand.Builder release =
+        MoveCommand.newBuilder().setResolveSource(MoveCodec.encode(decided));
     CompletionStage<MoveStatus> atTarget =
-        send(move.getTarget(), MoveCommand.newBuilder().setResolveTarget(decided));
-    if (decided.getEpoch() == 0) {
+        send(
+            move.getTarget(), MoveCommand.newBuilder().setResolveTarget(MoveCodec.encode(decided)));
+    if (decided instanceof MoveOutcome.Aborted) {
       return send(move.getSource(), release).thenCombine(atTarget, this::resolved);
     }
     return atTarget.thenCompose(

@@ -15,6 +15,7 @@ import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.apply.Ownership;
 import io.quorate.storage.apply.ShardExport;
@@ -226,7 +227,7 @@ public final class MoveJobs {
     public CompletionStage<MoveReply> call(MoveCall call, long timeoutMs) {
       // Older nodes don't report which handover their usage includes.
       if (call.getCommand().hasResolveTarget() && FormatLevel.MOVE_CONTINUITY.isActiveIn(view())) {
-        usage.decided(move, call.getCommand().getResolveTarget(), monotonicMs());
+        usage.decided(move, MoveCodec.outcome(call.getCommand().getResolveTarget()), monotonicMs());
       }
       return calls
           .call(ShardExport.atLevel(call, view().getCluster().getFormatLevel()), timeoutMs)

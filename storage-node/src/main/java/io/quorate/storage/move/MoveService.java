@@ -1,10 +1,11 @@
 package io.quorate.storage.move;
 
 import io.quorate.internal.v1.MoveCall;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
@@ -33,9 +34,8 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   }
 
   CompletionStage<MoveReply> call(MoveCall call) {
-    MoveDecision adoption = call.getCommand().getResolveTarget();
-    if (adoption.getTargetRevision() == 0
-        && adoption.getEpoch() > feed.tenants().view().getEpoch()) {
+    if (MoveCodec.outcome(call.getCommand().getResolveTarget()) instanceof MoveOutcome.Forced forced
+        && forced.epoch() > feed.tenants().view().getEpoch()) {
       // The copy may be incomplete, and only the catalog of that epoch keeps it from serving.
       return CompletableFuture.failedStage(
           ErrorCode.UNAVAILABLE.error("this node does not have the current catalog yet"));

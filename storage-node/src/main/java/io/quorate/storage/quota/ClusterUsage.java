@@ -2,7 +2,6 @@ package io.quorate.storage.quota;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
@@ -11,7 +10,9 @@ import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageReport.GroupUsage;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.apply.UsageShare;
 import java.util.HashMap;
@@ -53,18 +54,19 @@ public final class ClusterUsage {
 
   private record Told(String nodeId, Map<Integer, UsageShare> tenants) {}
 
-  private record Transfer(ShardMove move, MoveDecision decision, long notedMs) {}
+  private record Transfer(ShardMove move, long epoch, VerifiedCopy copy, long notedMs) {}
 
   /**
    * Notes the decision of a move, before its groups apply it. They report at different times, so
    * the sums would otherwise count the shards twice or not at all.
    */
-  public synchronized void decided(ShardMove move, MoveDecision decision, long nowMs) {
+  public synchronized void decided(ShardMove move, MoveOutcome outcome, long nowMs) {
     changed.add(move.getTenantId());
-    if (decision.getTargetRevision() == 0) {
-      transfers.remove(move.getMoveId());
+    if (outcome instanceof MoveOutcome.Committed committed) {
+      transfers.put(
+          move.getMoveId(), new Transfer(move, committed.epoch(), committed.copy(), nowMs));
     } else {
-      transfers.put(move.getMoveId(), new Transfer(move, decision, nowMs));
+      transfers.remove(move.getMoveId());
     }
   }
 
@@ -76,9 +78,7 @@ public final class ClusterUsage {
         int missing =
             (hasReported(transfer.move().getTarget(), transfer) ? 0 : 1)
                 - (isCountedBySource(transfer) ? 1 : 0);
-        sum =
-            sum.plus(
-                missing * transfer.decision().getKeys(), missing * transfer.decision().getBytes());
+        sum = sum.plus(missing * transfer.copy().keys(), missing * transfer.copy().bytes());
       }
     }
     return sum.beyond(Usage.NONE);
@@ -95,7 +95,7 @@ public final class ClusterUsage {
         && told.tenants()
                 .getOrDefault(transfer.move().getTenantId(), UsageShare.NONE)
                 .handoverEpoch()
-            >= transfer.decision().getEpoch();
+            >= transfer.epoch();
   }
 
   private void dropOldTransfers(long nowMs) {

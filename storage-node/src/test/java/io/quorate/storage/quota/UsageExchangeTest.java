@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.apply.UsageShare;
 import io.quorate.storage.apply.UsageShares;
@@ -91,7 +93,8 @@ class UsageExchangeTest {
     }
     cluster.decided(
         ShardMove.newBuilder().setMoveId(4).setTenantId(7).setSource("g1").setTarget("g2").build(),
-        MoveDecision.newBuilder().setEpoch(5).setTargetRevision(9).setKeys(6).setBytes(60).build(),
+        new MoveOutcome.Committed(
+            5, new VerifiedCopy(MoveCodec.point(8, 0), MoveCodec.point(9, 0), 6, 60)),
         0);
     for (int reports = 0; reports < 4; reports++) {
       assertThat(one.total("g1", 7, source)).isEqualTo(total);

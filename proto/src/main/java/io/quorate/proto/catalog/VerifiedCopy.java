@@ -1,0 +1,11 @@
+package io.quorate.proto.catalog;
+
+import io.quorate.internal.v1.HistoryPoint;
+
+/**
+ * The copy of shards that the target of a move has found equal to the frozen source.
+ *
+ * @param frozenAt the source has the shards' history up to this point
+ * @param sealedAt the target has it from this point, whose revision is higher
+ */
+public record VerifiedCopy(HistoryPoint frozenAt, HistoryPoint sealedAt, long keys, long bytes) {}
