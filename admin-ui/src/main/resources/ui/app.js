@@ -4,21 +4,21 @@
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
 import { repeat } from './vendor/lit-html/directives/repeat.js';
-import { ROOT } from './address.js';
-import { clock, switchZone, zone } from './format.js';
-import { icon, mark } from './icons.js';
-import { Live } from './live.js';
-import { pagesFor } from './pages.js';
-import { face, skeleton } from './parts.js';
-import { secretDialog } from './secret.js';
-import { Session } from './session.js';
-import './groups.js';
-import './nodes.js';
-import './overview.js';
-import './palette.js';
-import './password.js';
-import './sign-in.js';
-import './switch-tenant.js';
+import { ROOT } from './api/address.js';
+import { clock, switchZone, zone } from './components/format.js';
+import { icon, mark } from './components/icons.js';
+import { Live } from './api/live.js';
+import { pagesFor } from './shell/pages.js';
+import { face, skeleton } from './components/parts.js';
+import { secretDialog } from './shell/secret.js';
+import { Session } from './api/session.js';
+import './cluster/groups.js';
+import './cluster/nodes.js';
+import './cluster/overview.js';
+import './shell/palette.js';
+import './shell/password.js';
+import './shell/sign-in.js';
+import './shell/switch-tenant.js';
 
 const BASE = '/ui/';
 const FOLDED_KEY = 'quorate.folded';
@@ -28,19 +28,19 @@ document.querySelector('link[rel=icon]')?.setAttribute('href', new URL('./icon.s
 
 /** Pages that are loaded when somebody opens them. @type {Record<string, () => Promise<unknown>>} */
 const LATER = {
-  'q-access': () => import('./access.js'),
-  'q-audit': () => import('./audit.js'),
-  'q-backups': () => import('./backups.js'),
-  'q-group': () => import('./group.js'),
-  'q-home': () => import('./home.js'),
-  'q-jobs': () => import('./jobs.js'),
-  'q-keys': () => import('./keys.js'),
-  'q-leases': () => import('./leases.js'),
-  'q-metrics': () => import('./metrics.js'),
-  'q-node': () => import('./node.js'),
-  'q-settings': () => import('./settings.js'),
-  'q-tenant': () => import('./tenant.js'),
-  'q-tenants': () => import('./tenants.js'),
+  'q-access': () => import('./access/access.js'),
+  'q-audit': () => import('./access/audit.js'),
+  'q-backups': () => import('./backups/backups.js'),
+  'q-group': () => import('./cluster/group.js'),
+  'q-home': () => import('./tenants/home.js'),
+  'q-jobs': () => import('./cluster/jobs.js'),
+  'q-keys': () => import('./keys/keys.js'),
+  'q-leases': () => import('./keys/leases.js'),
+  'q-metrics': () => import('./cluster/metrics.js'),
+  'q-node': () => import('./cluster/node.js'),
+  'q-settings': () => import('./cluster/settings.js'),
+  'q-tenant': () => import('./tenants/tenant.js'),
+  'q-tenants': () => import('./tenants/tenants.js'),
 };
 
 class App extends LitElement {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What the content security policy, and the way the files are served, ask of the sources. */
 final class SourceRulesTest {
   private static final Path UI = Path.of("src/main/resources/ui");
-  private static final Pattern IMPORT = Pattern.compile("(?:from|import) '([^']+)'");
+  private static final Pattern IMPORT = Pattern.compile("(?:from |import[ (])'([^']+)'");
 
   @Test
   void modulesAreTypeChecked() throws IOException {
@@ -28,7 +28,7 @@ final class SourceRulesTest {
     for (Path module : modules()) {
       Matcher imports = IMPORT.matcher(Files.readString(module));
       while (imports.find()) {
-        assertThat(imports.group(1)).as("%s", module).startsWith("./");
+        assertThat(imports.group(1)).as("%s", module).matches("\\.\\.?/.*");
         assertThat(module.resolveSibling(imports.group(1))).exists();
       }
     }
@@ -62,8 +62,10 @@ final class SourceRulesTest {
   }
 
   private static List<Path> modules() throws IOException {
-    try (Stream<Path> files = Files.list(UI)) {
-      return files.filter(file -> file.toString().endsWith(".js")).toList();
+    try (Stream<Path> files = Files.walk(UI)) {
+      return files
+          .filter(file -> file.toString().endsWith(".js") && !file.startsWith(UI.resolve("vendor")))
+          .toList();
     }
   }
 }

@@ -300,7 +300,7 @@ final class AdminUiPagesIT {
     screen.page.evaluate(
         """
     async ([name, tenant]) => {
-      const {request} = await import(new URL('api.js', document.querySelector('script[src]').src));
+      const {request} = await import(new URL('api/api.js', document.querySelector('script[src]').src));
       const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
       await request('POST', `/v1/locks/${name}?lease=${lease}`);
       await request('POST', `/admin/v1/backups?tenant=${tenant}`);

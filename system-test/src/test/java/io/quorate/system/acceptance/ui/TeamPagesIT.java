@@ -309,7 +309,7 @@ final class TeamPagesIT {
             """
     async () => {
       const load = (name) => import(new URL(name, document.querySelector('script[src]').src));
-      const [{exchange, request}, {copyOver}] = await Promise.all(['api.js', 'differences.js'].map(load));
+      const [{exchange, request}, {copyOver}] = await Promise.all(['api/api.js', 'backups/differences.js'].map(load));
       const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
       await request('POST', '/v1/batch', {operations: [{put: {key: 'held/a', value: 'new', lease}}]});
       const items = ['held/a', 'held/b'].map((key) => ({key, value: 'old'}));

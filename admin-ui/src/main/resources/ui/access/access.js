@@ -1,0 +1,250 @@
+// @ts-check
+// Access control of a tenant: users, grants of issuers, custom roles, API keys and sessions.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { request } from '../api/api.js';
+import { plainAction, quoted } from '../api/commands.js';
+import { count, dateTime } from '../components/format.js';
+import { Page } from '../components/page.js';
+import { skeleton, table } from '../components/parts.js';
+import { grantText } from '../api/rights.js';
+import './etcd.js';
+
+/**
+ * @typedef {{username: string, roles: string[], disabled: boolean, service_account: boolean, created_at: string | null,
+ *   one_time_password_until: string | null}} User
+ * @typedef {{name: string, grants: import('../api/rights.js').Grant[]}} Role
+ * @typedef {{issuer: string, claim: string, value: string, roles: string[]}} IssuerGrant
+ * @typedef {{id: string, name: string, username: string, roles: string[], expires_at: string | null, last_used_at: string | null}} ApiKey
+ * @typedef {{id: string, username: string, address: string | null, renewed_at: string | null, current: boolean}} SessionEntry
+ */
+
+const PAGE_ROWS = 1_000;
+const MOST = 10_000;
+const TENANT_ROLES = [['owner', 'all keys, users and backups'], ['writer', 'read and write all keys'], ['reader', 'read all keys']];
+const STAFF_ROLES = [['admin', 'everything'], ['operator', 'nodes, groups and backups'], ['viewer', 'view the cluster'], ['backup', 'create backups']];
+
+/** @param {Role['grants']} grants @returns {import('../components/change.js').Field} */
+const grantsField = (grants) => ({ label: 'Access and prefix', member: 'grants', kind: 'grants', value: JSON.stringify(grants) });
+
+const COPIES = ' Any tenants that the user has restored from backups are deleted.';
+
+/** Whether a name is that of an issuer's user. @param {string} username */
+const isExternal = (username) => username.includes(':');
+
+class Access extends Page {
+  static properties = { ...Page.properties, tenant: { attribute: false }, users: { state: true }, roles: { state: true }, keys: { state: true }, sessions: { state: true },
+    grants: { state: true } };
+
+  constructor() {
+    super();
+    /** Of staff, who name it; owners have one. */
+    this.tenant = '';
+    /** @type {User[] | null} */
+    this.users = null;
+    /** @type {Role[]} */
+    this.roles = [];
+    /** @type {ApiKey[]} */
+    this.keys = [];
+    /** @type {SessionEntry[]} */
+    this.sessions = [];
+    /** @type {IssuerGrant[]} */
+    this.grants = [];
+  }
+
+  /** @param {Map<string, unknown>} changed */
+  willUpdate(changed) {
+    if (!changed.has('tenant') && this.hasUpdated) return;
+    this.users = null;
+    this.action = null;
+    this.load();
+  }
+
+  /** @param {string} path */
+  path(path) {
+    return `/admin/v1/${path}${this.tenant ? `${path.includes('?') ? '&' : '?'}tenant=${encodeURIComponent(this.tenant)}` : ''}`;
+  }
+
+  /** What the CLI's commands of staff end with. */
+  of() {
+    return this.tenant ? ` --tenant ${this.tenant}` : '';
+  }
+
+  async load() {
+    const { tenant } = this;
+    await this.attempt(async () => {
+      const [users, roles, keys, sessions, grants] = await Promise.all(['users', 'roles', 'api-keys', 'sessions', 'grants'].map((kind) => this.all(kind)));
+      if (tenant === this.tenant) Object.assign(this, { users, roles, keys, sessions, grants });
+    });
+  }
+
+  /** All pages of a listing. @param {string} kind @returns {Promise<any[]>} */
+  async all(kind) {
+    /** @type {any[]} */
+    const items = [];
+    let token = '';
+    do {
+      const page = await request('GET', this.path(kind === 'roles' || kind === 'grants' ? kind : `${kind}?limit=${PAGE_ROWS}${token && `&page_token=${encodeURIComponent(token)}`}`));
+      items.push(...page.items);
+      token = page.next_page_token ?? '';
+    } while (token && items.length < MOST);
+    return items;
+  }
+
+  addUser() {
+    this.open(plainAction('Create a user', 'Leave the password empty to generate a one-time password, which the user changes at the first sign-in.', 'POST', this.path('users'), `user create USER --role ROLE${this.of()}`, {
+      body: {},
+      warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
+      fields: [
+        { label: 'User name', member: 'username', required: true },
+        this.rolesField([]),
+        { label: 'Password', member: 'password', kind: 'password' },
+        { label: 'Service account, which signs in with API keys', member: 'service_account', kind: 'check' },
+      ],
+    }));
+  }
+
+  /** @param {{username: string}} user */
+  isOwn(user) {
+    const own = this.session.user;
+    return user.username === own?.subject && (!this.tenant || this.tenant === own.tenant);
+  }
+
+  /** @param {User} user */
+  changeUser(user) {
+    this.open(plainAction(`Change the roles of ${user.username}`, 'They apply at once.', 'PATCH', this.path(`users/${encodeURIComponent(user.username)}`),
+      `user update ${user.username} --role ROLE${this.of()}`, {
+        body: {},
+        fields: [this.rolesField(user.roles)],
+        warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
+        shape: (members) => ({ roles: members.roles ?? [] }),
+      }));
+  }
+
+  /** @param {User} user */
+  userActions(user) {
+    const path = `users/${encodeURIComponent(user.username)}`;
+    const button = (/** @type {string} */ words, /** @type {() => void} */ act) => html`<button class="small" aria-label="${words} ${user.username}" @click=${act}>${words.split(' ')[0]}…</button>`;
+    // The other actions could end the user's own access, so they are left to another administrator.
+    if (this.isOwn(user)) return button('Password of', () => this.dispatchEvent(new Event('change-password', { bubbles: true })));
+    const turn = user.disabled ? 'Enable' : 'Disable';
+    const turning = button(turn, () => this.setDisabled(user.username, !user.disabled));
+    if (isExternal(user.username)) return turning;
+    return html`${button('Roles of', () => this.changeUser(user))}
+      ${user.service_account ? nothing : button('Password of', () => this.open(plainAction(`New password for ${user.username}`,
+        'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.' + COPIES, 'POST', this.path(`${path}/password`), `user password ${user.username}${this.of()}`, { body: {} })))}
+      ${turning}
+      ${button('Delete', () => this.open({ ...plainAction(`Delete ${user.username}`, 'Its sessions and API keys are revoked.' + COPIES, 'DELETE', this.path(path), `user delete ${user.username}${this.of()}`), word: user.username }))}`;
+  }
+
+  /** @param {string} username @param {boolean} disabled */
+  setDisabled(username, disabled) {
+    const turn = disabled ? 'Disable' : 'Enable';
+    const copies = isExternal(username) ? '' : COPIES;
+    this.open(plainAction(`${turn} ${username}`, disabled ? `The user is signed out everywhere, and can not sign in.${copies}` : 'The user can sign in again.',
+      'PATCH', this.path(`users/${encodeURIComponent(username)}`), `user ${turn.toLowerCase()} ${quoted(username)}${this.of()}`, { body: { disabled } }));
+  }
+
+  /** A user of an issuer has no row before the first sign-in, so the name is typed. @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+  disableByName(event) {
+    event.preventDefault();
+    this.setDisabled(String(new FormData(event.currentTarget).get('user')).trim(), true);
+  }
+
+  /** @param {boolean} isChanging */
+  grantsSection(isChanging) {
+    return html`<p class="sub">Users of these issuers have access without being listed above. Only the cluster's staff can change grants.</p>
+      ${table('grants', [
+        ['Value', (grant) => grant.value, 'whole'],
+        ['Claim', (grant) => grant.claim],
+        ['Issuer', (grant) => grant.issuer],
+        ['Roles', (grant) => grant.roles.join(', '), 'whole'],
+      ], this.grants)}
+      ${isChanging ? html`<form class="inline" @submit=${this.disableByName}>
+        <label>User of an issuer <input name="user" required pattern="[^:]+:.+" placeholder="${this.grants[0].issuer}:NAME"
+          title="The issuer's name, a colon, and the user's name" autocomplete="off" autocapitalize="none" spellcheck="false"></label>
+        <button>Disable this user…</button>
+      </form>` : nothing}`;
+  }
+
+  /** @param {string[]} chosen @returns {import('../components/change.js').Field} */
+  rolesField(chosen) {
+    const custom = this.roles.map((role) => [role.name, role.grants.map((grant) => grantText(grant)).join('; ')]);
+    return { label: 'Roles', member: 'roles', kind: 'list', value: chosen.join(), choices: this.tenant === 'system' ? STAFF_ROLES : [...TENANT_ROLES, ...custom] };
+  }
+
+  addRole() {
+    this.open(plainAction('Create a role', 'A role gives access to the keys that begin with its prefixes.', 'POST', this.path('roles'),
+      `role create ROLE --read PREFIX${this.of()}`, {
+        body: {},
+        fields: [{ label: 'Name', member: 'name', required: true }, grantsField([])],
+      }));
+  }
+
+  /** @param {Role} role */
+  editRole({ name, grants }) {
+    this.open(plainAction(`Edit the role ${name}`, 'The change applies to all its users within about a second.', 'PUT',
+      this.path(`roles/${encodeURIComponent(name)}`), `role update ${name} --read PREFIX${this.of()}`, { body: {}, act: 'Save the role', fields: [grantsField(grants)] }));
+  }
+
+  addKey() {
+    this.open(plainAction('Create an API key', 'It is shown to you once, and has the rights of its user.', 'POST', this.path('api-keys'), `api-key create NAME --user USER${this.of()}`, {
+      body: {},
+      fields: [
+        { label: 'What it is for', member: 'name', required: true },
+        { label: 'User', member: 'username', choices: this.users?.filter(({ username }) => !isExternal(username)).map(({ username }) => [username, username]),
+          value: this.users?.find((user) => user.service_account)?.username ?? this.session.user?.subject },
+        { label: 'Expires in', member: 'expires_in', hint: '90d, or never' },
+      ],
+    }));
+  }
+
+  render() {
+    const { users } = this;
+    const title = (/** @type {string} */ id, /** @type {string} */ words, /** @type {number} */ number, /** @type {unknown} */ action) =>
+      html`<div class="section-head"><h2 id=${id}>${words} <span class="number">${count(number)}</span></h2>${this.session.isReadOnly() ? nothing : action}</div>`;
+    const isChanging = !this.session.isReadOnly();
+    if (!users) return html`${this.notices()}${this.problem ? nothing : skeleton('Loading the users')}`;
+    return html`${this.notices()}
+      <section>${title('users', 'Users', users.length, html`<button @click=${() => this.addUser()}>Create a user…</button>`)}
+        ${table('users', [
+          ['User', (user) => user.username],
+          ['Roles', (user) => (isExternal(user.username) ? 'by grants' : user.roles.join(', ') || 'none'), 'whole'],
+          ['State', (user) => (user.disabled ? 'Disabled' : user.service_account ? 'Service account' : user.one_time_password_until ? 'Must set a password' : 'Active')],
+          ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
+          ['Actions', (user) => (isChanging ? this.userActions(user) : nothing), 'actions'],
+        ], users, (user) => user.disabled)}</section>
+      ${this.grants.length === 0 ? nothing : html`<section>${title('grants', 'Grants of issuers', this.grants.length, nothing)}${this.grantsSection(isChanging)}</section>`}
+      ${this.tenant === 'system' ? nothing : html`<section>${title('roles', 'Roles of this tenant', this.roles.length, html`<button @click=${() => this.addRole()}>Create a role…</button>`)}
+        ${this.roles.length === 0 ? html`<p class="empty">Only the built-in ones: owner, writer and reader.</p>` : table('roles', [
+          ['Role', (role) => role.name],
+          ['Allows', (role) => role.grants.map((grant) => html`<div>${grantText(grant)}</div>`), 'whole'],
+          ['Actions', (role) => (isChanging ? html`<button class="small" aria-label="Edit ${role.name}" @click=${() => this.editRole(role)}>Edit…</button>
+            <button class="small" aria-label="Delete ${role.name}" @click=${() => this.open(plainAction(`Delete ${role.name}`,
+            'Only a role that no user has can be deleted.', 'DELETE', this.path(`roles/${encodeURIComponent(role.name)}`), `role delete ${role.name}${this.of()}`))}>Delete…</button>` : nothing), 'actions'],
+        ], this.roles)}</section>`}
+      <section>${title('api-keys', 'API keys', this.keys.length, html`<button @click=${() => this.addKey()}>Create an API key…</button>`)}
+        ${this.keys.length === 0 ? html`<p class="empty">Programs sign in by API keys. There is none yet.</p>` : table('api-keys', [
+          ['Key', (key) => key.name],
+          ['User', (key) => key.username],
+          ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
+          ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
+          ['Actions', (key) => (isChanging ? html`<button class="small" aria-label="Revoke ${key.name}" @click=${() => this.open(plainAction(`Revoke ${key.name}`,
+            'Programs that use it are signed out within five seconds.', 'DELETE', this.path(`api-keys/${key.id}`), `api-key revoke ${key.id}${this.of()}`))}>Revoke…</button>` : nothing), 'actions'],
+        ], this.keys)}</section>
+      <section>${title('sessions', 'Signed in', this.sessions.length, nothing)}
+        ${this.sessions.length === 0 ? html`<p class="empty">Nobody is signed in.</p>` : table('sessions', [
+          ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
+          ['From', (one) => one.address ?? '–'],
+          ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
+          ['Actions', (one) => (isChanging && !one.current ? html`<button class="small" aria-label="Sign out ${one.username}" @click=${() => this.open(plainAction(`Sign out ${one.username}`,
+            'This session ends within five seconds.', 'DELETE', this.path(`sessions?user=${encodeURIComponent(one.username)}&session=${one.id}`), `session revoke ${quoted(one.username)} ${one.id}${this.of()}`))}>Sign out…</button>
+            ${isExternal(one.username) && !this.isOwn(one) ? html`<button class="small" aria-label="Disable ${one.username}"
+              @click=${() => this.setDisabled(one.username, true)}>Disable…</button>` : nothing}` : nothing), 'actions'],
+        ], this.sessions)}</section>
+      ${this.tenant === 'system' ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
+      ${this.dialog()}`;
+  }
+}
+
+customElements.define('q-access', Access);

@@ -1,0 +1,177 @@
+// @ts-check
+// Backups: the list in the nodes' backup store, and what can be done with them. Staff see all, a tenant's owner its own,
+// with the tenants that were restored from them.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { repeat } from '../vendor/lit-html/directives/repeat.js';
+import { isPassing, request } from '../api/api.js';
+import { backupKind, testResult } from './backup-state.js';
+import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from '../api/commands.js';
+import { bytes, dateTime, plural } from '../components/format.js';
+import { icon } from '../components/icons.js';
+import { Page } from '../components/page.js';
+import { filterField, skeleton, table } from '../components/parts.js';
+import { progressBar } from '../components/progress.js';
+import './restored.js';
+
+/** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number,
+ *   scheduled: boolean, tenants: {name: string}[]}} Backup */
+/**
+ * @typedef {{tenant: string, cron: string, time_zone: string, keep: number, keep_within: string | null, keep_days: number,
+ *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string,
+ *   priority?: string, etag: string}} Schedule
+ */
+
+const FOLLOW_MS = 500;
+
+class BackupsPage extends Page {
+  static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true }, range: { state: true },
+    restores: { state: true }, filter: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {Backup[] | null} */
+    this.backups = null;
+    /** @type {Schedule[]} */
+    this.schedules = [];
+    /** @type {import('../api/live.js').Job[]} */
+    this.restores = [];
+    this.filter = '';
+    /** The times to which the chosen tenant can be restored. @type {{tenant: string, archive: boolean, earliest: string | null} | null} */
+    this.range = null;
+    /** Of an owner. @type {import('./restored.js').Tenant[]} */
+    this.restored = [];
+    /** The running jobs at the last load. @type {string | null} */
+    this.known = null;
+    /** The tenant that a restore has just made. */
+    this.expected = '';
+  }
+
+  /** A job that has ended may have written one. */
+  willUpdate() {
+    const running = (this.overview?.jobs ?? []).map((job) => job.job_id).join();
+    if (running !== this.known) {
+      this.known = running;
+      this.load();
+    }
+  }
+
+  async load() {
+    await this.attempt(async () => {
+      this.schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
+      this.backups = (await request('GET', '/admin/v1/backups')).items;
+      this.restores = (await request('GET', '/admin/v1/restores')).items;
+      if (this.session.isOwner()) {
+        const tenants = /** @type {import('./restored.js').Tenant[]} */ ((await request('GET', '/admin/v1/tenants')).items);
+        this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
+      }
+      await this.loadRange(this.tenants().find((name) => name === this.range?.tenant) ?? this.tenants()[0]);
+    });
+    // Gateways learn of it a moment after the job has ended.
+    if (this.restored.some((tenant) => tenant.name === this.expected)) this.expected = '';
+    else if (this.expected && this.isConnected && (!this.problem || isPassing(this.problem))) setTimeout(() => this.load(), FOLLOW_MS);
+  }
+
+  /** The tenants that have a backup. */
+  tenants() {
+    return [...new Set((this.backups ?? []).filter((backup) => !backup.group).flatMap((backup) => backup.tenants.map(({ name }) => name)))].sort();
+  }
+
+  /** @param {string | undefined} tenant */
+  async loadRange(tenant) {
+    this.range = tenant ? await request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`) : null;
+  }
+
+  /** @param {CustomEvent} event */
+  async done(event) {
+    const job = await super.done(event);
+    this.expected = (this.session.isOwner() && job.kind === 'backup.restore' && job.state === 'ok' && job.tenant) || '';
+    if (this.expected) await this.load();
+    return job;
+  }
+
+  render() {
+    const running = (this.overview?.jobs ?? []).filter((job) => job.target.startsWith('backup/'));
+    const owned = this.session.isOwner() ? this.session.user?.tenant : undefined;
+    return html`<div class="section-head">
+        <h1 id="backups">Backups</h1>
+        ${this.session.maySnapshot() || this.session.mayOwn() ? html`<button @click=${() => this.open(backUpAction(owned))}>${icon('camera')}Back up ${owned ?? 'a tenant'}…</button>` : nothing}
+      </div>
+      ${this.notices()}
+      <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.description}, ${job.progress}${progressBar(job)}</span></p>`)}</div>
+      ${this.list()}
+      ${this.times()}
+      ${this.schedule(owned)}
+      ${repeat(this.restored, (tenant) => tenant.name, (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`)}
+      ${this.dialog()}`;
+  }
+
+  times() {
+    if (!this.range) return nothing;
+    const { tenant, archive, earliest } = this.range;
+    const words = !archive ? 'The archive of changes is off, so only the states of the backups can be restored.'
+      : earliest ? `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`
+        : `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
+    const mayRestore = earliest && (this.session.mayAdminister() || this.session.mayOwn());
+    const choose = (/** @type {Event & {target: HTMLSelectElement}} */ event) => this.attempt(() => this.loadRange(event.target.value));
+    return html`<div class="section-head"><h2>Points in time</h2>
+        ${mayRestore ? html`<button @click=${() => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()))}>${icon('clock')}Choose a time…</button>` : nothing}
+      </div>
+      ${archive && this.tenants().length > 1 ? html`<form class="inline"><label>Times of <select @change=${choose}>${
+        this.tenants().map((name) => html`<option .selected=${name === tenant}>${name}</option>`)}</select></label></form>` : nothing}
+      <p>${words}</p>`;
+  }
+
+  /** @param {string} [owned] */
+  schedule(owned) {
+    const mayChange = this.session.mayOperate() || this.session.mayOwn();
+    return html`<div class="section-head">
+        <h2 id="schedules">Schedules</h2>
+        ${mayChange && !this.schedules.some((one) => one.tenant === owned) ? html`<button @click=${() => this.open(scheduleAction(this.session.isOwner(), owned))}>${icon('clock')}Schedule…</button>` : nothing}
+      </div>
+      ${this.schedules.length === 0 ? html`<p class="empty">No tenant is backed up regularly.</p>` : table('schedules', [
+        ['Tenant', (one) => one.tenant],
+        ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
+        ['Next', (one) => dateTime(one.next_at)],
+        ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
+        ['Priority', (one) => one.priority ?? 'normal'],
+        ['Actions', (one) => (mayChange ? html`<button class="small" aria-label="Edit the schedule of ${one.tenant}"
+            @click=${() => this.open(scheduleAction(this.session.isOwner(), one.tenant, one))}>Edit…</button>
+          <button class="small" aria-label="End the schedule of ${one.tenant}"
+            @click=${() => this.open(unscheduleAction(one.tenant))}>End…</button>` : nothing), 'actions'],
+      ], this.schedules)}`;
+  }
+
+  list() {
+    if (!this.backups) return this.problem ? nothing : skeleton('Loading the backups');
+    if (this.backups.length === 0) return html`<p class="empty">There is no backup yet.</p>`;
+    const of = (/** @type {Backup} */ backup) => backup.group ?? (backup.tenant === 'system' ? 'Whole cluster' : backup.tenant);
+    const matching = this.backups.filter((backup) => `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter));
+    return html`${filterField('Filter by name or kind', (text) => (this.filter = text))}${table('backups', [
+      ['Backup', (backup) => html`${of(backup)}<small class="sub">${backup.backup_id}</small>`],
+      ['Created', (backup) => dateTime(backup.created_at)],
+      ['Kind', (backup) => backupKind(backup, this.restores)],
+      ['Size', (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`, 'num'],
+      ['Tested', (backup) => testResult(backup, this.restores)],
+      ['Actions', (backup) => this.actions(backup), 'actions'],
+    ], matching)}`;
+  }
+
+  /** @param {Backup} backup */
+  actions(backup) {
+    const of = backup.group ?? backup.tenant;
+    /** @param {'restore' | 'in-place' | 'verify' | 'try' | 'delete'} kind @param {string} words */
+    const button = (kind, words) => html`<button class="small" aria-label="${words} ${backup.backup_id}"
+      @click=${() => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner()))}>${words}…</button>`;
+    const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
+    if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;
+    return html`<details class="row-menu" name="backup"><summary aria-label="Actions for ${backup.backup_id}">Actions</summary><div>
+      ${mayRestore && !backup.group ? button('restore', 'Restore') : nothing}
+      ${mayRestore ? button('in-place', 'Restore in place') : nothing}
+      ${button('verify', 'Verify')}
+      ${backup.tenant !== 'system' ? button('try', 'Test') : nothing}
+      ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}</div></details>`;
+  }
+}
+
+customElements.define('q-backups', BackupsPage);

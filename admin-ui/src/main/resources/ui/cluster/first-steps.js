@@ -1,0 +1,69 @@
+// @ts-check
+// What a new cluster still lacks. It goes away when all is done, or when somebody has read enough.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { ROOT } from '../api/address.js';
+import { request } from '../api/api.js';
+import { icon } from '../components/icons.js';
+import { Page } from '../components/page.js';
+import { asApiError } from '../api/session.js';
+
+const HIDDEN_KEY = 'quorate.first-steps';
+
+class FirstSteps extends Page {
+  static properties = { ...Page.properties, steps: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {{done: boolean, words: unknown}[]} */
+    this.steps = [];
+  }
+
+  connectedCallback() {
+    super.connectedCallback();
+    if (localStorage.getItem(HIDDEN_KEY) !== 'yes') this.load();
+  }
+
+  async load() {
+    await this.attempt(async () => {
+      const tenants = /** @type {{name: string}[]} */ ((await request('GET', '/admin/v1/tenants')).items);
+      const users = /** @type {{username: string, roles: string[]}[]} */ ((await request('GET', '/admin/v1/users?tenant=system')).items);
+      const schedules = /** @type {{tenant: string}[]} */ ((await request('GET', '/admin/v1/backup-schedules')).items);
+      const backups = await request('GET', '/admin/v1/backups').then((answer) => answer.items, storeMissing);
+      const metrics = await request('GET', '/admin/v1/metrics?range=1m');
+      this.steps = [
+        { done: users.filter((user) => user.roles.includes('admin')).length > 1,
+          words: html`<a href="${ROOT}/ui/tenants/system">Create a second administrator</a>, so that a lost password locks nobody out` },
+        { done: tenants.some((tenant) => !['system', 'default'].includes(tenant.name)),
+          words: html`<a href="${ROOT}/ui/tenants">Create a tenant</a> for each application` },
+        backups ? { done: backups.length > 0, words: html`<a href="${ROOT}/ui/backups">Make a first backup</a>` }
+          : { done: false, words: html`Give the nodes a backup store: <code>backup.directory</code> in their configuration` },
+        { done: schedules.some((schedule) => schedule.tenant === 'system'),
+          words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster` },
+        { done: metrics.scraped_at !== null, words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at <a href="${ROOT}/ui/settings"><code>metrics_listen</code></a>` },
+      ];
+    });
+  }
+
+  render() {
+    const left = this.steps.filter((step) => !step.done).length;
+    if (left === 0) return nothing;
+    const hide = () => {
+      localStorage.setItem(HIDDEN_KEY, 'yes');
+      this.steps = [];
+    };
+    return html`<section class="first-steps" aria-labelledby="first-steps">
+      <div class="section-head"><h2 id="first-steps">First steps</h2><button class="quiet small" @click=${hide}>Don't show this again</button></div>
+      <ol>${this.steps.map((step) => html`<li class=${step.done ? 'done' : ''}>${icon(step.done ? 'check' : 'dot')}
+        <span>${step.done ? html`<span class="sr">Done: </span>` : nothing}${step.words}</span></li>`)}</ol>
+    </section>`;
+  }
+}
+
+/** @param {unknown} failure */
+function storeMissing(failure) {
+  if (asApiError(failure).code === 'backup_store_missing') return null;
+  throw failure;
+}
+
+customElements.define('q-first-steps', FirstSteps);

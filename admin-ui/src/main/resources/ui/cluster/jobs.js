@@ -1,0 +1,97 @@
+// @ts-check
+// Long operations: those that run, live, and on their page also those that have ended.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { request } from '../api/api.js';
+import { cancelAction, priorityAction, restartAction } from '../api/commands.js';
+import { count, dateTime, duration, restoredState } from '../components/format.js';
+import { Page } from '../components/page.js';
+import { badge, filterField, skeleton, stateOf, table } from '../components/parts.js';
+import { progressBar } from '../components/progress.js';
+
+/** @typedef {import('../api/live.js').Job} Job */
+
+const PAGE_ROWS = 100;
+
+/** The kinds of jobs that copy data, and so have a priority. */
+const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain|tenant\.move|group\.remove)/;
+
+/** @param {Job} job */
+function progress(job) {
+  if (job.ended_at) return job.error ?? `Took ${duration(Math.max(0, Date.parse(job.ended_at) - Date.parse(job.started_at)))}.${restoredState(job)}`;
+  return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
+}
+
+/** @param {Job[]} jobs @param {((action: import('../components/change.js').Action) => void) | null} open null: the user can't act on jobs */
+export function jobTable(jobs, open) {
+  /** @type {Parameters<typeof table<Job>>[1]} */
+  const columns = [
+    ['Job', (job) => job.job_id],
+    ['Description', (job) => html`${job.description}<small class="sub">${job.kind} ${job.target}</small>`, 'whole'],
+    ['State', (job) => badge(job.state)],
+    ['Started', (job) => html`${dateTime(job.started_at)}<small class="sub name">by ${job.subject}</small>`],
+    ['Priority', (job) => (COPYING.test(job.kind) && job.priority) || '–'],
+    ['Progress', progress, 'whole'],
+  ];
+  if (open) {
+    columns.push(['Actions', (job) => (job.state === 'running' ? html`<span class="stacked">
+      ${COPYING.test(job.kind) ? html`<button class="small" @click=${() => open(priorityAction(job))}>Prioritize job ${job.job_id}…</button>` : nothing}
+      <button class="small" @click=${() => open(cancelAction(job.job_id))}>Cancel job ${job.job_id}…</button></span>` : nothing), 'actions']);
+  }
+  return table('jobs', columns, jobs);
+}
+
+class JobsPage extends Page {
+  static properties = { ...Page.properties, jobs: { state: true }, filter: { state: true }, shown: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {Job[] | null} */
+    this.jobs = null;
+    this.filter = '';
+    this.shown = PAGE_ROWS;
+    /** The running jobs at the last load. @type {string | null} */
+    this.known = null;
+  }
+
+  /** Loads the ended ones when one has begun or ended. */
+  willUpdate() {
+    const running = this.running().map((job) => job.job_id).join();
+    if (running !== this.known) {
+      this.known = running;
+      this.load();
+    }
+  }
+
+  running() {
+    return this.overview?.jobs ?? [];
+  }
+
+  async load() {
+    await this.attempt(async () => {
+      this.jobs = (await request('GET', '/admin/v1/jobs')).items;
+    });
+  }
+
+  /** The table shows how it goes on. */
+  async done() {
+    await this.load();
+  }
+
+  render() {
+    const live = new Map(this.running().map((job) => [job.job_id, job]));
+    const jobs = this.jobs?.map((job) => live.get(job.job_id) ?? job)
+      .filter((job) => [job.job_id, job.description, job.kind, job.target, job.subject, stateOf(job.state).words].join(' ').toLowerCase().includes(this.filter));
+    const open = this.session.mayOperate() ? this.open.bind(this) : null;
+    return html`<div class="section-head"><h1 id="jobs">Jobs</h1>
+        ${this.session.mayOperate() ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>` : nothing}</div>
+      ${this.notices()}
+      ${filterField('Filter by description, state or user', (text) => (this.filter = text))}
+      ${!jobs ? this.problem ? nothing : skeleton('Loading the jobs')
+        : jobs.length === 0 ? html`<p class="empty">${this.filter ? 'No job matches the filter.' : 'No job has run yet.'}</p>` : jobTable(jobs.slice(0, this.shown), open)}
+      ${jobs && jobs.length > this.shown ? html`<button @click=${() => (this.shown += PAGE_ROWS)}>Show more of ${count(jobs.length)}</button>` : nothing}
+      ${this.dialog()}`;
+  }
+}
+
+customElements.define('q-jobs', JobsPage);

@@ -1,0 +1,100 @@
+// @ts-check
+// The form under a group's replicas that changes its members: what, which node, and for a replacement by which.
+
+import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { memberAction } from '../api/commands.js';
+import '../components/change.js';
+
+/** @typedef {import('../api/live.js').Group} Group */
+
+const KINDS = {
+  add: 'Add',
+  learner: 'Add without a vote',
+  replace: 'Replace',
+  remove: 'Remove',
+  promote: 'Promote to voter',
+  demote: 'Demote to learner',
+  repair: 'Repair',
+};
+
+/** Emits `done` with the plan and its job in its detail. */
+class MembersForm extends LitElement {
+  static properties = {
+    group: { attribute: false },
+    nodes: { attribute: false },
+    kind: { state: true },
+    node: { state: true },
+    spare: { state: true },
+    action: { state: true },
+  };
+
+  constructor() {
+    super();
+    /** @type {Group} */
+    this.group;
+    /** @type {import('../api/live.js').Node[]} */
+    this.nodes = [];
+    /** @type {keyof typeof KINDS} */
+    this.kind = 'replace';
+    this.node = '';
+    this.spare = '';
+    /** @type {import('../components/change.js').Action | null} */
+    this.action = null;
+  }
+
+  createRenderRoot() {
+    return this;
+  }
+
+  /** Those that the change can be about; what is broken comes first. */
+  candidates() {
+    const { members } = this.group;
+    if (this.kind === 'add' || this.kind === 'learner') return this.outside();
+    return members
+      .filter((member) => (this.kind === 'promote' ? member.learner : this.kind === 'demote' ? !member.learner : true))
+      .sort((a, b) => Number(a.state === 'up') - Number(b.state === 'up'))
+      .map((member) => member.node_id);
+  }
+
+  outside() {
+    return this.nodes
+      .filter((node) => node.state !== 'unreachable' && !this.group.members.some((member) => member.node_id === node.node_id))
+      .map((node) => node.node_id);
+  }
+
+  willUpdate() {
+    const candidates = this.candidates();
+    if (!candidates.includes(this.node)) this.node = candidates[0] ?? '';
+    if (!this.outside().includes(this.spare)) this.spare = '';
+  }
+
+  /** @param {SubmitEvent} event */
+  async plan(event) {
+    event.preventDefault();
+    this.action = null;
+    await this.updateComplete;
+    this.action = memberAction(this.kind, this.group.group_id, this.node, this.spare);
+  }
+
+  render() {
+    return html`<form class="maker" @submit=${this.plan}>
+      ${choice('Change', Object.entries(KINDS), this.kind, (value) => (this.kind = /** @type {keyof typeof KINDS} */ (value)))}
+      ${choice('Node', this.candidates().map((id) => [id, id]), this.node, (value) => (this.node = value))}
+      ${this.kind === 'replace' ? choice('By', [['', 'the best node'], ...this.outside().map((id) => [id, id])], this.spare,
+        (value) => (this.spare = value)) : nothing}
+      <button ?disabled=${!this.node}>Plan the change…</button>
+      </form>
+      ${this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}
+        @done=${(/** @type {CustomEvent} */ event) => this.dispatchEvent(new CustomEvent('done', { detail: event.detail }))}></q-change>` : nothing}`;
+  }
+}
+
+/** @param {string} label @param {string[][]} options @param {string} value @param {(value: string) => void} chosen */
+function choice(label, options, value, chosen) {
+  return html`<select aria-label=${label}
+    @change=${(/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) => chosen(event.currentTarget.value)}>
+    ${options.map(([id, words]) => html`<option value=${id} .selected=${id === value}>${words}</option>`)}
+  </select>`;
+}
+
+customElements.define('q-members', MembersForm);

@@ -1,0 +1,167 @@
+// @ts-check
+// The overview: can the cluster do its work, what is wrong, and who is where.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { ROOT } from '../api/address.js';
+import { request } from '../api/api.js';
+import { bytes, clock, count, latency, list } from '../components/format.js';
+import { groupTable } from './groups.js';
+import { icon } from '../components/icons.js';
+import { jobTable } from './jobs.js';
+import { OutagePage, nodeTable } from './nodes.js';
+import { findingList, stateOf } from '../components/parts.js';
+import './first-steps.js';
+
+/** @typedef {import('../api/live.js').Overview} OverviewData */
+/** @typedef {import('../api/live.js').Group} Group */
+
+const NAMED = 6;
+
+/** What an overview shows; their own page has all. */
+const MAX_GROUPS = 20;
+
+const REFRESH_MS = 5_000;
+/** The list has a row for every tenant, so it is read less often. */
+const QUOTAS_MS = 60_000;
+
+class Overview extends OutagePage {
+  static properties = { ...OutagePage.properties, status: { attribute: false }, series: { state: true }, full: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {import('../api/live.js').Live['status']} */
+    this.status = 'live';
+    /** This gateway's traffic. @type {import('./metrics.js').Series[]} */
+    this.series = [];
+    /** The tenants whose quota is full. @type {string[]} */
+    this.full = [];
+    this.quotasReadAt = -Infinity;
+    this.refreshMs = REFRESH_MS;
+  }
+
+  firstUpdated() {
+    this.load();
+  }
+
+  async load() {
+    if (this.status !== 'live') return;
+    const metrics = await this.attempt(() => request('GET', '/admin/v1/metrics?range=1m'));
+    if (this.status === 'live') this.series = metrics?.series ?? [];
+    const isDue = this.overview?.health.state === 'healthy' && performance.now() - this.quotasReadAt >= QUOTAS_MS;
+    if (!metrics || !isDue) return;
+    this.quotasReadAt = performance.now();
+    /** @type {{name: string, quota_state: string}[]} */
+    const tenants = (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items ?? [];
+    this.full = tenants.filter((tenant) => tenant.quota_state === 'exceeded').map(({ name }) => name);
+  }
+
+  render() {
+    const overview = /** @type {OverviewData} */ (this.overview);
+    const { cluster, health, nodes, groups, jobs } = overview;
+    const worst = [...groups].sort((a, b) => Number(a.state === 'healthy') - Number(b.state === 'healthy'));
+    const silent = nodes.filter((node) => node.state === 'unreachable').map((node) => node.node_id);
+    return html`
+      ${this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`}
+      ${figures(overview, this.series)}
+      ${this.full.length > 0 ? html`<section><p class="notice warn">${icon('warn')}<span>Tenants with a full quota (${count(this.full.length)}):
+        ${this.full.slice(0, NAMED).map((name, index) => html`${index > 0 ? ', ' : ''}<a href="${ROOT}/ui/tenants/${name}">${name}</a>`)}</span></p></section>` : nothing}
+      ${health.findings.length > 0 ? html`<section aria-labelledby="findings">
+        <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
+        ${findingList(health.findings)}
+      </section>` : nothing}
+      ${health.notices?.length ? html`<section aria-labelledby="notices">
+        <h2 id="notices">Notices</h2>
+        ${findingList(health.notices)}
+      </section>` : nothing}
+      ${jobs.length > 0 ? html`<section aria-labelledby="jobs">
+        <h2 id="jobs">Running jobs <span class="number">${jobs.length}</span></h2>
+        ${jobTable(jobs, null)}
+      </section>` : nothing}
+      ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
+      <section aria-labelledby="nodes">
+        <h2 id="nodes">Nodes <span class="number">${cluster.nodes}</span></h2>
+        ${silent.length > 0 ? partial(silent) : nothing}
+        ${nodes.length > 0 ? nodeTable(nodes) : html`<p class="empty">The catalog has no nodes yet.</p>`}
+      </section>
+      <section aria-labelledby="groups">
+        <h2 id="groups">Groups <span class="number">${cluster.groups}</span></h2>
+        ${groups.length > 0 ? groupTable(worst.slice(0, MAX_GROUPS)) : html`<p class="empty">The catalog has no groups yet.</p>`}
+        ${groups.length > MAX_GROUPS ? html`<p><a href="${ROOT}/ui/groups">All ${count(groups.length)} groups</a></p>` : nothing}
+      </section>
+      ${this.dialog()}`;
+  }
+}
+
+/** The answer to the only question at 3 a.m. @param {OverviewData} overview */
+function banner(overview) {
+  const { tone, icon: name, words } = stateOf(overview.health.state);
+  return html`<section class="banner ${tone}" aria-label="State of the cluster">
+    ${icon(name)}
+    <div><h1>${words}</h1><p>${verdict(overview)}</p></div>
+  </section>`;
+}
+
+/** Without colour: nobody shall take an old green for a present one. @param {OverviewData} overview */
+function past(overview) {
+  const words = stateOf(overview.health.state).words.toLowerCase();
+  return html`<section class="banner off" aria-label="State of the cluster">
+    ${icon('clock')}
+    <div><h1>Was ${words} at ${clock(new Date(overview.checked_at))}</h1><p>The current state is unknown.</p></div>
+  </section>`;
+}
+
+/** @param {OverviewData} overview */
+function verdict({ cluster, health, groups }) {
+  const tolerated = cluster.failures_tolerated;
+  if (health.state === 'unreachable') return 'No node answers this gateway. The fault may be the network between them.';
+  if (health.state === 'no_quorum') {
+    const lost = groups.filter((group) => group.state === 'no_quorum' || group.state === 'unreachable');
+    return `${names(lost)} can neither read nor write: too few voters are up.`;
+  }
+  const leaderless = groups.filter((group) => !group.leader);
+  const serving = leaderless.length > 0 ? `${names(leaderless)} waits for a leader` : 'Every group serves';
+  if (tolerated === 0) {
+    const weakest = groups.filter((group) => group.failures_tolerated === 0);
+    return `${serving}. Losing one more voter stops ${names(weakest)}.`;
+  }
+  return `${serving}, and any ${tolerated === 1 ? 'one node' : `${tolerated} nodes`} may fail.`;
+}
+
+/** @param {Group[]} groups */
+function names(groups) {
+  const ids = groups.map((group) => group.group_id);
+  return ids.length <= NAMED ? list(ids) : `${ids.slice(0, NAMED).join(', ')} and ${ids.length - NAMED} more`;
+}
+
+/** @param {OverviewData} overview @param {import('./metrics.js').Series[]} series */
+function figures({ cluster, groups }, series) {
+  /** @type {(name: string, format: (value: number) => string) => unknown} */
+  const latest = (name, format) => {
+    const value = series.find((one) => one.source === 'gateway' && one.name === name)?.values.findLast((sample) => sample !== null);
+    return html`${value === undefined ? '–' : format(value)}<small class="sub">at this gateway</small>`;
+  };
+  const keys = groups.reduce((sum, group) => sum + group.keys, 0);
+  const size = groups.reduce((sum, group) => sum + group.size_bytes, 0);
+  return html`<dl class="figures">
+    ${figure('Nodes up', html`${cluster.nodes_up}<small> of ${cluster.nodes}</small>`)}
+    ${figure('Groups serving', html`${cluster.groups_serving}<small> of ${cluster.groups}</small><small class="sub">${cluster.groups_healthy} healthy</small>`)}
+    ${figure('Failures tolerated', cluster.failures_tolerated)}
+    ${figure('Requests a second', latest('requests', (rate) => count(Math.round(rate))))}
+    ${figure('Read latency, p99', latest('read_p99_ms', (ms) => latency(ms)))}
+    ${figure('Write latency, p99', latest('write_p99_ms', (ms) => latency(ms)))}
+    ${figure('Store files', html`${bytes(size)}<small class="sub">${count(keys)} keys</small>`)}
+  </dl>`;
+}
+
+/** @param {string} term @param {unknown} value */
+function figure(term, value) {
+  return html`<div><dt>${term}</dt><dd>${value}</dd></div>`;
+}
+
+/** @param {string[]} silent */
+function partial(silent) {
+  return html`<p class="notice off">${icon('unknown')}<span>${list(silent)} did not respond in time.
+    What is shown of ${silent.length === 1 ? 'it' : 'them'} is what the catalog and the other nodes know.</span></p>`;
+}
+
+customElements.define('q-overview', Overview);

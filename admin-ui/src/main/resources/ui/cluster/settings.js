@@ -1,0 +1,103 @@
+// @ts-check
+// What the cluster's staff set rarely: single sign-on, signing keys, how long audit logs are kept, and tokens for new nodes.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { ROOT } from '../api/address.js';
+import { request } from '../api/api.js';
+import { plainAction } from '../api/commands.js';
+import { count, dateTime } from '../components/format.js';
+import { Page } from '../components/page.js';
+import { badge, skeleton, table } from '../components/parts.js';
+import '../access/issuers.js';
+
+/**
+ * @typedef {{key_id: string, state: string, created_at: string, signs_from: string, master_key: string | null}} SigningKey
+ * @typedef {{source: string, settings: {key: string, value: string}[]}} ProcessConfiguration
+ * @typedef {{max_age: string, max_lines: number, max_tenant_lines: number}} AuditSettings
+ */
+
+class Settings extends Page {
+  static properties = { ...Page.properties, keys: { state: true }, audit: { state: true }, processes: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {SigningKey[] | null} */
+    this.keys = null;
+    /** @type {AuditSettings | null} */
+    this.audit = null;
+    /** @type {ProcessConfiguration[]} */
+    this.processes = [];
+  }
+
+  connectedCallback() {
+    super.connectedCallback();
+    this.load();
+  }
+
+  async load() {
+    await this.attempt(async () => {
+      this.keys = (await request('GET', '/admin/v1/signing-keys')).items;
+      this.processes = (await request('GET', '/admin/v1/configuration')).items;
+      this.audit = await request('GET', '/admin/v1/audit/settings');
+    });
+  }
+
+  render() {
+    const { keys, audit, session, overview } = this;
+    const may = session.mayAdminister();
+    return html`<h1>Settings</h1>
+      ${this.notices()}
+      <q-issuers .session=${session}></q-issuers>
+      ${!keys ? this.problem ? nothing : skeleton('Loading the settings') : html`
+      <section><div class="section-head"><h2 id="signing-keys">Keys that sign access tokens</h2>
+          ${session.mayOperate() ? html`<button @click=${() => this.open(plainAction('Rotate the signing key',
+            'A new key is published now and signs in ten minutes. Nobody is signed out.', 'POST', '/admin/v1/signing-keys:rotate', 'signing-key rotate', { body: {} }))}>Rotate…</button>` : nothing}</div>
+        ${table('signing-keys', [
+          ['Key', (key) => html`<code>${key.key_id}</code>`],
+          ['State', (key) => badge(key.state)],
+          ['Signs from', (key) => dateTime(key.signs_from)],
+          ['Encrypted', (key) => (key.master_key ? `under ${key.master_key}` : 'no')],
+        ], keys)}</section>
+      <section><div class="section-head"><h2 id="certificates">Certificates of nodes</h2></div>
+        ${overview ? table('certificates', [
+          ['Node', (node) => html`<a href="${ROOT}/ui/nodes/${node.node_id}">${node.node_id}</a>`],
+          ['Expires', (node) => (node.certificate_expires_at ? dateTime(node.certificate_expires_at) : node.state === 'unreachable' ? 'unknown' : 'without TLS')],
+        ], overview.nodes) : nothing}</section>
+      <section><div class="section-head"><h2 id="audit">Audit logs</h2>
+          ${may && audit ? html`<button @click=${() => this.open(plainAction('Keep audit logs', 'Older lines are deleted, a few at a time.', 'PATCH', '/admin/v1/audit/settings', 'audit settings --max-age 365d', {
+            body: {},
+            fields: [
+              { label: 'For', member: 'max_age', value: audit.max_age },
+              { label: "Lines of the cluster's log", member: 'max_lines', value: String(audit.max_lines), kind: 'number' },
+              { label: "Lines of each tenant's", member: 'max_tenant_lines', value: String(audit.max_tenant_lines), kind: 'number' },
+            ],
+          }))}>Change…</button>` : nothing}</div>
+        ${audit ? html`<p>Kept for ${audit.max_age}: up to ${count(audit.max_lines)} lines of the cluster's, and ${count(audit.max_tenant_lines)} of each tenant's.</p>` : nothing}</section>
+      ${session.mayOperate() ? html`<section><div class="section-head"><h2 id="join">New nodes</h2>
+          <button @click=${() => this.open(plainAction('Create a join token', 'It is shown to you once, and is valid for an hour.', 'POST', '/admin/v1/join-tokens', 'cluster join-token', { body: {} }))}>Create a join token…</button></div>
+        <p>A new node joins with a token. <a href="${ROOT}/ui/nodes">Add node</a> creates one, together with the whole configuration.</p></section>` : nothing}
+      <section><div class="section-head"><h2 id="configuration">Configuration in force</h2></div>
+        <p>Of this gateway and the nodes that respond, from their files and environments, with defaults.</p>
+        ${table('configuration', [
+          ['Key', ([key]) => html`<code>${key}</code>`],
+          ['Value', ([, values]) => (values.size === 1 ? [...values.keys()][0] : [...values].map(([value, sources]) => html`<div>${sources.join(', ')}: ${value}</div>`)), 'whole'],
+        ], byKey(this.processes))}</section>`}
+      ${this.dialog()}`;
+  }
+}
+
+/** By key, each value with the processes that have it. @param {ProcessConfiguration[]} processes @returns {[string, Map<string, string[]>][]} */
+function byKey(processes) {
+  /** @type {Map<string, Map<string, string[]>>} */
+  const keys = new Map();
+  for (const { source, settings } of processes) {
+    for (const { key, value } of settings) {
+      const values = keys.get(key) ?? new Map();
+      values.set(value, [...(values.get(value) ?? []), source]);
+      keys.set(key, values);
+    }
+  }
+  return [...keys].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+customElements.define('q-settings', Settings);

@@ -1,0 +1,229 @@
+// @ts-check
+// A change of the cluster: first its plan, as the gateway makes it, then the act. What destroys something asks for the
+// name of what it destroys.
+
+import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { ApiError, request } from '../api/api.js';
+import { membersOf } from '../api/commands.js';
+import { fieldInput } from './fields.js';
+import { bytes, count, dateTime, duration } from './format.js';
+import { icon } from './icons.js';
+import { asCommands, refusal } from './parts.js';
+import { asApiError } from '../api/session.js';
+
+/**
+ * @typedef {{group_id: string, voters: string[], learners: string[], failures_tolerated_before: number,
+ *   failures_tolerated: number, copy_bytes: number, warnings: string[]}} GroupPlan
+ * @typedef {{curl: string, cli: string}} Commands
+ * @typedef {{title: string, act: string, method: string, path: string, headers?: Record<string, string>, body?: object,
+ *   effect?: string, word?: string, input?: {label: string, member?: string}, fields?: Field[],
+ *   shape?: (members: Record<string, any>, typed: string) => object,
+ *   warning?: (members: Record<string, any>) => string,
+ *   taken?: (typed: string) => string, send?: (members: Record<string, any>) => Promise<object>, preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
+ *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path; `send` replaces the request;
+ *   `taken` explains a failed `If-None-Match`
+ * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number,
+ *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
+ * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null, show?: (plan: any) => unknown}} Preview the request for the
+ *   plan of what the form says now; null while the form lacks something; without `show`, it is the plan of a restore
+ * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants',
+ *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
+ *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
+ */
+
+/** A plan counts keys, so it is requested only after a pause in typing. */
+const PREVIEW_DELAY_MS = 300;
+
+/** Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`. */
+class ChangeDialog extends LitElement {
+  static properties = {
+    action: { attribute: false },
+    plan: { state: true },
+    foreseen: { state: true },
+    previewing: { state: true },
+    typed: { state: true },
+    members: { state: true },
+    problem: { state: true },
+    busy: { state: true },
+  };
+
+  constructor() {
+    super();
+    /** @type {Action} */
+    this.action;
+    /** @type {GroupPlan[] | null} */
+    this.plan = null;
+    /** Of an action with a preview. @type {RestorePlan | null} */
+    this.foreseen = null;
+    /** Whether the plan of the form's current values is still to come. */
+    this.previewing = false;
+    /** The body of the last request for a plan, as JSON. */
+    this.previewed = 'null';
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    this.previewTimer = undefined;
+    /** @type {string | null} */
+    this.planId = null;
+    this.typed = '';
+    /** The values of the fields. @type {Record<string, any>} */
+    this.members = {};
+    /** @type {import('../api/api.js').ApiError | null} */
+    this.problem = null;
+    this.busy = false;
+  }
+
+  createRenderRoot() {
+    return this;
+  }
+
+  firstUpdated() {
+    /** @type {HTMLDialogElement} */ (this.querySelector('dialog')).showModal();
+    /** @type {HTMLElement} */ (this.querySelector('[data-cancel]')).focus();
+    this.readFields();
+    if (!this.action.effect) this.ask();
+  }
+
+  /** In a long form, the problem could be out of sight. @param {Map<string, unknown>} changed */
+  updated(changed) {
+    if (changed.has('problem')) this.querySelector('[role=alert]')?.scrollIntoView({ block: 'nearest' });
+  }
+
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    clearTimeout(this.previewTimer);
+  }
+
+  /** Replaces the plan when the form has changed: a plan of other values would describe another action. */
+  foresee() {
+    const { preview } = this.action;
+    const body = preview?.body(this.members, this.typed) ?? null;
+    const json = JSON.stringify(body);
+    if (!preview || json === this.previewed) return;
+    this.previewed = json;
+    this.foreseen = null;
+    this.planId = null;
+    this.problem = null;
+    this.previewing = body !== null;
+    clearTimeout(this.previewTimer);
+    if (!body) return;
+    this.previewTimer = setTimeout(async () => {
+      const outcome = await request('POST', preview.path, body).then(
+        (foreseen) => ({ foreseen, problem: this.problem }),
+        (failure) => ({ foreseen: null, problem: asApiError(failure) }),
+      );
+      if (json === this.previewed) Object.assign(this, outcome, { previewing: false, planId: outcome.foreseen?.plan_id ?? null });
+    }, PREVIEW_DELAY_MS);
+  }
+
+  readFields() {
+    const form = new FormData(/** @type {HTMLFormElement} */ (this.querySelector('form')));
+    this.members = membersOf(this.action.fields ?? [], (field) => form.getAll(field.member).join());
+    this.foresee();
+  }
+
+  async ask() {
+    const { method, path, body } = this.action;
+    try {
+      const answer = await request(method, `${path}?dry_run=true`, body);
+      this.plan = answer.groups;
+      this.planId = answer.plan_id;
+    } catch (failure) {
+      this.problem = asApiError(failure);
+    }
+  }
+
+  /** Shows the current plan beside the reason why the last one was rejected. */
+  async planAgain() {
+    if (!this.action.preview) return this.ask();
+    const { problem } = this;
+    this.previewed = 'null';
+    this.foresee();
+    this.problem = problem;
+  }
+
+  /** @param {SubmitEvent} event */
+  async submit(event) {
+    event.preventDefault();
+    this.busy = true;
+    this.problem = null;
+    const { method, path, headers, body, input, fields } = this.action;
+    const member = input?.member;
+    this.readFields();
+    // An age would mean a later time now than in the plan.
+    const planned = this.foreseen?.at ? { ...this.members, at: this.foreseen.at } : this.members;
+    const members = (this.action.shape ?? ((all) => all))(planned, this.typed);
+    try {
+      const answer = this.action.send ? await this.action.send(members) : await request(
+        method,
+        input && !member ? path + encodeURIComponent(this.typed) : this.planId ? `${path}?plan_id=${this.planId}` : path,
+        member || fields ? { ...body, ...members, ...(member ? { [member]: this.typed } : {}) } : body,
+        headers,
+      );
+      this.querySelector('dialog')?.close(); // gives the focus back to the button that opened it
+      this.dispatchEvent(new CustomEvent('done', { detail: answer }));
+    } catch (failure) {
+      this.problem = asApiError(failure);
+      if (this.problem.status === 412 && this.action.taken) {
+        this.problem = new ApiError(412, this.problem.code, this.action.taken(this.typed), this.problem.requestId);
+      } else if (this.problem.status === 412) {
+        this.querySelector('dialog')?.close();
+        this.dispatchEvent(new CustomEvent('outdated', { detail: this.problem }));
+      }
+      if (this.planId) await this.planAgain(); // The plan may be void, since the cluster has changed.
+    } finally {
+      this.busy = false;
+    }
+  }
+
+  render() {
+    const { title, act, word, input, fields, effect, commands } = this.action;
+    const warning = this.action.warning?.(this.members);
+    const ready = !this.previewing && (effect || (this.plan && this.plan.length > 0)) && (!word || this.typed === word) && (!input || this.typed);
+    return html`<dialog class="confirm" aria-labelledby="change-title" @close=${() => this.dispatchEvent(new Event('closed'))}
+      @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
+      <form @submit=${this.submit} @input=${this.readFields}>
+        <h2 id="change-title">${title}</h2>
+        <div role="status">${effect ? html`<div class="plan">${effect}${this.foreseen ? (this.action.preview?.show ?? restorePlan)(this.foreseen) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
+        ${this.problem ? refusal(this.problem) : nothing}
+        ${word || input ? html`<label>${input ? input.label : `Type ${word} to confirm`}
+          <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
+            @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}>
+        </label>` : nothing}
+        ${(fields ?? []).map((field) => fieldInput(field))}
+        <div role="status">${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}</div>
+        ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}
+        <div class="buttons">
+          <button type="button" data-cancel ?disabled=${this.busy} @click=${() => this.querySelector('dialog')?.close()}>Cancel</button>
+          <button class="primary" ?disabled=${this.busy || !ready}>${act}</button>
+        </div>
+      </form>
+    </dialog>`;
+  }
+
+  plans() {
+    if (!this.plan) return this.problem ? nothing : html`<p>Planning…</p>`;
+    if (this.plan.length === 0) return html`<p class="notice off">${icon('check')}<span>There is nothing to change.</span></p>`;
+    return this.plan.map((group) => html`<div class="plan">
+      <div class="plan-step"><strong>${group.group_id}</strong> will have the voters ${group.voters.join(', ')}${
+        group.learners.length > 0 ? `, and the learners ${group.learners.join(', ')}` : ''}</div>
+      <ul>
+        <li>It can lose ${group.failures_tolerated} of them (now ${group.failures_tolerated_before}).</li>
+        ${group.copy_bytes > 0 ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes continue.</li>` : nothing}
+        ${group.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
+      </ul>
+    </div>`);
+  }
+}
+
+/** @param {RestorePlan} plan */
+function restorePlan(plan) {
+  const matching = plan.prefix ? html` that begin with <code>${plan.prefix}</code>` : nothing;
+  return html`<ul>
+    <li>The backup is of ${dateTime(plan.created_at)} and has ${count(plan.keys)} keys, ${bytes(plan.size_bytes)}.</li>
+    ${plan.prefix ? html`<li>Only keys${matching} are restored.</li>` : nothing}
+    ${plan.at ? html`<li>Archived changes are replayed up to ${plan.at === 'latest' ? 'the latest one' : dateTime(plan.at)}.</li>` : nothing}
+    ${plan.replaced_keys > 0 ? html`<li class="warn">${plan.replaced_keys_upper_bound ? 'At most ' : ''}${count(plan.replaced_keys)} present keys${matching} are compared with it, and replaced or deleted where they differ.</li>` : nothing}
+    <li>All of it takes ${plan.prefix ? 'up to ' : ''}about ${duration(1000 * plan.estimated_seconds)}${plan.at ? ', and more for the changes' : ''}.</li>
+  </ul>`;
+}
+
+customElements.define('q-change', ChangeDialog);

@@ -1,0 +1,70 @@
+// @ts-check
+// What dialogs with several steps have in common.
+
+import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { refusal } from './parts.js';
+import { asApiError } from '../api/session.js';
+
+/** Emits `closed`, which bubbles. */
+export class Dialog extends LitElement {
+  static properties = { problem: { state: true }, busy: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {import('../api/api.js').ApiError | null} */
+    this.problem = null;
+    this.busy = false;
+    /** Whether the dialog stays open, because a write is in flight whose result it must show. */
+    this.isWriting = false;
+  }
+
+  createRenderRoot() {
+    return this;
+  }
+
+  firstUpdated() {
+    this.querySelector('dialog')?.showModal();
+  }
+
+  close() {
+    this.querySelector('dialog')?.close();
+  }
+
+  /** @param {string} name @param {unknown} [detail] */
+  emit(name, detail) {
+    this.dispatchEvent(new CustomEvent(name, { detail, bubbles: true }));
+  }
+
+  /** Does something that may fail, and shows why it did. @param {() => Promise<void>} work @param {boolean} [writes] */
+  async attempt(work, writes = false) {
+    this.busy = true;
+    this.isWriting = writes;
+    this.problem = null;
+    try {
+      await work();
+    } catch (failure) {
+      this.problem = asApiError(failure);
+    } finally {
+      this.busy = false;
+      this.isWriting = false;
+    }
+  }
+
+  /** @param {string} title @param {unknown} content @param {unknown} buttons null when the work is done @param {(form: FormData) => unknown} submit */
+  frame(title, content, buttons, submit) {
+    const submitted = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
+      event.preventDefault();
+      if (!this.busy && buttons) submit(new FormData(event.currentTarget));
+    };
+    // It is opened again, because preventing `cancel` would stop only the first Escape.
+    const closed = () => (this.isWriting ? this.querySelector('dialog')?.showModal() : this.emit('closed'));
+    return html`<dialog class="confirm" aria-labelledby="dialog-title" @close=${closed}>
+      <form @submit=${submitted}>
+        <h2 id="dialog-title">${title}</h2>
+        ${content}
+        ${this.problem ? refusal(this.problem) : nothing}
+        <div class="buttons"><button type="button" ?disabled=${this.isWriting} @click=${() => this.close()}>${buttons ? 'Cancel' : 'Close'}</button>${buttons}</div>
+      </form>
+    </dialog>`;
+  }
+}

@@ -1,0 +1,149 @@
+// @ts-check
+// What pages have in common: they render into the document, keep the failure of their last request, and ask for
+// confirmation in one kind of dialog.
+
+import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { isPassing, request } from '../api/api.js';
+import { restoredState } from './format.js';
+import { icon } from './icons.js';
+import { refusal } from './parts.js';
+import { progressBar } from './progress.js';
+import { asApiError } from '../api/session.js';
+import './change.js';
+
+/** @typedef {import('./change.js').Action} Action */
+
+const FOLLOW_MS = 500;
+
+export class Page extends LitElement {
+  static properties = {
+    overview: { attribute: false },
+    session: { attribute: false },
+    problem: { state: true },
+    action: { state: true },
+    outcome: { state: true },
+    followed: { state: true },
+    failures: { state: true },
+  };
+
+  constructor() {
+    super();
+    /** The live cluster; users of tenants have none. @type {import('../api/live.js').Overview | null} */
+    this.overview = null;
+    /** @type {import('../api/session.js').Session} */
+    this.session;
+    /** @type {import('../api/api.js').ApiError | null} */
+    this.problem = null;
+    /** @type {Action | null} */
+    this.action = null;
+    this.outcome = '';
+    /** The running job that the outcome is about; staff see its progress in the overview. @type {import('../api/live.js').Job | null} */
+    this.followed = null;
+    /** Of jobs, until the next action. @type {string[]} */
+    this.failures = [];
+    /** How often the page is read again; 0: only after an action. */
+    this.refreshMs = 0;
+    this.reading = false;
+    /** @type {ReturnType<typeof setInterval> | undefined} */
+    this.timer = undefined;
+  }
+
+  createRenderRoot() {
+    return this;
+  }
+
+  connectedCallback() {
+    super.connectedCallback();
+    if (this.refreshMs > 0) this.timer = setInterval(() => this.refresh(), this.refreshMs);
+  }
+
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    clearInterval(this.timer);
+  }
+
+  /** Not while somebody is asked for something, nor while the last answer is due. */
+  async refresh() {
+    if (this.reading || this.action || this.session.expired || document.hidden) return;
+    this.reading = true;
+    try {
+      await this.load();
+    } finally {
+      this.reading = false;
+    }
+  }
+
+  /** Reads again what the page shows. */
+  async load() {}
+
+  /**
+   * Does something that may fail, and shows why it did.
+   * @template T
+   * @param {() => Promise<T>} work
+   * @returns {Promise<T | undefined>}
+   */
+  async attempt(work) {
+    try {
+      const result = await work();
+      this.problem = null;
+      return result;
+    } catch (failure) {
+      this.problem = asApiError(failure);
+      return undefined;
+    }
+  }
+
+  /** Opens a new dialog, even while the last one's closing has not been told yet. @param {Action} action */
+  async open(action) {
+    this.action = null;
+    this.outcome = '';
+    this.failures = [];
+    await this.updateComplete;
+    this.action = action;
+  }
+
+  /** An action was done; what takes long is followed to its end. @param {CustomEvent} event */
+  async done(event) {
+    const title = this.action?.title;
+    let answer = (event.detail?.moves ? event.detail.job : event.detail) ?? {};
+    const text = answer.one_time_password ?? answer.api_key ?? answer.token;
+    if (text) this.session.showSecret({ what: title ?? '', text });
+    while (answer.job_id && !answer.ended_at && this.isConnected) {
+      this.outcome = `${title}: job ${answer.job_id} is running.`;
+      this.followed = answer;
+      await new Promise((resolve) => setTimeout(resolve, FOLLOW_MS));
+      answer = (await this.attempt(() => request('GET', `/admin/v1/jobs/${answer.job_id}`))) ?? answer;
+      if (this.problem && !isPassing(this.problem)) {
+        this.outcome = `${title}: job ${answer.job_id} may still be running.`;
+        this.followed = null;
+        return answer;
+      }
+    }
+    this.followed = null;
+    if (answer.error) this.failures = [...this.failures, `${title}: ${answer.error}`];
+    this.outcome = answer.error ? '' : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}`;
+    await this.load();
+    return answer;
+  }
+
+  /** An action was not done, since what the page shows has changed. @param {CustomEvent} event */
+  async outdated(event) {
+    await this.load();
+    this.problem = event.detail;
+  }
+
+  /** What the page has to say about what was done last. */
+  notices() {
+    return html`<div role="status">
+        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${this.followed && !this.overview ? progressBar(this.followed) : nothing}</span></p>` : nothing}
+      </div>
+      ${this.failures.map((failure) => html`<p role="alert" class="notice bad">${icon('stop')}<span>${failure}</span></p>`)}
+      ${this.problem ? refusal(this.problem) : nothing}`;
+  }
+
+  dialog() {
+    return this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}
+      @done=${(/** @type {CustomEvent} */ event) => this.done(event)}
+      @outdated=${(/** @type {CustomEvent} */ event) => this.outdated(event)}></q-change>` : nothing;
+  }
+}

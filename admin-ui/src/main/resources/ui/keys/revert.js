@@ -1,0 +1,133 @@
+// @ts-check
+// The dialog that reverts the keys with a prefix: it lists the keys that would change, starts the job, and shows its result.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { isPassing, request } from '../api/api.js';
+import { bytesOf, encodedText, label, prefixOption } from '../api/bytes.js';
+import { curl } from '../api/commands.js';
+import { Dialog } from '../components/dialog.js';
+import { count, dateTime, plural, timeHint, zonedTime } from '../components/format.js';
+import { icon } from '../components/icons.js';
+import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
+
+/**
+ * @typedef {import('../api/bytes.js').Text} Text
+ * @typedef {{as_of: string | null, position: string, items: {key: Text, effect: string}[], next_start: Text | null}} Preview
+ * @typedef {{job: {job_id: string, state: string, ended_at: string | null, progress: string | null, error: string | null,
+ *   warning: string | null}, restored: number, deleted: number, skipped: number, undo_position: string}} Revert
+ */
+
+const PATH = '/admin/v1/reverts';
+const FOLLOW_MS = 500;
+/** Nothing holds the history until the job starts, so a preview must be short. */
+const PREVIEW_MS = 10_000;
+const PAGE_KEYS = 5_000;
+const EFFECTS = [['undelete', 'Brought back'], ['overwrite', 'Given the earlier value'], ['delete', 'Deleted, because created later'],
+  ['skip', 'Skipped, because of a TTL or a lease']];
+
+/** Emits `changed` when the job has ended, and `undone` if it is closed after a success. */
+class RevertDialog extends Dialog {
+  static properties = { ...Dialog.properties, plan: { state: true }, revert: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {Uint8Array} */
+    this.folder;
+    /** The preview of the form's current values. @type {{asOf: string | null, position: string, onlyDeleted: boolean,
+     *   isPartial: boolean, effects: Map<string, {keys: number, first: Text[]}>} | null} */
+    this.plan = null;
+    /** @type {Revert | null} */
+    this.revert = null;
+    /** The position before the deletion that this dialog undoes; empty if the user chooses a time. */
+    this.undoes = '';
+    this.addEventListener('input', () => (this.plan = null));
+    this.addEventListener('closed', () => this.revert?.job.state === 'ok' && this.emit('undone'));
+  }
+
+  firstUpdated() {
+    super.firstUpdated();
+    if (this.undoes) this.preview(this.undoes, true);
+  }
+
+  /** @param {string} before @param {boolean} onlyDeleted */
+  body(before, onlyDeleted) {
+    return { prefix: encodedText(this.folder), before, only_deleted: onlyDeleted };
+  }
+
+  /** @param {string} before @param {boolean} onlyDeleted */
+  preview(before, onlyDeleted) {
+    /** @type {(before: string, start: Text | null) => Promise<Preview>} */
+    const read = (before, start) => request('POST', `${PATH}:preview`, { ...this.body(before, onlyDeleted), start, limit: PAGE_KEYS });
+    this.plan = null;
+    return this.attempt(async () => {
+      const first = await read(before, null);
+      const effects = new Map();
+      const endMs = performance.now() + PREVIEW_MS;
+      let isPartial = false;
+      for (let page = first; this.isConnected; page = await read(first.position, page.next_start)) {
+        for (const { key, effect } of page.items) {
+          const seen = effects.get(effect) ?? { keys: 0, first: [] };
+          if (seen.keys++ < NAMED_KEYS) seen.first.push(key);
+          effects.set(effect, seen);
+        }
+        isPartial = !!page.next_start;
+        if (!isPartial || performance.now() > endMs) break;
+      }
+      this.plan = { asOf: first.as_of, position: first.position, onlyDeleted, isPartial, effects };
+    });
+  }
+
+  /** @param {object} body */
+  async start(body) {
+    await this.attempt(async () => {
+      this.revert = await request('POST', PATH, body);
+    });
+    while (this.revert && !this.revert.job.ended_at && this.isConnected && (!this.problem || isPassing(this.problem))) {
+      const path = `${PATH}/${this.revert.job.job_id}`;
+      await new Promise((resolve) => setTimeout(resolve, FOLLOW_MS));
+      await this.attempt(async () => {
+        this.revert = await request('GET', path);
+      });
+    }
+    if (this.revert?.job.ended_at && this.isConnected) this.emit('changed');
+  }
+
+  render() {
+    const { plan, revert, busy } = this;
+    const body = plan && this.body(plan.position, plan.onlyDeleted);
+    const writes = [...plan?.effects ?? []].reduce((sum, [effect, { keys }]) => sum + (effect === 'skip' ? 0 : keys), 0);
+    const chooses = !revert && !this.undoes;
+    return this.frame(`${this.undoes ? 'Undo the deletion of' : 'Revert'} ${label(this.folder) || 'all keys'}`, html`
+      ${chooses ? html`<label>To the state before (an age, a time from the audit log, or a position)
+          <input name="before" required autocomplete="off" spellcheck="false" placeholder=${timeHint()} ?readonly=${busy}></label>
+        <label class="check"><input name="only_deleted" type="checkbox" ?disabled=${busy}> Only bring back deleted keys</label>` : nothing}
+      <div role="status">${revert ? outcome(revert) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}</div>
+      ${plan && body && !revert ? asCommands({ curl: curl('POST', PATH, body),
+        cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}` }) : nothing}`,
+    revert ? null : html`${chooses ? html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>` : nothing}
+      ${body && (writes > 0 || plan?.isPartial) ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>Revert ${
+        plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}</button>` : nothing}`,
+    (form) => this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')));
+  }
+
+  differences() {
+    const { plan } = this;
+    if (!plan) return nothing;
+    const state = this.undoes ? 'just before the deletion' : plan.asOf ? dateTime(plan.asOf) : plan.position;
+    if (plan.effects.size === 0 && !plan.isPartial) return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
+    return html`<div class="plan">The keys return to their state of ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}<ul>${EFFECTS.map(([effect, words]) => {
+      const seen = plan.effects.get(effect);
+      return seen && html`<li class=${effect === 'delete' ? 'warn' : ''}>${words} (${count(seen.keys)}): ${firstNames(seen.first.map(bytesOf), seen.keys)}</li>`;
+    })}</ul></div>`;
+  }
+}
+
+/** @param {Revert} revert */
+function outcome({ job, restored, deleted, skipped, undo_position: undo }) {
+  if (!job.ended_at) return html`<p>Job ${job.job_id} is ${job.progress}. It continues if you close this dialog.</p>`;
+  if (job.state !== 'ok') return html`<p role="alert" class="notice bad">${icon('stop')}<span>${job.error ?? job.warning ?? 'The revert was cancelled.'}</span></p>`;
+  return html`<p class="notice ok">${icon('check')}<span>${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)} skipped.
+    To undo this, revert to <code>${undo}</code>.</span></p>`;
+}
+
+customElements.define('q-revert', RevertDialog);

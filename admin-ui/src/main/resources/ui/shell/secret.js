@@ -1,0 +1,21 @@
+// @ts-check
+// The dialog for a secret that is shown only once. Only its button closes it, and the frame opens no other dialog meanwhile.
+
+import { html } from '../vendor/lit/index.js';
+import { icon } from '../components/icons.js';
+import { copyButton } from '../components/parts.js';
+
+/** @param {import('../api/session.js').Secret} secret @param {() => void} dismiss */
+export function secretDialog({ what, text }, dismiss) {
+  // Browsers close a dialog at the second Escape, even if its `cancel` event is prevented.
+  const reopen = (/** @type {Event & {currentTarget: HTMLDialogElement}} */ event) => event.currentTarget.showModal();
+  const prevent = (/** @type {Event} */ event) => event.preventDefault();
+  return html`<dialog class="confirm once" aria-labelledby="secret-title" @cancel=${prevent} @close=${reopen}>
+    <form @submit=${prevent}>
+      <h2 id="secret-title" tabindex="-1" autofocus>${what}</h2>
+      <p class="notice warn">${icon('warn')}<span>Copy this now, it is not shown again:
+        <code class="secret">${text}</code></span>${copyButton(what, text)}</p>
+      <div class="buttons"><button type="button" class="primary" @click=${dismiss}>I have saved it</button></div>
+    </form>
+  </dialog>`;
+}

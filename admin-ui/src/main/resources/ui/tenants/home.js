@@ -1,0 +1,82 @@
+// @ts-check
+// The first page of a tenant's users: usage against the limits, and for owners the state of the backups.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { ROOT } from '../api/address.js';
+import { request } from '../api/api.js';
+import { testResult } from '../backups/backup-state.js';
+import { dateTime, duration } from '../components/format.js';
+import { icon } from '../components/icons.js';
+import { Page } from '../components/page.js';
+import { skeleton, tiles } from '../components/parts.js';
+import { readReport, tenantState, usageSections } from './usage.js';
+
+const REFRESH_MS = 5_000;
+
+class Home extends Page {
+  static properties = { ...Page.properties, report: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {import('./usage.js').Report | undefined} */
+    this.report = undefined;
+    this.refreshMs = REFRESH_MS;
+  }
+
+  firstUpdated() {
+    this.load();
+  }
+
+  async load() {
+    this.report = await this.attempt(() => readReport(this.session.user?.tenant ?? ''));
+  }
+
+  render() {
+    const { report } = this;
+    return html`<div class="section-head"><div class="title"><h1>${this.session.user?.tenant}</h1>${report && tenantState(report.tenant, report.usage?.quota_state)}</div>
+        <a class="button" href="${ROOT}/ui/keys">Browse keys</a></div>
+      ${this.notices()}
+      ${report?.usage?.quota_state === 'exceeded' ? html`<p class="notice bad">${icon('stop')}<span>Writes that add to the full quota are rejected.
+        Delete keys, or ask an operator to raise the quota.</span></p>` : nothing}
+      ${report ? usageSections(report) : this.problem ? nothing : skeleton('Loading the usage')}
+      ${this.session.isOwner() ? html`<q-last-backup></q-last-backup>` : nothing}`;
+  }
+}
+
+/** It is read only once, because listing a backup store is slow. */
+class LastBackup extends Page {
+  static properties = { ...Page.properties, lists: { state: true } };
+
+  constructor() {
+    super();
+    /** @type {{backups: import('../backups/backups.js').Backup[], restores: import('../api/live.js').Job[], schedules: import('../backups/backups.js').Schedule[]} | undefined} */
+    this.lists = undefined;
+  }
+
+  async firstUpdated() {
+    this.lists = await this.attempt(async () => {
+      const [backups, restores, schedules] = await Promise.all(['backups', 'restores', 'backup-schedules']
+        .map(async (kind) => (await request('GET', `/admin/v1/${kind}`)).items));
+      return { backups, restores, schedules };
+    });
+  }
+
+  render() {
+    const { lists } = this;
+    const last = lists?.backups.toSorted((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at))[0];
+    const next = lists?.schedules[0]?.next_at;
+    /** @type {(time: string, words: (span: string) => string) => unknown} */
+    const when = (time, words) => html`${words(duration(Math.abs(Date.now() - Date.parse(time))))}<small class="sub">${dateTime(time)}</small>`;
+    return html`<section aria-labelledby="last-backup">
+      <div class="section-head"><h2 id="last-backup">Backups of this tenant</h2><a href="${ROOT}/ui/backups">Manage backups</a></div>
+      ${this.notices()}
+      ${lists ? tiles([
+        ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
+        ['Its test restore', last ? testResult(last, lists.restores) : '–'],
+        ['Next backup', next ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due')) : 'Not scheduled'],
+      ]) : this.problem ? nothing : skeleton('Loading the backups', 1)}</section>`;
+  }
+}
+
+customElements.define('q-home', Home);
+customElements.define('q-last-backup', LastBackup);

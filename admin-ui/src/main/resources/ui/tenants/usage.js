@@ -1,0 +1,47 @@
+// @ts-check
+// A tenant's usage beside its limits, for its home page and for staff.
+
+import { html, nothing } from '../vendor/lit/index.js';
+import { request } from '../api/api.js';
+import { bytes, count, dateTime } from '../components/format.js';
+import { badge, meter, tiles } from '../components/parts.js';
+
+/**
+ * @typedef {import('./tenants.js').Tenant} Tenant
+ * @typedef {{keys: number, bytes: number, quota_state: string, history?: {bytes: number, since: string | null} | null}} Usage
+ * @typedef {{requests_per_second: number, bytes_per_second: number, connections: number, watches: number}} Traffic
+ * @typedef {{tenant: Tenant, usage: Usage | null, traffic: Traffic}} Report the usage is null until all groups have reported
+ */
+
+/** @param {string} name @returns {Promise<Report>} */
+export async function readReport(name) {
+  const path = `/admin/v1/tenants/${encodeURIComponent(name)}`;
+  const [tenant, usage, traffic] = await Promise.all(['', '/usage', '/traffic'].map((suffix) => request('GET', path + suffix)));
+  return { tenant, usage: usage.complete ? usage : null, traffic };
+}
+
+/** @param {Tenant} tenant @param {string} [quotaState] */
+export function tenantState(tenant, quotaState) {
+  const isUnknown = tenant.state === 'active' && tenant.quota && !quotaState;
+  return html`${badge(tenant.state === 'active' && quotaState && quotaState !== 'ok' ? quotaState : tenant.state)}${
+    isUnknown ? html`<small class="sub">Usage unknown</small>` : nothing}${
+    tenant.expires_at && tenant.state !== 'deleted' ? html`<small class="sub">Restored copy, expires ${dateTime(tenant.expires_at)}</small>` : nothing}`;
+}
+
+/** @param {Report} report */
+export function usageSections({ tenant: { quota, rates }, usage, traffic }) {
+  /** @type {typeof meter} */
+  const limited = (used, most, format) => html`${meter(used, most, format)}${most ? nothing : html`<small class="sub">no quota</small>`}`;
+  const since = usage?.history?.since;
+  return html`<section aria-labelledby="storage"><h2 id="storage">Storage</h2>${tiles([
+      ['Keys', limited(usage?.keys, quota?.max_keys, count)],
+      ['Size of keys and values', limited(usage?.bytes, quota?.max_bytes, bytes)],
+      ['History kept', html`${meter(usage?.history?.bytes, null, bytes)}${since ? html`<small class="sub">back to ${dateTime(since)}</small>` : nothing}`],
+    ])}</section>
+    <section aria-labelledby="traffic"><h2 id="traffic">Traffic</h2>${tiles([
+      ['Requests a second', meter(traffic.requests_per_second, rates?.requests_per_second, count)],
+      ['Data a second', meter(traffic.bytes_per_second, rates?.bytes_per_second, bytes)],
+      ['Connections', meter(traffic.connections, rates?.connections, count)],
+      ['Watches', meter(traffic.watches, rates?.watches, count)],
+    ])}</section>`;
+}
