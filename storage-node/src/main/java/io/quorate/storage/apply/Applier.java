@@ -46,7 +46,7 @@ final class Applier {
   private final TenantRevisions tenants;
   private final UsageCounts usage;
   private final Checkpoints checkpoints = new Checkpoints();
-  private volatile HistoryHolds holds;
+  private volatile StoredHolds holds;
   private Ownership ownership;
   private long appliedIndex;
   private long appliedTerm;
@@ -73,7 +73,7 @@ final class Applier {
     this.movedLeases = new LeaseHandover(store, writer, leases);
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.marks = new TimeMarkWriter(writer);
-    this.holds = HistoryHolds.read(store);
+    this.holds = StoredHolds.read(store);
     this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
     Position position = store.position();
     this.appliedIndex = position.appliedIndex();
@@ -123,7 +123,7 @@ final class Applier {
   }
 
   /** For any thread. */
-  HistoryHolds historyHolds() {
+  StoredHolds storedHolds() {
     return holds;
   }
 
@@ -178,7 +178,8 @@ final class Applier {
       case MOVE -> move((Command.Move) command);
       case RAISE_REVISION -> raise((Command.RaiseRevision) command);
       case COMPACT -> {
-        long wanted = moves.limit(any -> true, holds.limit(((Command.Compact) command).revision()));
+        long wanted =
+            HistoryHold.limit(holds.with(ownership), ((Command.Compact) command).revision());
         compactRevision = Math.max(compactRevision, Math.min(wanted, revision));
         yield CommandResult.DONE;
       }
@@ -441,8 +442,8 @@ final class Applier {
         revision = next;
       }
     }
-    if (update.mutations().stream().anyMatch(HistoryHolds::isChangedBy)) {
-      holds = HistoryHolds.read(store);
+    if (update.mutations().stream().anyMatch(StoredHolds::isChangedBy)) {
+      holds = StoredHolds.read(store);
     }
     return new CommandResult.Committed(revision);
   }
@@ -461,9 +462,8 @@ final class Applier {
   private CommandResult compact(Command.CompactKeyspace compact) {
     byte[] storeKey = CompactRevisions.recordKey(compact.keyspace());
     long wanted =
-        moves.limit(
-            keyspace -> keyspace == compact.keyspace(),
-            holds.limit(compact.keyspace(), Math.min(compact.revision(), revision)));
+        HistoryHold.limit(
+            holds.with(ownership), compact.keyspace(), Math.min(compact.revision(), revision));
     if (wanted > compactRevision(compact.keyspace())) {
       writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
     }

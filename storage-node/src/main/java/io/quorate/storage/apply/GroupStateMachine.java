@@ -191,8 +191,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.ownership();
   }
 
-  public HistoryHolds historyHolds() {
-    return applier.historyHolds();
+  public StoredHolds storedHolds() {
+    return applier.storedHolds();
   }
 
   /** How many leases a tenant has in this group. */

@@ -10,11 +10,13 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.Shards;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -106,13 +108,17 @@ record MoveState(
     return isSource() || isTarget();
   }
 
-  /** The highest compact revision that leaves this move the history that it needs. */
-  long keptRevision() {
-    if (isPaused()) {
-      // A pause is short, and its record no longer says where the export began.
-      return 0;
+  /** The history that this move needs. */
+  Optional<HistoryHold> hold() {
+    if (!isPaused() && !isSource()) {
+      return Optional.empty();
     }
-    return isSource() ? revision : Long.MAX_VALUE;
+    // A pause is short, and its record no longer says where the export began.
+    return Optional.of(
+        new HistoryHold(
+            new HistoryHold.Holder(HistoryHold.Kind.MOVE, move.getMoveId()),
+            isPaused() ? 0 : revision,
+            keyspace -> keyspace == Keyspaces.ofTenant(tenantId())));
   }
 
   /** Whether the group neither serves nor expires anything of the tenant. */

@@ -1,7 +1,6 @@
 package io.quorate.storage.apply;
 
 import io.quorate.proto.catalog.SharedMap;
-import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,14 +92,6 @@ final class MoveTable {
       rows.addAll(store.latestKeys(range.start(), range.end(), limit - rows.size()));
     }
     return rows;
-  }
-
-  /** Lowers a compact revision so that the exports from some keyspaces keep their history. */
-  long limit(LongPredicate keyspaces, long wanted) {
-    return active.values().stream()
-        .filter(state -> keyspaces.test(Keyspaces.ofTenant(state.tenantId())))
-        .mapToLong(MoveState::keptRevision)
-        .reduce(wanted, Math::min);
   }
 
   /** Writes the records that a command has changed, and returns whether there were any. */

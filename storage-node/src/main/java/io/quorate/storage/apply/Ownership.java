@@ -169,11 +169,6 @@ public final class Ownership {
     return inventory.build();
   }
 
-  /** Lowers the group's compact revision so that all moves keep their history. */
-  public long limitCompaction(long wanted) {
-    return moves.values().stream().mapToLong(MoveState::keptRevision).reduce(wanted, Math::min);
-  }
-
   List<MoveState> unfinishedMoves() {
     List<MoveState> known = unfinished;
     if (known == null) {

@@ -1,6 +1,7 @@
 package io.quorate.storage.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.storage.apply.HistoryHold.Holder;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
@@ -25,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ArchiveWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
-
-  /** The name under which history is retained until it is archived. */
-  static final String READER = "archive";
 
   /** Older changes are deleted, however old the backups are. */
   private static final long KEPT_MS = TimeUnit.DAYS.toMillis(31);
@@ -95,7 +93,7 @@ final class ArchiveWriter {
       }
       archived = to;
       if (!cancelled.getAsBoolean()) {
-        group.keepHistoryFrom(READER, to.getRevision());
+        group.historyHolds().keep(Holder.ARCHIVE, to.getRevision());
       }
     }
     // The absolute value ends the wait when the clock is set back.

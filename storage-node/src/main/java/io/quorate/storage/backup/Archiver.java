@@ -9,6 +9,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.HistoryHold.Holder;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -148,7 +149,7 @@ public final class Archiver {
     }
     if (intervalMs > 0 && !led.containsKey(groupId)) {
       // A replica that is elected must not compact what the previous leader has not archived.
-      group.keepHistoryFrom(ArchiveWriter.READER, group.machine().position().compactRevision());
+      group.historyHolds().keep(Holder.ARCHIVE, group.machine().position().compactRevision());
     }
     if (!leads) {
       return;
@@ -158,7 +159,7 @@ public final class Archiver {
         led.computeIfAbsent(groupId, unused -> new LedGroup(group, view.getCluster(), nowMs));
     if (current.lagMs() > intervalMs + LONGEST_LAG_MS
         || current.backlog() > LONGEST_LAG_REVISIONS) {
-      group.releaseHistory(ArchiveWriter.READER);
+      group.historyHolds().release(Holder.ARCHIVE);
     }
     boolean isUrgent =
         current.backlog() > MANY_REVISIONS

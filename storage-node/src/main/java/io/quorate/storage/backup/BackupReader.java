@@ -18,6 +18,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.RevisionLimits;
+import io.quorate.storage.apply.HistoryHold.Holder;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
@@ -291,7 +292,7 @@ public final class BackupReader {
     long hashes = 0;
     try (StateView view = group.machine().view()) {
       long revision = view.position().revision();
-      group.keepHistoryFrom(work.getBackupId(), revision);
+      group.historyHolds().keep(Holder.READ_BACK, revision);
       for (Target target : targets.values()) {
         for (ShardRangeRecord route : target.routes()) {
           KeyRange range = BackupWriter.keys(route);
@@ -308,7 +309,7 @@ public final class BackupReader {
         }
       }
     } finally {
-      group.releaseHistory(work.getBackupId());
+      group.historyHolds().release(Holder.READ_BACK);
     }
     if (keys != writtenKeys || hashes != writtenHashes) {
       throw ErrorCode.BACKUP_DAMAGED.error(

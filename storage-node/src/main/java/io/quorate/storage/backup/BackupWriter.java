@@ -56,19 +56,15 @@ public record BackupWriter(
 
   static final ScanBudget PAGE = new ScanBudget(1_000, 1 << 20, false, false);
 
-  /** Writes a group's part. */
+  /** Writes a group's part. The caller holds the history. */
   public BackupPart write(BackupWork work, Group group, CatalogView catalog) {
     // A new leader may not yet have applied what the previous one acknowledged.
     var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     try (StateView view = group.machine().view()) {
       long revision = revision(work, group.groupId(), view);
       requireShards(work.getTenant(), group.groupId(), view, catalog);
-      group.keepHistoryFrom(work.getBackupId(), revision);
-      // A cancellation before the history was pinned has not released it.
       BackupStore.throwIfCancelled(cancelled);
       return store.access(() -> write(work, group, view, revision, catalog));
-    } finally {
-      group.releaseHistory(work.getBackupId());
     }
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only versions that were backed up before the restore are replaced. So later writes and
  * deletions survive, even when a new leader starts over. Keys with a lease are left alone, since
- * live clients hold them. Blocks; not thread-safe.
+ * live clients hold them. The job holds the history since that backup. Blocks; not thread-safe.
  */
 final class InPlaceRestore {
   /** Limit on the archived changes that are buffered in memory for sorting. */
@@ -76,7 +76,6 @@ final class InPlaceRestore {
         saved.open(part, ranges);
       }
       long revision = view.position().revision();
-      reader.group.keepHistoryFrom(backup.backupId(), Math.min(savedRevision, revision));
       if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
         throw ErrorCode.CONFLICT.error(
             "the group was compacted or recovered after the restore began, so it can't keep later deletions");
@@ -100,8 +99,6 @@ final class InPlaceRestore {
             }
           });
       reader.batch.flush();
-    } finally {
-      reader.group.releaseHistory(backup.backupId());
     }
   }
 

@@ -5,10 +5,10 @@ import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.apply.HistoryHolds.HeldRevision;
 import io.quorate.storage.apply.RevisionHistory;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.apply.StoredHolds.HeldRevision;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
@@ -36,7 +36,7 @@ public record RevertHistory(StateView view, HeldRevision held) {
   }
 
   static RevertHistory of(Group group, StateView view, long jobId) {
-    HeldRevision held = group.machine().historyHolds().byJob().get(jobId);
+    HeldRevision held = group.machine().storedHolds().byJob().get(jobId);
     if (held == null) {
       throw ErrorCode.UNAVAILABLE.error(
           "group %s does not hold its history for job %s yet".formatted(group.groupId(), jobId));

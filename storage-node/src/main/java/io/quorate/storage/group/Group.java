@@ -29,10 +29,8 @@ import io.quorate.storage.watch.ChangePages;
 import io.quorate.storage.watch.HistoryWindows;
 import io.quorate.storage.watch.Watches;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,12 +68,12 @@ public final class Group implements AutoCloseable {
   private final Watches watches;
   private final ChangeReads changeReads;
   private final RevisionHold hold;
+  private final HistoryHolds historyHolds;
   private final TenantOperations load;
   private final MemoryAccount leaseMemory;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
   private final AtomicBoolean isMarking = new AtomicBoolean();
-  private final Map<String, Long> keptRevisions = new ConcurrentHashMap<>();
   private final List<Consumer<Position>> publishedListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> leadershipListeners = new CopyOnWriteArrayList<>();
 
@@ -109,6 +107,7 @@ public final class Group implements AutoCloseable {
             () -> marksTime || machine.lastTimeMark() != null);
     this.reader = new ReadExecutor(machine, limits, clock);
     this.hold = new RevisionHold(machine);
+    this.historyHolds = new HistoryHolds(machine);
     this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold);
     this.watches =
         new Watches(
@@ -403,23 +402,8 @@ public final class Group implements AutoCloseable {
     reader.admitBy(rules);
   }
 
-  /**
-   * Holds back compaction at a revision, for a long-running reader. Effective only while this
-   * replica is the leader.
-   *
-   * @param reader a unique name, which the caller must release
-   */
-  public void keepHistoryFrom(String reader, long revision) {
-    keptRevisions.put(reader, revision);
-  }
-
-  public void releaseHistory(String reader) {
-    keptRevisions.remove(reader);
-  }
-
-  /** The lowest revision held by a reader; automatic compaction does not go beyond it. */
-  long keptRevision() {
-    return keptRevisions.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+  public HistoryHolds historyHolds() {
+    return historyHolds;
   }
 
   /**

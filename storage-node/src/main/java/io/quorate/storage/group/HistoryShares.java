@@ -1,5 +1,6 @@
 package io.quorate.storage.group;
 
+import io.quorate.storage.apply.HistoryHold;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.Command.CompactKeyspace;
 import io.quorate.storage.mvcc.CompactRevisions;
@@ -37,12 +38,22 @@ record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compa
     return HistoryUsage.sum(usage.values()).compactRevisionFor(limitBytes);
   }
 
+  /** The bytes that no compaction can drop because of a hold. */
+  long bytesKeptBy(HistoryHold hold) {
+    return usage.entrySet().stream()
+        .filter(used -> hold.keyspaces().test(used.getKey()))
+        .mapToLong(
+            used ->
+                used.getValue().bytesAfter(Math.max(hold.revision(), compact.of(used.getKey()))))
+        .sum();
+  }
+
   /**
-   * The commands that bring the history down to a limit.
+   * The commands that bring the history down to a limit, as far as the holds allow.
    *
    * @param maxRevision no command compacts beyond this revision
    */
-  List<Command> compactions(long limitBytes, long maxRevision) {
+  List<Command> compactions(long limitBytes, long maxRevision, List<HistoryHold> holds) {
     if (totalBytes() <= limitBytes) {
       return List.of();
     }
@@ -55,7 +66,8 @@ record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compa
     long sharedLimit = Math.max(limitBytes / 2, limitBytes - separateBytes);
 
     List<Command> commands = new ArrayList<>();
-    long groupRevision = Math.min(maxRevision, shared.compactRevisionFor(sharedLimit));
+    long groupRevision =
+        HistoryHold.limit(holds, Math.min(maxRevision, shared.compactRevisionFor(sharedLimit)));
     if (groupRevision > compact.group()) {
       commands.add(new Command.Compact(groupRevision));
     }
@@ -64,7 +76,9 @@ record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compa
     usage.forEach(
         (keyspace, used) -> {
           if (separate.getOrDefault(keyspace, 0L) > cap) {
-            long revision = Math.min(maxRevision, used.compactRevisionFor(cap));
+            long revision =
+                HistoryHold.limit(
+                    holds, keyspace, Math.min(maxRevision, used.compactRevisionFor(cap)));
             if (revision > compact.of(keyspace)) {
               commands.add(new CompactKeyspace(keyspace, revision));
             }

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.Checkpoint;
+import io.quorate.storage.apply.HistoryHold;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
@@ -15,6 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * leader also proposes compactions and checksum checkpoints.
  *
  * <p>History that is older than the window is compacted for the whole group. Beyond the byte limit,
- * {@link HistoryShares} chooses the tenants that are compacted earlier.
+ * {@link HistoryShares} chooses the tenants that are compacted earlier. Neither passes the {@link
+ * HistoryHolds}.
  *
  * <p>The age of a revision is known from the group's time marks, which outlast restarts, and from
  * this replica's samples, which need neither marks nor a sound wall clock. Whichever shows it to be
@@ -76,10 +79,12 @@ public final class Housekeeping implements AutoCloseable {
   public record Host(
       Supplier<Optional<CatalogView>> catalog,
       HistoryBudget budget,
+      BooleanSupplier diskNearlyFull,
       Consumer<HistoryReport> reports) {
     /** A node with an unlimited disk, in a cluster with a fixed catalog. */
     public static Host of(CatalogView catalog) {
-      return new Host(() -> Optional.of(catalog), new HistoryBudget(() -> 0), report -> {});
+      return new Host(
+          () -> Optional.of(catalog), new HistoryBudget(() -> 0), () -> false, report -> {});
     }
   }
 
@@ -158,7 +163,7 @@ public final class Housekeeping implements AutoCloseable {
     }
     // A stalled group would otherwise queue one command of each kind per tick.
     boolean proposes = leads && inFlight.get() == 0;
-    maintainHistory(nowMs, proposes).forEach(this::propose);
+    maintainHistory(nowMs, leads, proposes).forEach(this::propose);
     if (!proposes) {
       return;
     }
@@ -168,14 +173,18 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   /** Measures the history, and returns the compactions that are due if this replica proposes. */
-  private List<Command> maintainHistory(long nowMs, boolean proposes) {
+  private List<Command> maintainHistory(long nowMs, boolean leads, boolean proposes) {
     try (StateView view = group.machine().view()) {
       HistoryShares shares = new HistoryShares(view.historyUsage(), view.compactRevisions());
       long limitBytes =
           Math.min(
               settings.windowBytes(), host.budget().limitOf(group.groupId(), shares.totalBytes()));
       host.reports().accept(HistoryReport.of(view, shares, limitBytes));
-      return proposes ? compactions(view, shares, limitBytes, nowMs) : List.of();
+      List<HistoryHold> holds =
+          group
+              .historyHolds()
+              .enforce(nowMs, leads, host.diskNearlyFull().getAsBoolean(), shares, limitBytes);
+      return proposes ? compactions(view, shares, limitBytes, holds, nowMs) : List.of();
     } catch (RevisionException e) {
       LOG.debug(
           "group {}: compacted while it was measured; the next tick retries", group.groupId());
@@ -185,8 +194,8 @@ public final class Housekeeping implements AutoCloseable {
 
   /** The commands that satisfy the limits on the age and size of the history. */
   private List<Command> compactions(
-      StateView view, HistoryShares shares, long limitBytes, long nowMs) {
-    long maxRevision = Math.min(group.keptRevision(), view.position().revision());
+      StateView view, HistoryShares shares, long limitBytes, List<HistoryHold> holds, long nowMs) {
+    long maxRevision = view.position().revision();
     long revision = Math.max(markedRevision(view, nowMs), window.compactRevision(nowMs));
     // Without a catalog, neither way to limit the size is known to be right, so only the age
     // counts.
@@ -195,15 +204,14 @@ public final class Housekeeping implements AutoCloseable {
       long byCount = view.position().revision() - settings.windowRevisions();
       revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
     }
-    revision = group.machine().historyHolds().limit(Math.min(revision, maxRevision));
-    revision = view.ownership().limitCompaction(revision);
+    revision = HistoryHold.limit(holds, Math.min(revision, maxRevision));
     List<Command> commands = new ArrayList<>();
     if (revision > view.position().compactRevision()) {
       commands.add(new Command.Compact(revision));
     }
     if (isByTenant.orElse(false)) {
       HistoryShares left = new HistoryShares(shares.usage(), shares.compact().withGroup(revision));
-      commands.addAll(left.compactions(limitBytes, maxRevision));
+      commands.addAll(left.compactions(limitBytes, maxRevision, holds));
     }
     return commands;
   }

@@ -41,6 +41,14 @@ public final class GroupMetrics implements AutoCloseable {
         "Bytes of applied log entries that are in no snapshot or increment yet. Large values count at about a sixteenth of their size",
         g -> g.machine().saver().unsavedBytes());
     gauge(
+        "quorate_group_history_hold_seconds",
+        "Age of the oldest hold that a job or the archive has on the history. The limit is a day",
+        g -> g.historyHolds().oldestMs() / 1e3);
+    counter(
+        "quorate_group_history_holds_broken",
+        "Holds on the history that were broken because of their age or a nearly full disk",
+        g -> g.historyHolds().breaks());
+    gauge(
         "quorate_group_queued_operations",
         "Requests that wait for a log entry",
         Group::queuedOperations);

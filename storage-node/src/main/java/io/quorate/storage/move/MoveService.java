@@ -9,6 +9,8 @@ import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.apply.HistoryHold.Holder;
+import io.quorate.storage.apply.HistoryHold.Kind;
 import io.quorate.storage.apply.ShardExport;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
@@ -71,11 +73,14 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
                   });
       case EXPORT ->
           group.readState(
-              view ->
-                  reply
-                      .setDiskFull(group.isDiskFull())
-                      .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
-                      .build());
+              view -> {
+                long moveId = call.getExport().getMove().getMoveId();
+                group.historyHolds().requireIntact(new Holder(Kind.MOVE, moveId));
+                return reply
+                    .setDiskFull(group.isDiskFull())
+                    .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
+                    .build();
+              });
       case INVENTORY ->
           group.readState(view -> reply.setInventory(view.ownership().inventory()).build());
       case CALL_NOT_SET ->

@@ -174,7 +174,6 @@ final class ControllerWiring {
             pageCalls,
             local.throttle.limitedTo(config.bytesPerSecond()),
             local.throttle,
-            local.disk,
             local.usage,
             process.stopping::get);
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);

@@ -200,7 +200,8 @@ final class ReplicaWiring implements ReplicaFactory {
         new Housekeeping(
             group,
             housekeeping(process.config),
-            new Housekeeping.Host(process.feed::current, historyBudget, history::show),
+            new Housekeeping.Host(
+                process.feed::current, historyBudget, disk::isNearlyFull, history::show),
             tenantRules::historyWindowMs,
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     housekeeping.start(process.scheduler);

@@ -8,6 +8,7 @@ import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.Checkpoint;
+import io.quorate.storage.apply.HistoryHold.Holder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -271,10 +272,10 @@ class HousekeepingTest {
   @Test
   void historyThatIsBeingReadStays() {
     write(150);
-    fixture.group.keepHistoryFrom("backup", 7);
+    fixture.group.historyHolds().keep(Holder.READ_BACK, 7);
     tickAfter(1_000);
     assertThat(fixture.machine.position().compactRevision()).isEqualTo(7);
-    fixture.group.releaseHistory("backup");
+    fixture.group.historyHolds().release(Holder.READ_BACK);
     tickAfter(1_000);
     assertThat(fixture.machine.position().compactRevision()).isEqualTo(151 - 100);
   }

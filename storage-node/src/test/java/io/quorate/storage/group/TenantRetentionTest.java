@@ -11,6 +11,8 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.apply.HistoryHold.Holder;
+import io.quorate.storage.apply.HistoryHold.Kind;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.CompactRevisions;
@@ -52,7 +54,8 @@ final class TenantRetentionTest {
         new Housekeeping(
             fixture.group,
             new Housekeeping.Settings(1_000, 600_000, 5, 10_000, 30_000),
-            new Housekeeping.Host(() -> catalog, new HistoryBudget(() -> 0), last -> report = last),
+            new Housekeeping.Host(
+                () -> catalog, new HistoryBudget(() -> 0), () -> false, last -> report = last),
             tenantId -> 0,
             () -> nowMs);
   }
@@ -136,7 +139,7 @@ final class TenantRetentionTest {
   void whatABackupHoldsStays() {
     long held = write(BUSY, 2, 3_000);
     write(BUSY, 10, 3_000);
-    fixture.group.keepHistoryFrom("backup", held);
+    fixture.group.historyHolds().keepForJobs(Map.of(new Holder(Kind.BACKUP, 1), held));
     tick();
     assertThat(compactRevision(BUSY)).isEqualTo(held);
   }
@@ -165,7 +168,8 @@ final class TenantRetentionTest {
             new HistoryUsage(List.of(new HistoryUsage.Span(1, 100, ownBytes))),
             Keyspaces.ofTenant(QUIET),
             new HistoryUsage(List.of(new HistoryUsage.Span(1, 100, 100))));
-    return new HistoryShares(new TreeMap<>(usage), CompactRevisions.NONE).compactions(1_100, 100);
+    return new HistoryShares(new TreeMap<>(usage), CompactRevisions.NONE)
+        .compactions(1_100, 100, List.of());
   }
 
   @Test

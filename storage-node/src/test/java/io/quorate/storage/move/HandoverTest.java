@@ -111,7 +111,8 @@ final class HandoverTest {
     cluster.nowMs++;
     IntStream.range(0, 4).forEach(step -> driver.step(cluster.job.getMove(), false));
     assertThat(cluster.events.get(0).getAbort()).contains("has waited for 10m");
-    assertThat(cluster.ownership("g1").limitCompaction(1_000)).isEqualTo(1_000);
+    assertThat(cluster.groups.get("g1").machine().storedHolds().with(cluster.ownership("g1")))
+        .isEmpty();
   }
 
   @ParameterizedTest

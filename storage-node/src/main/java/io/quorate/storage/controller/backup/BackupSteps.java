@@ -12,6 +12,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.HistoryHold.Holder;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.group.Group;
@@ -20,7 +21,6 @@ import io.quorate.storage.rpc.GrpcFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -42,8 +42,6 @@ import org.slf4j.LoggerFactory;
 final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
 
-  private static final String HISTORY_OWNER = "backups";
-
   /** Transient failures are retried until there has been no progress for this long. */
   private static final long MAX_STALL_NANOS = TimeUnit.MINUTES.toNanos(15);
 
@@ -54,12 +52,8 @@ final class BackupSteps {
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** How long history is retained for a backup whose store is slow or hangs. */
-  private static final long MAX_BACKUP_NANOS = TimeUnit.DAYS.toNanos(1);
-
   private final BackupCopier copier;
   private final BooleanSupplier stopping;
-  private final BooleanSupplier diskNearlyFull;
   private final LongSupplier nanoTime;
   private final Map<Key, Step> steps = new ConcurrentHashMap<>();
   private final ExecutorService thread =
@@ -114,17 +108,9 @@ final class BackupSteps {
     }
   }
 
-  /**
-   * @param diskNearlyFull while true, no history is kept for backups
-   */
-  BackupSteps(
-      BackupCopier copier,
-      BooleanSupplier stopping,
-      BooleanSupplier diskNearlyFull,
-      LongSupplier nanoTime) {
+  BackupSteps(BackupCopier copier, BooleanSupplier stopping, LongSupplier nanoTime) {
     this.copier = copier;
     this.stopping = stopping;
-    this.diskNearlyFull = diskNearlyFull;
     this.nanoTime = nanoTime;
   }
 
@@ -143,13 +129,18 @@ final class BackupSteps {
         (key, step) -> {
           if (key.groupId().equals(groupId)
               && jobs.stream().noneMatch(job -> Key.of(job, groupId).equals(key))) {
-            cancel(group, key, step);
+            step.cancelled = true;
             steps.remove(key);
           }
         });
     long nowNanos = nanoTime.getAsLong();
     for (JobRecord job : jobs) {
       Key key = Key.of(job, groupId);
+      Holder holder = JobHistory.holder(job);
+      if (!steps.containsKey(key)) {
+        // The time that other groups' steps took does not count against this one.
+        group.historyHolds().renew(holder);
+      }
       Step step =
           steps.computeIfAbsent(
               key,
@@ -160,56 +151,17 @@ final class BackupSteps {
       if (step.isDue && nowNanos - step.dueNanos >= 0) {
         step.isDue = false;
         thread.execute(() -> run(group, job, key, step));
-      } else if (step.result == null && !BackupWorks.current(job).getRestore()) {
-        boundHistory(group, key, step, nowNanos);
+      } else if (step.result == null) {
+        group.historyHolds().failure(holder).ifPresent(failure -> abandon(key, step, failure));
       }
     }
-    retainHistory(group, view);
   }
 
-  /** Cancels a step and releases its history at once, since its thread may hang in the store. */
-  private static void cancel(Group group, Key key, Step step) {
+  /** Ends a step without waiting for its thread, which may hang in the store. */
+  private void abandon(Key key, Step step, QuorateException failure) {
+    LOG.warn("backup step ended job={} group={}: {}", key.jobId(), key.groupId(), failure.detail());
     step.cancelled = true;
-    group.releaseHistory(key.backupId());
-  }
-
-  /** Fails a backup that retains history for too long, or while the disk is nearly full. */
-  private void boundHistory(Group group, Key key, Step step, long nowNanos) {
-    String reason = "";
-    if (diskNearlyFull.getAsBoolean()) {
-      reason =
-          "the disk of the group's leader is nearly full, and a backup keeps history there: free some"
-              + " space and back up again";
-    } else if (nowNanos - step.startedNanos > MAX_BACKUP_NANOS) {
-      reason =
-          "the backup timed out after a day: check the backup store, or raise"
-              + " backup.bytes_per_second, and back up again";
-    }
-    if (!reason.isEmpty()) {
-      LOG.warn("backup step ended job={} group={}: {}", key.jobId(), key.groupId(), reason);
-      cancel(group, key, step);
-      end(step, key.result().setError(ErrorCode.CONFLICT.code()).setDetail(reason));
-    }
-  }
-
-  /**
-   * Retains the history at a backup's cut until the group is copied, and during an in-place
-   * restore, which detects later deletions by it. Followers do so too, since they may be elected.
-   */
-  private void retainHistory(Group group, CatalogView view) {
-    String groupId = group.groupId();
-    view.getJobsList().stream()
-        .filter(job -> job.hasOverwrite() || job.getBackup().getGroupsList().contains(groupId))
-        .filter(
-            job ->
-                Optional.ofNullable(steps.get(Key.of(job, groupId)))
-                    .filter(step -> step.cancelled)
-                    .isEmpty())
-        .flatMapToLong(job -> BackupCopier.savedRevision(job, groupId).stream())
-        .min()
-        .ifPresentOrElse(
-            revision -> group.keepHistoryFrom(HISTORY_OWNER, revision),
-            () -> group.releaseHistory(HISTORY_OWNER));
+    end(step, key.result().setError(failure.code().code()).setDetail(failure.detail()));
   }
 
   /**

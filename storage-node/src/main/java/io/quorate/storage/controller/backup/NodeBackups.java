@@ -13,7 +13,6 @@ import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.cut.Cuts;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
-import io.quorate.storage.health.DiskSpace;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.identity.CopyOrigin;
 import io.quorate.storage.quota.UsageLedger;
@@ -62,7 +61,6 @@ public final class NodeBackups {
       PeerCalls pageCalls,
       BackgroundThrottle throttle,
       BackgroundThrottle restores,
-      DiskSpace disk,
       UsageLedger usage,
       BooleanSupplier stopping) {
     String nodeId = config.node().id();
@@ -82,7 +80,7 @@ public final class NodeBackups {
             new BackupWitness(nodeId, peers),
             origin::beganAtMs,
             new RestoreStart(store, catalog, archiver, recordCutSoon));
-    this.steps = new BackupSteps(copier, stopping, disk::isNearlyFull, System::nanoTime);
+    this.steps = new BackupSteps(copier, stopping, System::nanoTime);
     this.history = new JobHistory(config.raft().historyMs());
     this.reverts =
         new RevertSteps(

@@ -11,7 +11,7 @@ import io.quorate.internal.v1.RevertWork;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.apply.HistoryHolds.HeldRevision;
+import io.quorate.storage.apply.StoredHolds.HeldRevision;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.GroupRevert;
 import io.quorate.storage.backup.RevertHistory;
@@ -21,6 +21,7 @@ import io.quorate.storage.throttle.BackgroundThrottle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,8 +124,11 @@ final class RevertSteps {
         (phase, job) -> {
           PhaseRun run = runs.computeIfAbsent(phase, first -> new PhaseRun());
           run.priority = job.getPriority();
-          HeldRevision held = group.machine().historyHolds().byJob().get(phase.jobId());
-          if (!phase.writing() && ageMs(job) > MAX_PREPARATION_MS) {
+          HeldRevision held = group.machine().storedHolds().byJob().get(phase.jobId());
+          Optional<QuorateException> broken = group.historyHolds().failure(JobHistory.holder(job));
+          if (broken.isPresent()) {
+            run.result = failed(phase, broken.get());
+          } else if (!phase.writing() && ageMs(job) > MAX_PREPARATION_MS) {
             run.result =
                 failed(
                     phase,

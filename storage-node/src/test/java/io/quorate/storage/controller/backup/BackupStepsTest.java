@@ -15,6 +15,7 @@ import io.quorate.storage.backup.GroupHarness;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.HistoryBudget;
 import io.quorate.storage.group.Housekeeping;
 import io.quorate.storage.node.TestCluster;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -60,9 +61,13 @@ class BackupStepsTest {
         new Housekeeping(
             group,
             keepsNothing,
-            Housekeeping.Host.of(CatalogView.getDefaultInstance()),
+            new Housekeeping.Host(
+                () -> Optional.of(CatalogView.getDefaultInstance()),
+                new HistoryBudget(() -> 0),
+                () -> isDiskNearlyFull,
+                report -> {}),
             tenantId -> 0,
-            () -> 0);
+            () -> TimeUnit.NANOSECONDS.toMillis(nowNanos.get()));
     steps =
         new BackupSteps(
             new BackupCopier(
@@ -79,7 +84,6 @@ class BackupStepsTest {
               copying.run();
               return false;
             },
-            () -> isDiskNearlyFull,
             nowNanos::get);
     catalog
         .addJobsBuilder()
@@ -99,6 +103,7 @@ class BackupStepsTest {
   }
 
   private void tick() {
+    new JobHistory(600_000).tick(group, catalog.build());
     steps.tick(group, catalog.build());
   }
 
@@ -170,6 +175,7 @@ class BackupStepsTest {
     tick();
     assertThat(steps.results("g1")).isEmpty();
     isDiskNearlyFull = true;
+    housekeeping.tick();
     tick();
     assertThat(ended().getDetail()).contains("disk of the group's leader is nearly full");
     assertThat(isHistoryKept()).isFalse();
@@ -178,10 +184,23 @@ class BackupStepsTest {
   @Test
   void aBackupEndsWhenItHasKeptHistoryForADay() throws InterruptedException {
     tickUntilItHangs();
-    nowNanos.addAndGet(TimeUnit.DAYS.toNanos(1) + 1);
+    nowNanos.addAndGet(TimeUnit.DAYS.toNanos(1) + 1_000_000);
+    housekeeping.tick();
     tick();
     assertThat(ended().getDetail()).contains("timed out after a day");
     assertThat(isHistoryKept()).isFalse();
+  }
+
+  @Test
+  void aStepThatBeginsLateHasTheWholeDay() throws InterruptedException {
+    new JobHistory(600_000).tick(group, catalog.build());
+    housekeeping.tick();
+    nowNanos.addAndGet(TimeUnit.HOURS.toNanos(23));
+    tickUntilItHangs();
+    nowNanos.addAndGet(TimeUnit.HOURS.toNanos(23));
+    assertThat(isHistoryKept()).isTrue();
+    tick();
+    assertThat(steps.results("g1")).isEmpty();
   }
 
   /** As when someone compacts the group by hand, again and again. */

@@ -16,6 +16,7 @@ import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.GroupHarness;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.Housekeeping;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.nio.file.Path;
@@ -137,7 +138,7 @@ class RevertStepsTest {
   void historyBeyondTheWindowIsNotHeldEvenIfItStillExists() throws InterruptedException {
     catalog.getJobsBuilder(0).setStartedAtMs(nowMs.addAndGet(900_000));
     assertThat(run(false).getError()).isEqualTo("revision_compacted");
-    assertThat(group.machine().historyHolds().limit(Long.MAX_VALUE))
+    assertThat(group.machine().storedHolds().byJob().get(1L).revision())
         .isEqualTo(catalog.getJobs(0).getRevert().getScope().getReplacedOrThrow("g1"));
   }
 
@@ -151,11 +152,32 @@ class RevertStepsTest {
   }
 
   @Test
+  void aRevertEndsWhenItsHoldIsBroken() throws InterruptedException {
+    run(false);
+    Housekeeping housekeeping =
+        new Housekeeping(
+            group,
+            Housekeeping.Settings.DEFAULT,
+            Housekeeping.Host.of(catalog.build()),
+            tenant -> 0,
+            nowMs::get);
+    housekeeping.tick();
+    nowMs.addAndGet(TimeUnit.HOURS.toMillis(25));
+    housekeeping.tick();
+
+    catalog.getJobsBuilder(0).getRevertBuilder().setWriting(true);
+    steps.tick(group, catalog.build());
+    assertThat(steps.results("g1").get(0).getError()).isEqualTo("conflict");
+    assertThat(steps.results("g1").get(0).getDetail()).contains("timed out after a day");
+    assertThat(group.machine().position().keys()).isZero();
+  }
+
+  @Test
   void onlyANewerCatalogReleasesAHold() {
     updateHolds(catalog.build());
     updateHolds(catalog.clearJobs().setRevision(9).build());
-    assertThat(group.machine().historyHolds().byJob()).containsOnlyKeys(1L);
+    assertThat(group.machine().storedHolds().byJob()).containsOnlyKeys(1L);
     updateHolds(catalog.setRevision(11).build());
-    assertThat(group.machine().historyHolds().byJob()).isEmpty();
+    assertThat(group.machine().storedHolds().byJob()).isEmpty();
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.storage.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.storage.apply.HistoryHolds.HeldRevision;
+import io.quorate.storage.apply.StoredHolds.HeldRevision;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Keyspaces;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HistoryHoldsTest {
+class StoredHoldsTest {
   @TempDir Path directory;
 
   private static Command update(Command.Mutation mutation) {
@@ -20,7 +20,7 @@ class HistoryHoldsTest {
 
   @Test
   void aHoldHasTheseBytes() {
-    Command.Mutation hold = HistoryHolds.hold(7, new HeldRevision(2, 3, 1));
+    Command.Mutation hold = StoredHolds.hold(7, new HeldRevision(2, 3, 1));
     assertThat(HexFormat.of().formatHex(hold.key()))
         .isEqualTo("686973746f72792d686f6c64732f0000000000000007");
     assertThat(HexFormat.of().formatHex(hold.value()))
@@ -31,20 +31,20 @@ class HistoryHoldsTest {
   void noCompactionPassesAHoldEvenAfterARestart() {
     MachineFixture fixture = new MachineFixture(directory);
     fixture.apply(
-        update(HistoryHolds.hold(7, new HeldRevision(1, 9, 1))),
-        update(HistoryHolds.hold(8, new HeldRevision(2, 9, 1))));
+        update(StoredHolds.hold(7, new HeldRevision(1, 9, 1))),
+        update(StoredHolds.hold(8, new HeldRevision(2, 9, 1))));
     fixture.restartTrusted();
     assertThat(compactAll(fixture)).isEqualTo(1);
-    fixture.apply(update(HistoryHolds.release(7)));
+    fixture.apply(update(StoredHolds.release(7)));
     assertThat(compactAll(fixture)).isEqualTo(2);
-    fixture.apply(update(HistoryHolds.release(8)));
+    fixture.apply(update(StoredHolds.release(8)));
     assertThat(compactAll(fixture)).isEqualTo(4);
   }
 
   @Test
   void otherTenantsAreStillCompactedByThemselves() {
     MachineFixture fixture = new MachineFixture(directory);
-    fixture.apply(update(HistoryHolds.hold(7, new HeldRevision(0, 9, 2))));
+    fixture.apply(update(StoredHolds.hold(7, new HeldRevision(0, 9, 2))));
     assertThat(compactAll(fixture)).isEqualTo(1);
     assertThat(fixture.machine().position().compactRevision()).isZero();
   }

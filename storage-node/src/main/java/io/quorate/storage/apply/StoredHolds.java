@@ -4,12 +4,16 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.storage.apply.HistoryHold.Holder;
+import io.quorate.storage.apply.HistoryHold.Kind;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,7 +26,7 @@ import java.util.Map;
  * value = format:u8=1 revision:i64 catalogRevision:i64 tenantId:i32
  * </pre>
  */
-public record HistoryHolds(Map<Long, HeldRevision> byJob) {
+public record StoredHolds(Map<Long, HeldRevision> byJob) {
   private static final byte[] PREFIX = "history-holds/".getBytes(StandardCharsets.UTF_8);
   private static final int FORMAT = 1;
 
@@ -32,10 +36,16 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
    * @param catalogRevision at which the job was running; an older view can't show that it has ended
    * @param tenantId whose history the job reads; 0 for all tenants
    */
-  public record HeldRevision(long revision, long catalogRevision, int tenantId) {}
+  public record HeldRevision(long revision, long catalogRevision, int tenantId) {
+    private boolean reads(long keyspace) {
+      return tenantId == 0
+          || keyspace == Keyspaces.ofTenant(tenantId)
+          || keyspace == TenantRevision.KEYSPACE;
+    }
+  }
 
   /** Reads the holds, unpublished ones included; on the apply thread. */
-  static HistoryHolds read(MvccStore store) {
+  static StoredHolds read(MvccStore store) {
     Map<Long, HeldRevision> byJob = new HashMap<>();
     byte[] start = StoreKeys.ownKey(PREFIX);
     StoreKeys.forEach(
@@ -52,7 +62,7 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
               new ByteReader(row.key(), start.length, Long.BYTES).i64(),
               new HeldRevision(in.i64(), in.i64(), in.i32()));
         });
-    return new HistoryHolds(Map.copyOf(byJob));
+    return new StoredHolds(Map.copyOf(byJob));
   }
 
   static boolean isChangedBy(Command.Mutation mutation) {
@@ -76,22 +86,14 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
     return new ByteWriter(PREFIX.length + Long.BYTES).raw(PREFIX).i64(jobId).finish();
   }
 
-  /** Lowers the whole group's compact revision as far as the holds require. */
-  public long limit(long wanted) {
-    return byJob.values().stream().mapToLong(HeldRevision::revision).reduce(wanted, Math::min);
-  }
-
-  /**
-   * Lowers one keyspace's compact revision. Other tenants' histories still keep to the byte limit.
-   */
-  long limit(long keyspace, long wanted) {
-    return byJob.values().stream()
-        .filter(
-            held ->
-                held.tenantId() == 0
-                    || keyspace == Keyspaces.ofTenant(held.tenantId())
-                    || keyspace == TenantRevision.KEYSPACE)
-        .mapToLong(HeldRevision::revision)
-        .reduce(wanted, Math::min);
+  /** These holds, and those that follow from the group's records of moves. */
+  public List<HistoryHold> with(Ownership ownership) {
+    List<HistoryHold> holds = new ArrayList<>();
+    byJob.forEach(
+        (jobId, held) ->
+            holds.add(
+                new HistoryHold(new Holder(Kind.ROLLBACK, jobId), held.revision(), held::reads)));
+    ownership.unfinishedMoves().forEach(move -> move.hold().ifPresent(holds::add));
+    return holds;
   }
 }
