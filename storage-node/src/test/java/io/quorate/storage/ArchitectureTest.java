@@ -4,11 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.junit.jupiter.api.Test;
 
 /** The directions between packages, as docs/ARCHITECTURE.md has them. */
 @AnalyzeClasses(packages = "io.quorate.storage", importOptions = ArchitectureTest.MainClasses.class)
@@ -96,17 +98,25 @@ class ArchitectureTest {
               "io.vertx..", "io.netty..", "java.time..", "java.util.random..", ROOT + "rpc..");
 
   @ArchTest
-  static final ArchRule theCatalogAndPlacementArePure =
+  static final ArchRule theCatalogAndTheAutopilotArePure =
       noClasses()
           .that()
-          .resideInAnyPackage(
-              ROOT + "catalog..",
-              ROOT + "admin..",
-              ROOT + "controller.placement..",
-              ROOT + "controller.autopilot..")
+          .resideInAnyPackage(ROOT + "catalog..", ROOT + "admin..", ROOT + "controller.autopilot..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.vertx..", "java.nio.file..", ROOT + "group..", ROOT + "rpc..");
+
+  @Test
+  void plannersAndPlacementArePure() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.vertx..", "java.nio.file..", "io.quorate.proto.rpc..")
+        .check(
+            new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("io.quorate.proto.plan", "io.quorate.proto.placement"));
+  }
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =

@@ -66,8 +66,7 @@ public record AdminRoutes(
     routes.serve(GetNode.class, call -> node(call.request().node()));
     routes.serve(GetConfiguration.class, call -> configuration());
     new GroupActions(nodes, this::view).mount(routes);
-    PlanClient planner = new PlanClient(catalogs, nodes);
-    new MemberActions(planner, client, trail, this::view, this::newestView).mount(routes);
+    new MemberActions(catalogs, client, trail, this::view, this::newestView).mount(routes);
     JobActions jobs = new JobActions(client, this::view);
     jobs.mount(routes);
     new MoveActions(catalogs, client, trail, this::newestView).mount(routes);
@@ -76,7 +75,7 @@ public record AdminRoutes(
     RestoreRanges ranges = new RestoreRanges(backups, nodes);
     ranges.mount(routes);
     new RestoreActions(backups, ranges, client, this::view).mount(routes);
-    new RestorePreview(backups, planner, client, keys, this::view).mount(routes);
+    new RestorePreview(backups, client, keys, this::view).mount(routes);
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
     new AutopilotActions(catalogs, client).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);

@@ -25,18 +25,17 @@ import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.MembersPlanRequest;
-import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -44,6 +43,8 @@ import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.plan.MembershipPlanner;
+import io.quorate.proto.plan.MembershipPlanner.Result;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.util.HexFormat;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *     has just joined
  */
 record MemberActions(
-    PlanClient planner,
+    CatalogSource catalogs,
     CatalogClient client,
     AuditTrail trail,
     Supplier<Future<ClusterView>> views,
@@ -116,24 +117,7 @@ record MemberActions(
     return replacement == null ? request : request.setReplacement(replacement);
   }
 
-  /** What a plan shows, and the change that executes it. */
-  private record Planned(List<GroupPlan> groups, CatalogChange change) {
-    static Planned of(PlanReply reply, ClusterView view) {
-      List<GroupPlan> groups = ApiJson.decode(reply.getPlan(), MembershipPlan.class).groups();
-      return new Planned(
-          reply.getChange().getChangeMembers().getStepsList().stream()
-              .map(WantedMembers::getSurvivor)
-              .filter(survivor -> !survivor.isEmpty())
-              .findFirst()
-              .map(
-                  survivor ->
-                      List.of(LossAssessment.warned(groups.get(0), survivor, view.observation())))
-              .orElse(groups),
-          reply.getChange());
-    }
-  }
-
-  private Future<Planned> plan(MembersPlanRequest.Builder request) {
+  private Future<Result> plan(MembersPlanRequest.Builder request) {
     return newestViews
         .get()
         .compose(
@@ -141,7 +125,20 @@ record MemberActions(
                 request.getKind().equals("group.recover")
                     ? withCurrentCatalog(view)
                     : Future.succeededFuture(view))
-        .compose(view -> planner.members(request, view).map(reply -> Planned.of(reply, view)));
+        .map(view -> plan(request, view.observation()));
+  }
+
+  /** Runs the planner, and adds to the plan of a recovery what its survivor lacks. */
+  private Result plan(MembersPlanRequest.Builder request, ClusterObservation seen) {
+    Result planned =
+        MembershipPlanner.plan(catalogs.current(), request.setObserved(seen.observed()).build());
+    return planned.change().getChangeMembers().getStepsList().stream()
+        .map(WantedMembers::getSurvivor)
+        .filter(survivor -> !survivor.isEmpty())
+        .findFirst()
+        .map(survivor -> LossAssessment.warned(planned.groups().get(0), survivor, seen))
+        .map(warned -> new Result(List.of(warned), planned.change()))
+        .orElse(planned);
   }
 
   /** Just after the recovery of {@code meta}, this gateway may still have the lost catalog. */

@@ -24,6 +24,7 @@ import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.plan.MovePlanner;
 import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.List;

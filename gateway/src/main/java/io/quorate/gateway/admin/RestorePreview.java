@@ -13,20 +13,20 @@ import io.quorate.internal.v1.TenantUsage;
 import io.quorate.proto.admin.RestoreChecks;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.plan.RestorePlanner;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Shows what a restore would do: a storage node plans it, and the gateway counts the current keys
- * that it would replace.
+ * Shows what a restore would do: the planner's result, with a count of the current keys that it
+ * would replace.
  *
  * @param views supplies a recent view of the cluster
  */
 record RestorePreview(
     BackupActions backups,
-    PlanClient planner,
     CatalogClient client,
     KeyCounter keys,
     Supplier<Future<ClusterView>> views) {
@@ -40,17 +40,15 @@ record RestorePreview(
   private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo backup) {
     PlanRestore given = call.request();
     String at = RestoreChecks.timestamp(given.at(), System.currentTimeMillis());
-    return planner
-        .restore(
-            new PlanRestore(
-                given.backup(), given.into(), given.source(), given.target(), at, given.prefix()),
-            backup,
-            call.caller().isStaff())
-        .compose(
-            plan ->
-                plan.kind().equals("in_place")
-                    ? counted(plan, backup, call.caller())
-                    : Future.succeededFuture(plan));
+    PlanRestore request =
+        new PlanRestore(
+            given.backup(), given.into(), given.source(), given.target(), at, given.prefix());
+    RestorePlan plan =
+        new RestorePlanner(backups.catalogs().current(), request, backup)
+            .plan(call.caller().isStaff());
+    return plan.kind().equals("in_place")
+        ? counted(plan, backup, call.caller())
+        : Future.succeededFuture(plan);
   }
 
   private Future<RestorePlan> counted(RestorePlan plan, BackupInfo backup, Principal caller) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.client.admin.RestorePlan;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.openapi.ContractClient;
@@ -14,15 +13,14 @@ import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
-import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
-import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
@@ -445,33 +443,40 @@ final class AdminRoutesTest {
   @Test
   void thePlanOfARestoreInPlaceCountsTheReplacedKeys() {
     addBackup("default", 16);
-    assertThat(restorePlan("admin", "new_tenant", "acme", null))
+    assertThat(restorePlan("admin", "into", "acme", null))
         .isEqualTo(
             """
             {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",\
-            "created_at":"2026-12-31T00:00:00Z","keys":20000,"size_bytes":9,"replaced_keys":0,\
-            "estimated_seconds":3,"at":"latest","prefix":null,"replaced_keys_upper_bound":false}""");
-    assertThat(restorePlan("viewer", "in_place", "default", null))
+            "created_at":"2026-12-31T00:00:00Z","keys":1,"size_bytes":9,"replaced_keys":0,\
+            "estimated_seconds":1,"at":"latest","prefix":null,"replaced_keys_upper_bound":false}""");
+    assertThat(restorePlan("viewer", "target", "default", null))
         .contains("\"replaced_keys\":3,", "upper_bound\":false");
-    assertThat(restorePlan("admin", "in_place", "default", "users/"))
+    assertThat(restorePlan("admin", "target", "default", "users/"))
         .contains("\"replaced_keys\":1,", "\"latest\",\"prefix\":\"users/\"", "bound\":false");
-    assertThat(restorePlan("admin", "in_place", "default", "u"))
+    assertThat(restorePlan("admin", "target", "default", "u"))
         .as("too many keys to count")
         .contains("\"replaced_keys\":3,", "upper_bound\":true");
-    assertThat(restorePlan("viewer", "in_place", "default", "users/"))
+    assertThat(restorePlan("viewer", "target", "default", "users/"))
         .as("a viewer must not learn the names of keys")
         .contains("\"replaced_keys\":3,", "upper_bound\":true");
     nodes.backups.set(0, backup("system", 0, "g1"));
-    assertThat(restorePlan("viewer", "in_place", "g1", null)).contains("\"replaced_keys\":5,");
+    assertThat(restorePlan("viewer", "target", "g1", null)).contains("\"replaced_keys\":5,");
   }
 
-  /** The response of the route, if the planner returns such a plan. */
-  private String restorePlan(String role, String kind, String target, String prefix) {
-    RestorePlan plan =
-        new RestorePlan(
-            "b", kind, "default", target, BACKUP_AT, 20_000, 9, 0, 3, "latest", prefix, false);
-    nodes.planner = request -> PlanReply.newBuilder().setPlan(ApiJson.encode(plan)).build();
-    return post("/admin/v1/backups/b:plan-restore", role, "{}").body();
+  @Test
+  void aRejectedPlanKeepsItsCodeAndText() {
+    HttpResponse<String> rejected = send("DELETE", "/admin/v1/groups/g9/members/n3?dry_run=true");
+    assertThat(rejected.statusCode()).isEqualTo(404);
+    assertThat(rejected.body()).contains(Memberships.noGroup("g9").detail());
+  }
+
+  /** The plan of a restore to the latest time, whose request has a tenant or group in a field. */
+  private String restorePlan(String role, String field, String name, String prefix) {
+    JsonObject request = new JsonObject().put(field, name).put("at", "latest");
+    if (prefix != null) {
+      request.put("prefix", prefix);
+    }
+    return post("/admin/v1/backups/b:plan-restore", role, request.encode()).body();
   }
 
   private void addBackup(String tenant, int shards) {

@@ -2,8 +2,6 @@ package io.quorate.gateway.admin;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.client.admin.GroupPlan;
-import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.catalog.CatalogClient;
@@ -25,8 +23,6 @@ import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
 import io.quorate.internal.v1.NodeStatus;
-import io.quorate.internal.v1.PlanReply;
-import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.SnapshotInfo;
@@ -59,7 +55,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 
 /** Answers the Node service from a {@link TestCluster}; stalled nodes never answer. */
 final class FakeNodes implements NodeClient {
@@ -78,9 +73,6 @@ final class FakeNodes implements NodeClient {
 
   /** The file of every snapshot. */
   volatile byte[] file = {};
-
-  /** Stands in for the planners, which the storage node's tests cover. */
-  volatile Function<PlanRequest, PlanReply> planner = FakeNodes::planOfReachable;
 
   /** What calls of a method fail with. */
   final Map<Method<?, ?>, ErrorCode> failures = new ConcurrentHashMap<>();
@@ -132,21 +124,6 @@ final class FakeNodes implements NodeClient {
     return (Future<R>) answer(nodeId, method, request);
   }
 
-  /** Makes all reachable nodes voters, in a change that names the request's node. */
-  private static PlanReply planOfReachable(PlanRequest request) {
-    var members = request.getMembers();
-    List<String> voters = members.getObserved().getReachableNodesList();
-    GroupPlan plan = new GroupPlan("", voters, List.of(), 0, 1, 0, List.of());
-    PlanReply.Builder reply =
-        PlanReply.newBuilder().setPlan(ApiJson.encode(new MembershipPlan(List.of(plan), null)));
-    if (members.getKind().equals("group.create")) {
-      reply.getChangeBuilder().getCreateGroupBuilder().addAllVoters(voters);
-    } else {
-      reply.getChangeBuilder().getChangeMembersBuilder().setTarget(members.getNodeId());
-    }
-    return reply.build();
-  }
-
   private Future<?> answer(String nodeId, Method<?, ?> method, Object request) {
     ErrorCode failure = failures.get(method);
     if (failure != null) {
@@ -159,9 +136,6 @@ final class FakeNodes implements NodeClient {
       String target = ((TransferLeaderRequest) request).getTargetNodeId();
       return Future.succeededFuture(
           TransferLeaderResponse.newBuilder().setLeaderId(target).build());
-    }
-    if (method.equals(Methods.NODE_PLAN)) {
-      return Future.succeededFuture(planner.apply((PlanRequest) request));
     }
     if (method.equals(Methods.NODE_CREATE_SNAPSHOT)) {
       String group = ((CreateSnapshotRequest) request).getGroupId();

@@ -14,7 +14,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.Shards;
-import io.quorate.storage.controller.placement.Placement;
+import io.quorate.proto.placement.Placement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -13,11 +13,11 @@ import io.quorate.proto.auth.Role;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.placement.Placement;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.config.NodeConfig;
-import io.quorate.storage.controller.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
 

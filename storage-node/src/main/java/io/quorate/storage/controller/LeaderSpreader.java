@@ -2,8 +2,8 @@ package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.storage.controller.placement.LeaderBalance;
-import io.quorate.storage.controller.placement.Placement;
+import io.quorate.proto.placement.LeaderBalance;
+import io.quorate.proto.placement.Placement;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replicas;

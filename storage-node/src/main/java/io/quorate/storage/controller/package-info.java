@@ -19,10 +19,10 @@
  * <h2>Where new code goes</h2>
  *
  * <ul>
- *   <li>A <b>balancing or placement rule</b> is a pure function in {@code controller.placement}:
- *       {@code LeaderBalance} for leaders, and {@code Placement} for replicas and shards.
+ *   <li>A <b>balancing or placement rule</b> is a pure function in {@code proto.placement}: {@code
+ *       LeaderBalance} for leaders, and {@code Placement} for replicas and shards.
  *   <li>An <b>operator's command</b> that must be broken down into steps, such as draining a node,
- *       gets a planner in {@code controller.plan}.
+ *       gets a planner in {@code proto.plan}, which the gateway calls.
  *   <li>A <b>job step</b> has three parts. The package {@code admin} stores the remaining work in
  *       the catalog, and {@code Jobs.advance} removes what is done. A class like {@code
  *       MembershipSteps}, which {@code Reconciler} calls, does the work and adds the result to the

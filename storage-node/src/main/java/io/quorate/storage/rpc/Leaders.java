@@ -5,7 +5,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
-import io.quorate.storage.controller.placement.Placement;
+import io.quorate.proto.placement.Placement;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
 

@@ -21,7 +21,6 @@ import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.controller.plan.Planners;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.grpc.common.GrpcStatus;
@@ -75,7 +74,6 @@ final class FakeNode {
         Methods.CATALOG_CHANGE,
         (CatalogChange q) -> Optional.of(storage.identity().change(q)));
     serve(grpc, Methods.NODE_STATUS, (StatusRequest q) -> status());
-    serve(grpc, Methods.NODE_PLAN, q -> Optional.of(Planners.plan(q)));
     serve(grpc, Methods.NODE_TRANSFER_LEADER, (TransferLeaderRequest q) -> transfer(q));
     serve(grpc, Methods.NODE_CREATE_SNAPSHOT, (CreateSnapshotRequest q) -> snapshot(q));
     serve(grpc, Methods.NODE_LIST_SNAPSHOTS, (ListSnapshotsRequest q) -> snapshots(q));

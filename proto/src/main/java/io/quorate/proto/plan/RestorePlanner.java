@@ -1,4 +1,4 @@
-package io.quorate.storage.controller.plan;
+package io.quorate.proto.plan;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Describes what a restore would do. It reads neither the backup's files nor the archive, and it
  * leaves the count of replaced keys to the caller. Pure.
  */
-record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInfo backup) {
+public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInfo backup) {
   // A restore takes time for each key and for each byte. These rates are those of three replicas
   // that share two idle cores.
   private static final long KEYS_PER_SECOND = 40_000;
@@ -26,9 +26,11 @@ record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInfo backu
   private static final long PUTS_PER_SECOND = 12_000;
 
   /**
+   * Throws a QuorateException if the restore is impossible.
+   *
    * @param isStaff whether the caller may learn that a tenant's name is taken
    */
-  RestorePlan plan(boolean isStaff) {
+  public RestorePlan plan(boolean isStaff) {
     if (request.at() != null
         && RestoreChecks.moment(request.at()) < Instant.parse(backup.createdAt()).toEpochMilli()) {
       throw QuorateException.invalid(

@@ -1,4 +1,4 @@
-package io.quorate.gateway.admin;
+package io.quorate.proto.plan;
 
 import io.quorate.client.admin.MoveRequests.MovePlan;
 import io.quorate.client.admin.MoveRequests.PlannedShards;
@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Estimates the size of moves, and checks that their groups can make them. Pure. */
-record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotals usage) {
+public record MovePlanner(TenantDirectory tenants, ObservedCluster observed, UsageTotals usage) {
   private static final int MAX_LISTED = 100;
 
   /** A replica stores the copied keys in its log, its store and its snapshot. */
   private static final int COPIES_ON_DISK = 3;
 
   /** Throws a QuorateException if a group has no quorum, or too little disk space. */
-  MovePlan plan(List<ShardMove> moves, String removedGroup) {
+  public MovePlan plan(List<ShardMove> moves, String removedGroup) {
     Map<Integer, Long> bytes = new HashMap<>();
     usage.getTenantsList().forEach(tenant -> bytes.put(tenant.getTenantId(), tenant.getBytes()));
     List<PlannedShards> planned = new ArrayList<>();

@@ -1,9 +1,10 @@
-package io.quorate.storage.controller.plan;
+package io.quorate.storage.rpc.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
+import io.quorate.client.admin.MembershipPlan;
 import io.quorate.client.admin.RestorePlan;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
@@ -12,7 +13,8 @@ import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class RestorePlannerTest {
+/** Plans as the gateways of earlier releases request them. */
+final class PlanServiceTest {
   private static final String AT = "2026-12-31T00:00:00Z";
   private static final BackupInfo OF_TENANT = backup("default", 16, null);
   private static final BackupInfo OF_CLUSTER = backup("system", 0, null);
@@ -41,6 +43,18 @@ final class RestorePlannerTest {
         .contains("set source to one of its tenants: default");
   }
 
+  @Test
+  void aPlanForMembersHasTheChangeThatExecutesIt() {
+    PlanRequest.Builder request = PlanRequest.newBuilder();
+    request.getCatalogBuilder().addNodesBuilder().setNodeId("n1");
+    request.getMembersBuilder().setKind("group.create").addVoters("n1");
+    request.getMembersBuilder().getObservedBuilder().addReachableNodes("n1");
+    PlanReply reply = PlanService.plan(request.build());
+    assertThat(reply.getChange().getCreateGroup().getVotersList()).containsExactly("n1");
+    assertThat(ApiJson.decode(reply.getPlan(), MembershipPlan.class).groups().get(0).voters())
+        .containsExactly("n1");
+  }
+
   private static PlanRestore into(String tenant) {
     return new PlanRestore("b", tenant, null, null);
   }
@@ -61,6 +75,6 @@ final class RestorePlannerTest {
     request.getCatalogBuilder().addTenantsBuilder().setName("default").setTenantId(2).setShards(16);
     request.getRestoreBuilder().setByStaff(true).setRequest(ApiJson.encode(restore));
     request.getRestoreBuilder().setBackup(ApiJson.encode(backup));
-    return Planners.plan(request.build());
+    return PlanService.plan(request.build());
   }
 }

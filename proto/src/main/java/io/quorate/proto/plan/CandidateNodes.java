@@ -1,10 +1,10 @@
-package io.quorate.storage.controller.plan;
+package io.quorate.proto.plan;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.storage.controller.placement.Placement;
+import io.quorate.proto.placement.Placement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.quorate.storage.controller.plan;
+package io.quorate.proto.plan;
 
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.internal.v1.CatalogChange;
@@ -15,12 +15,13 @@ import java.util.List;
  * Turns a request to change members into a plan for each group, and into the catalog change that
  * executes these plans. {@link GroupPlanner} plans the single groups. Pure.
  */
-final class MembershipPlanner {
+public final class MembershipPlanner {
   private final CatalogView catalog;
   private final MembersPlanRequest request;
   private final CandidateNodes nodes;
 
-  record Result(List<GroupPlan> groups, CatalogChange change) {}
+  /** The plan of each group, and the change that executes them. */
+  public record Result(List<GroupPlan> groups, CatalogChange change) {}
 
   private MembershipPlanner(CatalogView catalog, MembersPlanRequest request) {
     this.catalog = catalog;
@@ -29,7 +30,7 @@ final class MembershipPlanner {
   }
 
   /** Throws a QuorateException if the change is impossible, or would cost a group its quorum. */
-  static Result plan(CatalogView catalog, MembersPlanRequest request) {
+  public static Result plan(CatalogView catalog, MembersPlanRequest request) {
     MembershipPlanner planner = new MembershipPlanner(catalog, request);
     return switch (request.getKind()) {
       case "group.create" -> planner.creation();

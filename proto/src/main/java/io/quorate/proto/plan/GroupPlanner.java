@@ -1,4 +1,4 @@
-package io.quorate.storage.controller.plan;
+package io.quorate.proto.plan;
 
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.internal.v1.GroupRecord;

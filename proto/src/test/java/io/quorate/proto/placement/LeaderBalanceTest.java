@@ -1,4 +1,4 @@
-package io.quorate.storage.controller.placement;
+package io.quorate.proto.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,8 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.storage.controller.placement.LeaderBalance.LocalGroup;
-import io.quorate.storage.controller.placement.LeaderBalance.Transfer;
+import io.quorate.proto.placement.LeaderBalance.LocalGroup;
+import io.quorate.proto.placement.LeaderBalance.Transfer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.quorate.storage.controller.plan;
+package io.quorate.proto.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

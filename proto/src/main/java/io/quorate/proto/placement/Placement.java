@@ -1,4 +1,4 @@
-package io.quorate.storage.controller.placement;
+package io.quorate.proto.placement;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
