@@ -16,7 +16,6 @@ import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -60,10 +59,12 @@ public record DataPlane(
     return access.require(exchange.request(), permission);
   }
 
-  /** Authenticates by the gRPC metadata {@code authorization} and requires a permission. */
-  public Principal require(GrpcServerRequest<?, ?> request, Permission permission) {
+  /** Authenticates a gRPC call by its metadata, never by a cookie, and requires a permission. */
+  public Principal requireOfCall(Exchange exchange, Permission permission) {
     Principal caller =
-        access.authenticator().authenticate(request.headers().get(HttpHeaders.AUTHORIZATION));
+        access
+            .authenticator()
+            .authenticate(exchange.request().getHeader(HttpHeaders.AUTHORIZATION));
     Access.authorize(caller, permission);
     return caller;
   }

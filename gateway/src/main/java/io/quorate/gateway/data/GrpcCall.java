@@ -1,26 +1,29 @@
 package io.quorate.gateway.data;
 
+import com.google.protobuf.Message;
+import io.quorate.gateway.grpc.GrpcTimeout;
+import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
-import io.vertx.grpc.server.GrpcServerRequest;
 
 /** A gRPC call whose caller is authenticated. */
-public record GrpcCall<Q, R>(
-    DataPlane plane,
-    GrpcServerRequest<Q, R> request,
-    GrpcReply<Q, R> reply,
-    Principal caller,
-    long deadlineNanos) {
+public record GrpcCall<R extends Message>(
+    DataPlane plane, Exchange exchange, GrpcReply<R> reply, Principal caller, long deadlineNanos) {
+
+  /** Returns the client's timeout, or 0 if it has set none. */
+  public static long timeoutMs(Exchange exchange) {
+    return GrpcTimeout.nanos(exchange.request(), 0) / 1_000_000;
+  }
 
   /** Returns the shorter of the client's timeout and the given one. */
-  public static long timeoutNanos(GrpcServerRequest<?, ?> request, long timeoutMs) {
-    long wanted = request.timeout();
-    return (wanted > 0 ? Math.min(wanted, timeoutMs) : timeoutMs) * 1_000_000;
+  public static long timeoutMs(Exchange exchange, long maxMs) {
+    long wantedMs = timeoutMs(exchange);
+    return wantedMs > 0 ? Math.min(wantedMs, maxMs) : maxMs;
   }
 
   /** Reauthorizes the caller of a stream, which may outlive its token and permissions. */
   public Principal requireStill(Permission permission) {
     DataPlane.requireUnexpired(caller);
-    return plane.require(request, permission);
+    return plane.requireOfCall(exchange, permission);
   }
 }

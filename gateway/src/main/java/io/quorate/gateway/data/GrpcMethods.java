@@ -1,46 +1,81 @@
 package io.quorate.gateway.data;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
+import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.grpc.server.GrpcServer;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.grpc.common.GrpcMessage;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * Binds gRPC methods on one event loop. The caller is authorized before a message is read, and an
  * exception from a method fails its call.
  */
-public final class GrpcMethods implements Handler<HttpServerRequest> {
+public final class GrpcMethods {
+  private static final Set<String> PROTOBUF = Set.of("application/grpc", "application/grpc+proto");
+  private static final String JSON = "application/grpc+json";
+
   private final DataPlane plane;
-  private final GrpcServer server;
+  private final BufferBudget requests;
+  private final Map<String, Binding<?>> byPath = new HashMap<>();
 
-  /** The HTTP response of the call being dispatched, which Vert.x does not pass to the method. */
-  private @Nullable HttpServerResponse dispatched;
+  /** A method, with the task that starts one of its calls. */
+  private record Binding<R extends Message>(
+      Permission permission, boolean isUnary, Consumer<GrpcCall<R>> open) {}
 
-  public GrpcMethods(DataPlane plane, GrpcServer server) {
+  /**
+   * Creates an API without methods.
+   *
+   * @param requests the buffer budget of request bodies
+   */
+  public GrpcMethods(DataPlane plane, BufferBudget requests) {
     this.plane = plane;
-    this.server = server;
+    this.requests = requests;
   }
 
-  public GrpcServer server() {
-    return server;
+  /** Serves a request whose media type begins as gRPC's. */
+  public void handle(Exchange exchange) {
+    HttpServerRequest request = exchange.request();
+    String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+    Binding<?> binding = byPath.get(request.path());
+    if (request.version() != HttpVersion.HTTP_2
+        || !(PROTOBUF.contains(type) || JSON.equals(type))) {
+      exchange.response().setStatusCode(415).end();
+    } else if (binding == null) {
+      exchange
+          .response()
+          .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
+          .putHeader(GrpcRequests.STATUS, GrpcStatus.UNIMPLEMENTED.toString())
+          .putHeader("grpc-message", "Method not found: " + request.path().substring(1))
+          .end();
+    } else {
+      serve(exchange, binding, new QuorateWire(JSON.equals(type), binding.isUnary()));
+    }
   }
 
-  @Override
-  public void handle(HttpServerRequest request) {
-    dispatched = request.response();
+  private <R extends Message> void serve(Exchange exchange, Binding<R> binding, QuorateWire wire) {
+    GrpcReply<R> reply = new GrpcReply<>(exchange, wire, requests.of(exchange.tenantId()));
     try {
-      server.handle(request);
-    } finally {
-      dispatched = null;
+      Principal caller = plane.requireOfCall(exchange, binding.permission());
+      long deadline =
+          plane.nanoTime() + GrpcCall.timeoutMs(exchange, plane.timeoutMs()) * 1_000_000;
+      binding.open().accept(new GrpcCall<>(plane, exchange, reply, caller, deadline));
+    } catch (RuntimeException e) {
+      reply.fail(e);
     }
   }
 
@@ -50,7 +85,7 @@ public final class GrpcMethods implements Handler<HttpServerRequest> {
     Future<R> run(Principal caller, Q request, long deadlineNanos);
   }
 
-  public <Q, R extends MessageLite> void unary(
+  public <Q extends Message, R extends Message> void unary(
       Method<Q, R> method, Permission permission, Unary<Q, R> unary) {
     unaryCall(
         method,
@@ -59,45 +94,50 @@ public final class GrpcMethods implements Handler<HttpServerRequest> {
   }
 
   /** Binds a unary method that needs more of its call than the caller and the deadline. */
-  public <Q, R extends MessageLite> void unaryCall(
-      Method<Q, R> method, Permission permission, BiFunction<GrpcCall<Q, R>, Q, Future<R>> unary) {
-    streaming(
-        method,
-        permission,
+  public <Q extends Message, R extends Message> void unaryCall(
+      Method<Q, R> method, Permission permission, BiFunction<GrpcCall<R>, Q, Future<R>> unary) {
+    BiConsumer<GrpcCall<R>, Q> handler =
         (call, request) ->
             unary
                 .apply(call, request)
                 .onComplete(
                     response -> end(call, permission == Permission.DATA_READ, response),
-                    call.reply()::fail));
+                    call.reply()::fail);
+    bind(method, permission, true, handler);
   }
 
   /** Sends the response. Only reads are shed: OVERLOADED would mean a write was not applied. */
-  private <R extends MessageLite> void end(GrpcCall<?, R> call, boolean isRead, R response) {
+  private <R extends Message> void end(GrpcCall<R> call, boolean isRead, R response) {
     int tenantId = call.caller().tenantId();
     int bytes = response.getSerializedSize();
     if (isRead && !plane.hasRoom(tenantId, bytes)) {
       call.reply().fail(DataPlane.noRoom());
     } else {
-      plane.sending(tenantId, bytes, call.reply().endUnary(response));
+      plane.sending(tenantId, bytes, call.reply().end(response));
     }
   }
 
-  /** Binds a method that sends its own response, such as a stream. */
-  public <Q, R> void streaming(
-      Method<Q, R> method, Permission permission, BiConsumer<GrpcCall<Q, R>, Q> streaming) {
-    server.callHandler(
-        method.server(),
-        request -> {
-          GrpcReply<Q, R> reply = new GrpcReply<>(request, dispatched);
-          try {
-            Principal caller = plane.require(request, permission);
-            long deadline = plane.nanoTime() + GrpcCall.timeoutNanos(request, plane.timeoutMs());
-            GrpcCall<Q, R> call = new GrpcCall<>(plane, request, reply, caller, deadline);
-            reply.onMessage(message -> streaming.accept(call, message));
-          } catch (QuorateException e) {
-            reply.fail(e);
-          }
-        });
+  /** Binds a method that has one request and sends its own response, such as a stream. */
+  public <Q extends Message, R extends Message> void streaming(
+      Method<Q, R> method, Permission permission, BiConsumer<GrpcCall<R>, Q> streaming) {
+    bind(method, permission, false, streaming);
+  }
+
+  private <Q extends Message, R extends Message> void bind(
+      Method<Q, R> method,
+      Permission permission,
+      boolean isUnary,
+      BiConsumer<GrpcCall<R>, Q> handler) {
+    Q prototype =
+        method.server().decoder().decode(GrpcMessage.message("identity", Buffer.buffer()));
+    Consumer<GrpcCall<R>> open =
+        call -> call.reply().onMessage(prototype, request -> handler.accept(call, request));
+    byPath.put("/" + method.fullName(), new Binding<>(permission, isUnary, open));
+  }
+
+  /** Binds a method that reads its own requests, by {@link GrpcReply#onMessages}. */
+  public <R extends Message> void bidirectional(
+      Method<?, R> method, Permission permission, Consumer<GrpcCall<R>> open) {
+    byPath.put("/" + method.fullName(), new Binding<>(permission, false, open));
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.gateway.etcd.auth.Callers;
 import io.quorate.gateway.etcd.rpc.CallTransport;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.grpc.GrpcTimeout;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.quota.DelayingAdmission;
@@ -142,13 +143,14 @@ final class CallAdmission {
     BufferBudget.Share unread =
         (endpoint.kind() == RouteClass.WATCH ? events : plane.answers()).of(tenantId);
     boolean isUnary = endpoint.shape() == Endpoint.Shape.UNARY;
-    transport.meter(
-        (written, bytes) -> {
-          limits.transferred(tenantId, 0, bytes);
-          if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
-            unread.sending(bytes, written);
-          }
-        });
+    call.responses()
+        .meter(
+            (written, bytes) -> {
+              limits.transferred(tenantId, 0, bytes);
+              if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
+                unread.sending(bytes, written);
+              }
+            });
     if (!isUnary) {
       transport.allowSilence();
     }
@@ -187,7 +189,8 @@ final class CallAdmission {
     long waitNanos =
         isExchange
             ? MAX_WAIT_NANOS
-            : Math.min(MAX_WAIT_NANOS, call.transport().timeoutNanos(MAX_WAIT_NANOS));
+            : Math.min(
+                MAX_WAIT_NANOS, GrpcTimeout.nanos(call.transport().request(), MAX_WAIT_NANOS));
     Future<?> admitted =
         limits
             .admit(

@@ -89,9 +89,9 @@ public final class GrpcKv {
         .map(KeyMessages::batch);
   }
 
-  private Future<TxnResponse> txn(GrpcCall<TxnRequest, TxnResponse> call, TxnRequest request) {
+  private Future<TxnResponse> txn(GrpcCall<TxnResponse> call, TxnRequest request) {
     Principal caller = call.caller();
-    SocketAddress remote = call.request().connection().remoteAddress();
+    SocketAddress remote = call.exchange().request().connection().remoteAddress();
     RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
     return transactions
         .commit(caller, remote, requestKey, TxnMessages.read(request), call.deadlineNanos())

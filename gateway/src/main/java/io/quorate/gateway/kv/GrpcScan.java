@@ -19,7 +19,7 @@ public final class GrpcScan {
   private static final int CHUNK_ROWS = 512;
   private static final long CHUNK_BYTES = 256 << 10;
 
-  private final GrpcCall<ScanRequest, ScanResponse> call;
+  private final GrpcCall<ScanResponse> call;
   private final ScanRange range;
   private final Scanner scanner;
   private final long endNanos;
@@ -27,9 +27,9 @@ public final class GrpcScan {
   private boolean begun;
   private Future<Void> sent = Future.succeededFuture();
 
-  private GrpcScan(GrpcCall<ScanRequest, ScanResponse> call, ScanRequest request) {
+  private GrpcScan(GrpcCall<ScanResponse> call, ScanRequest request) {
     DataPlane plane = call.plane();
-    long timeoutMs = call.request().timeout();
+    long timeoutMs = GrpcCall.timeoutMs(call.exchange());
     this.call = call;
     this.range = ScanMessages.range(request);
     Authorizer.requireRead(call.caller(), range.start(), range.end());
@@ -50,7 +50,7 @@ public final class GrpcScan {
   }
 
   private void next() {
-    if (call.reply().over()) {
+    if (call.reply().isOver()) {
       return;
     }
     Future.succeededFuture()
@@ -71,7 +71,7 @@ public final class GrpcScan {
   }
 
   private void write(Scanner.Chunk chunk) {
-    if (call.reply().over()) {
+    if (call.reply().isOver()) {
       return;
     }
     ScanResponse.Builder message = ScanMessages.response(chunk.rows());

@@ -2,7 +2,6 @@ package io.quorate.gateway.lease;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.proto.auth.Authorizer;
@@ -29,11 +28,9 @@ public final class GrpcLeases {
   private static final byte[] NO_BOUND = {};
 
   private final LeaseOperations leases;
-  private final DataPlane plane;
 
-  public GrpcLeases(LeaseOperations leases, DataPlane plane) {
+  public GrpcLeases(LeaseOperations leases) {
     this.leases = leases;
-    this.plane = plane;
   }
 
   public void bind(GrpcMethods methods) {
@@ -41,11 +38,10 @@ public final class GrpcLeases {
     methods.unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, this::revoke);
     methods.unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, this::timeToLive);
     methods.unary(Methods.LEASE_LIST, Permission.DATA_READ, this::list);
-    methods
-        .server()
-        .callHandler(
-            Methods.LEASE_KEEP_ALIVE.server(),
-            request -> new KeepAliveStream(leases, plane, request).open());
+    methods.bidirectional(
+        Methods.LEASE_KEEP_ALIVE,
+        Permission.DATA_WRITE,
+        call -> new KeepAliveStream(leases, call).open());
   }
 
   private Future<LeaseGrantResponse> grant(

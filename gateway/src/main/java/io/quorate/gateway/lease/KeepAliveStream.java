@@ -1,17 +1,16 @@
 package io.quorate.gateway.lease;
 
 import io.quorate.gateway.data.DataPlane;
-import io.quorate.gateway.data.GrpcReply;
+import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Records;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.quorate.v1.LeaseKeepAliveResponse;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.grpc.server.GrpcServerRequest;
+import io.vertx.core.Promise;
 
 /**
  * One stream of keep-alives for many leases of one caller. Renewals run concurrently, and responses
@@ -21,8 +20,7 @@ import io.vertx.grpc.server.GrpcServerRequest;
 final class KeepAliveStream {
   private static final int MAX_IN_FLIGHT = 256;
 
-  private final GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request;
-  private final GrpcReply<LeaseKeepAliveRequest, LeaseKeepAliveResponse> reply;
+  private final GrpcCall<LeaseKeepAliveResponse> call;
   private final LeaseOperations leases;
   private final DataPlane plane;
   private int inFlight;
@@ -30,50 +28,46 @@ final class KeepAliveStream {
   /** Completes when all responses so far are sent, and at most one is still buffered. */
   private Future<Void> responded = Future.succeededFuture();
 
-  KeepAliveStream(
-      LeaseOperations leases,
-      DataPlane plane,
-      GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request) {
+  /** Completes when the next request may be read. */
+  private Promise<Void> hasRoom = Promise.promise();
+
+  KeepAliveStream(LeaseOperations leases, GrpcCall<LeaseKeepAliveResponse> call) {
     this.leases = leases;
-    this.plane = plane;
-    this.request = request;
-    this.reply = new GrpcReply<>(request);
+    this.plane = call.plane();
+    this.call = call;
   }
 
   void open() {
-    try {
-      var unused = plane.require(request, Permission.DATA_WRITE);
-    } catch (QuorateException e) {
-      reply.fail(e);
-      return;
-    }
-    request.handler(message -> take(message.getId()));
-    request.endHandler(ignored -> responded.onComplete(all -> reply.end()));
+    call.reply().onMessages(LeaseKeepAliveRequest.getDefaultInstance(), this::take, this::end);
   }
 
-  private void take(long leaseId) {
-    if (reply.over()) {
-      return;
-    }
+  private void end() {
+    responded.onComplete(all -> call.reply().end());
+  }
+
+  private Future<?> take(LeaseKeepAliveRequest request) {
+    long leaseId = request.getId();
     if (++inFlight == MAX_IN_FLIGHT) {
-      request.pause();
+      hasRoom = Promise.promise();
     }
     Future<Long> ttlMs = Future.succeededFuture(leaseId).compose(this::renew);
     responded =
         responded
-            .compose(before -> ttlMs.transform(ended -> reply.write(message(leaseId, ended))))
+            .compose(
+                before -> ttlMs.transform(ended -> call.reply().sendAhead(message(leaseId, ended))))
             .onComplete(
                 taken -> {
                   if (inFlight-- == MAX_IN_FLIGHT) {
-                    request.resume();
+                    hasRoom.complete();
                   }
                 });
+    return inFlight == MAX_IN_FLIGHT ? hasRoom.future() : Future.succeededFuture();
   }
 
   /** Renews a lease, and returns its TTL in milliseconds. */
   private Future<Long> renew(long leaseId) {
     // The stream may outlive its token: a caller that has lost the permission renews nothing.
-    Principal caller = plane.require(request, Permission.DATA_WRITE);
+    Principal caller = plane.requireOfCall(call.exchange(), Permission.DATA_WRITE);
     plane.rateLimit().more(caller.tenantId(), 1);
     long deadline = plane.deadline();
     return leases

@@ -3,6 +3,7 @@ package io.quorate.gateway.lock;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
@@ -24,9 +25,9 @@ import java.util.function.Function;
 record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
 
   /** Binds a blocking acquire method; a cancelled call leaves the queue. */
-  <Q, R> void claims(
+  <Q extends Message, R extends Message> void claims(
       Method<Q, R> method,
-      BiFunction<GrpcCall<Q, R>, Q, AcquireOptions> read,
+      BiFunction<GrpcCall<R>, Q, AcquireOptions> read,
       Function<Candidate, R> write) {
     methods.streaming(
         method,
@@ -40,14 +41,14 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
         });
   }
 
-  private static <R> void answer(
-      GrpcReply<?, R> reply, LockAcquisition claim, Function<Candidate, R> write) {
+  private static <R extends Message> void answer(
+      GrpcReply<R> reply, LockAcquisition claim, Function<Candidate, R> write) {
     reply.whenGone(claim::gone);
     claim
         .future()
         .onComplete(
             place -> {
-              if (reply.over()) {
+              if (reply.isOver()) {
                 claim.gone();
               } else {
                 reply.end(write.apply(place));
@@ -58,7 +59,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
 
   /** Validates a request's fields and builds its acquire options. */
   AcquireOptions options(
-      GrpcCall<?, ?> call,
+      GrpcCall<?> call,
       ByteString name,
       ByteString value,
       long leaseId,
@@ -76,7 +77,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
         value.toByteArray(),
         leaseId,
         ttlMs == 0 ? 0 : Lifetime.checkTtl(ttlMs),
-        GrpcCall.timeoutNanos(call.request(), waitMs) / 1_000_000,
+        GrpcCall.timeoutMs(call.exchange(), waitMs),
         keep);
   }
 

@@ -18,7 +18,6 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
-import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaderResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,8 +39,8 @@ final class LeaderStream implements WatchSink {
   private final Queues queues;
   private final int tenantId;
   private final QueueName name;
-  private final GrpcCall<LeaderRequest, LeaderResponse> call;
-  private final GrpcReply<LeaderRequest, LeaderResponse> reply;
+  private final GrpcCall<LeaderResponse> call;
+  private final GrpcReply<LeaderResponse> reply;
   private final BufferBudget.Share queued;
   private final Candidates candidates;
   private final Deque<RevisionChanges> untold = new ArrayDeque<>();
@@ -54,7 +53,7 @@ final class LeaderStream implements WatchSink {
   private Runnable whenGone = () -> {};
   private @Nullable Runnable whenDrained;
 
-  LeaderStream(Queues queues, QueueName name, GrpcCall<LeaderRequest, LeaderResponse> call) {
+  LeaderStream(Queues queues, QueueName name, GrpcCall<LeaderResponse> call) {
     this.queues = queues;
     this.tenantId = call.caller().tenantId();
     this.name = name;
@@ -101,7 +100,7 @@ final class LeaderStream implements WatchSink {
   public void begin(Positions at, Runnable gone) {
     whenGone = gone;
     reply.whenGone(gone);
-    if (!reply.over()) {
+    if (!reply.isOver()) {
       reply.bound(WRITE_QUEUE_BYTES);
     }
   }
@@ -158,7 +157,7 @@ final class LeaderStream implements WatchSink {
   private void publish(@Nullable Candidate leader) {
     toldToken = leader == null ? 0 : leader.fencingToken();
     toldRevision = leader == null ? 0 : leader.entry().modRevision();
-    if (reply.over()) {
+    if (reply.isOver()) {
       return;
     }
     LeaderResponse message = GrpcElections.message(leader).build();

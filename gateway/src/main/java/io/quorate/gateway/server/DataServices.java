@@ -50,12 +50,8 @@ import io.quorate.gateway.watch.GrpcWatch;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchRoute;
 import io.quorate.proto.audit.RangeDeletionJournal;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.Vertx;
-import io.vertx.grpc.server.GrpcProtocol;
-import io.vertx.grpc.server.GrpcServer;
-import io.vertx.grpc.server.GrpcServerOptions;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
@@ -63,7 +59,6 @@ import java.util.function.Consumer;
 
 /** All HTTP routes and gRPC services for data on one event loop, with their dependencies. */
 final class DataServices {
-  private final Vertx vertx;
   private final GatewayConfig.Limits limits;
   private final DataPlane plane;
   private final LeaseOperations leases;
@@ -83,7 +78,6 @@ final class DataServices {
       RangeDeletionJournal deletions) {
     SecureRandom random = new SecureRandom();
     long bufferedBytes = limits.bufferedBytes();
-    this.vertx = vertx;
     this.limits = limits;
     this.requestBudget = new BufferBudget(bufferedBytes);
     this.leases = new LeaseOperations(dispatcher, random::nextLong);
@@ -154,26 +148,14 @@ final class DataServices {
         DataRoute.of("/readyz", OTHER).on(GET, probe));
   }
 
-  BufferBudget requestBudget() {
-    return requestBudget;
-  }
-
   GrpcMethods grpc() {
-    GrpcServerOptions options =
-        new GrpcServerOptions().setMaxMessageSize(Limits.MAX_REQUEST_BYTES + (64 << 10));
-    for (GrpcProtocol protocol : GrpcProtocol.values()) {
-      if (protocol != GrpcProtocol.HTTP_2) {
-        options.removeEnabledProtocol(protocol);
-      }
-    }
-    GrpcServer server = GrpcServer.server(vertx, options);
-    GrpcMethods methods = new GrpcMethods(plane, server);
+    GrpcMethods methods = new GrpcMethods(plane, requestBudget);
     new GrpcKv(plane, transactions).bind(methods);
     GrpcScan.bind(methods);
     new GrpcWatch(watches).bind(methods);
     new GrpcLocks(queues).bind(methods);
     new GrpcElections(queues).bind(methods);
-    new GrpcLeases(leases, plane).bind(methods);
+    new GrpcLeases(leases).bind(methods);
     return methods;
   }
 

@@ -141,7 +141,6 @@ final class GatewayVerticle extends VerticleBase {
         new RequestRouter(
             services.routes(shared.health()),
             services.grpc(),
-            services.requestBudget(),
             ApiRouter.of(vertx, modules.routes(parts, access), admission::enterFree),
             modules.metrics(),
             access.authenticator(),

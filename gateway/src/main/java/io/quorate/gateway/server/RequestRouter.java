@@ -4,7 +4,7 @@ import io.opentelemetry.api.trace.Span;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.auth.ThrottledException;
 import io.quorate.gateway.catalog.RequestOrigin;
-import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.HeadRequest;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -53,13 +53,12 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   private static final Set<String> GRPC_FAULTS = Set.of("2", "4", "13", "14", "15");
 
   private final DataRoute[] data;
-  private final Handler<HttpServerRequest> grpc;
+  private final GrpcMethods grpc;
   private final Handler<HttpServerRequest> router;
   private final GatewayMetrics metrics;
   private final Authenticator authenticator;
   private final RateLimitAdmission admission;
   private final Traces traces;
-  private final BufferBudget bodies;
 
   /**
    * For one event loop.
@@ -68,8 +67,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
    */
   RequestRouter(
       List<DataRoute> data,
-      Handler<HttpServerRequest> grpc,
-      BufferBudget bodies,
+      GrpcMethods grpc,
       Handler<HttpServerRequest> router,
       GatewayMetrics metrics,
       Authenticator authenticator,
@@ -77,7 +75,6 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       Traces traces) {
     this.data = data.toArray(new DataRoute[0]);
     this.grpc = grpc;
-    this.bodies = bodies;
     this.router = router;
     this.metrics = metrics;
     this.authenticator = authenticator;
@@ -147,12 +144,10 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       if (GrpcRequests.rejectsCompressed(request)) {
         exchange.dropBody();
       } else {
-        GrpcRequests.cancelOnDisconnect(request);
         if (GrpcRequests.streamsRequests(request) && ending.visit != null) {
           GuardedConnection.of(request.connection()).allowStreaming(request);
         }
-        ending.uploads = new GrpcUploads(exchange, bodies.of(exchange.tenantId()));
-        grpc.handle(ending.uploads);
+        grpc.handle(exchange);
       }
     } else if (dataRoute != null) {
       request.exceptionHandler(
@@ -192,7 +187,6 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     private final long begunNanos;
     private final @Nullable Span span;
     private RateLimitAdmission.@Nullable Visit visit;
-    private @Nullable GrpcUploads uploads;
 
     Ending(HttpServerRequest request, RouteClass route, long begunNanos) {
       this.request = request;
@@ -213,9 +207,6 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       metrics.request(route, status, nowNanos - begunNanos);
       if (span != null) {
         Traces.end(span, status);
-      }
-      if (uploads != null) {
-        uploads.close();
       }
       if (visit != null) {
         visit.over(nowNanos);

@@ -6,10 +6,8 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.WatchMessages;
 import io.quorate.proto.rpc.WatchResponses;
 import io.quorate.proto.watch.Positions;
-import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.grpc.common.GrpcMessage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,11 +16,11 @@ final class GrpcSink implements WatchSink {
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
 
   /** The only way by which the stream is ended. */
-  private final GrpcReply<WatchRequest, WatchResponse> reply;
+  private final GrpcReply<WatchResponse> reply;
 
   private final BufferBudget.Share queued;
 
-  GrpcSink(GrpcReply<WatchRequest, WatchResponse> reply, BufferBudget.Share queued) {
+  GrpcSink(GrpcReply<WatchResponse> reply, BufferBudget.Share queued) {
     this.reply = reply;
     this.queued = queued;
   }
@@ -30,7 +28,7 @@ final class GrpcSink implements WatchSink {
   @Override
   public void begin(Positions at, Runnable whenGone) {
     reply.whenGone(whenGone);
-    if (!reply.over()) {
+    if (!reply.isOver()) {
       reply.bound(WRITE_QUEUE_BYTES);
       progress(at);
     }
@@ -77,9 +75,9 @@ final class GrpcSink implements WatchSink {
   }
 
   private void write(Buffer message) {
-    if (reply.over()) {
+    if (reply.isOver()) {
       return;
     }
-    queued.sending(message.length(), reply.send(GrpcMessage.message("identity", message)));
+    queued.sending(message.length(), reply.send(WatchResponse.getDefaultInstance(), message));
   }
 }

@@ -22,7 +22,7 @@ public final class GrpcWatch {
     methods.streaming(Methods.WATCH, Permission.DATA_READ, this::open);
   }
 
-  private void open(GrpcCall<WatchRequest, WatchResponse> call, WatchRequest request) {
+  private void open(GrpcCall<WatchResponse> call, WatchRequest request) {
     WatchedKeys keys = WatchMessages.keys(call.caller().tenantId(), request);
     Authorizer.requireRead(call.caller(), keys.start(), keys.end());
     Runnable access =

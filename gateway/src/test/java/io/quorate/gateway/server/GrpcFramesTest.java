@@ -185,10 +185,18 @@ final class GrpcFramesTest {
   @Test
   void messagesMayBeJson() {
     Consumer<HttpClientRequest> send =
-        request -> request.end(frame("{\"prefix\":\"AA==\"}".getBytes(UTF_8)));
+        request -> request.end(frame("{\"prefix\":\"AA==\",\"limit\":3}".getBytes(UTF_8)));
 
     assertThat(call("Kv/Scan", GRPC + "+json", send))
         .isEqualTo(STREAM_OK.replace(GRPC, GRPC + "+json"));
+  }
+
+  /** Protobuf's own JSON parser would block the event loop for minutes. */
+  @Test
+  void aHugeNumberInJsonIsRejectedWithoutBeingComputed() {
+    Buffer get = frame("{\"revision\":\"1e100000000\"}".getBytes(UTF_8));
+
+    assertThat(call("Kv/Get", GRPC + "+json", request -> request.end(get))).isEqualTo(CANCELLED);
   }
 
   @Test

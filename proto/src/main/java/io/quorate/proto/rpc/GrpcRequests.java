@@ -43,7 +43,7 @@ public final class GrpcRequests {
         .onFailure(late -> opening.onSuccess(GrpcWriteStream::cancel));
   }
 
-  /** Whether a request is a gRPC call, or a variant such as gRPC-Web, which Vert.x rejects. */
+  /** Whether a request is a gRPC call, or a variant such as gRPC-Web, which is rejected later. */
   public static boolean isCall(HttpServerRequest request) {
     String contentType = request.headers().get(HttpHeaders.CONTENT_TYPE);
     if (contentType == null

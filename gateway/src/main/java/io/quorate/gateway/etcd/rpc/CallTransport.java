@@ -3,6 +3,8 @@ package io.quorate.gateway.etcd.rpc;
 import com.google.protobuf.Message;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.grpc.CallRequests;
+import io.quorate.gateway.grpc.Wire;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.guard.GuardedConnection;
@@ -12,18 +14,12 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.ObjIntConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * One call's two directions over gRPC or JSON, before its caller is known. On its event loop only.
  */
 public final class CallTransport {
-  private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
-
   /** The name of Vert.x's idle timeout in a connection's pipeline. */
   private static final String IDLE_HANDLER = "idle";
 
@@ -42,7 +38,7 @@ public final class CallTransport {
     this.exchange = exchange;
     this.wire =
         GrpcRequests.isCall(exchange.request())
-            ? new GrpcWire(exchange.request().getHeader("grpc-encoding"))
+            ? new EtcdWire(exchange.request().getHeader("grpc-encoding"))
             : new JsonWire(isStream);
     this.responses = new Responses(exchange, wire, timer);
   }
@@ -59,15 +55,10 @@ public final class CallTransport {
     return responses;
   }
 
-  /** Sets the listener that gets the future and the size of each write of the response. */
-  public void meter(ObjIntConsumer<Future<Void>> meter) {
-    responses.meter(meter);
-  }
-
-  /** Reads the messages; see {@link Requests}. */
+  /** Reads the messages; see {@link CallRequests}. */
   public <Q extends Message> void receive(
       BufferBudget.Share room, Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
-    new Requests<>(request(), wire, responses, room, prototype, handler, whenEnded).start();
+    new CallRequests<>(responses, room, prototype, handler, whenEnded).start();
     if ("100-continue".equalsIgnoreCase(request().getHeader(HttpHeaders.EXPECT))) {
       exchange.response().writeContinue();
     }
@@ -76,7 +67,7 @@ public final class CallTransport {
   /** Reads the messages of a caller that has not signed in, each of which must be small. */
   public <Q extends Message> void receiveSmall(
       Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
-    if (wire instanceof GrpcWire grpc) {
+    if (wire instanceof EtcdWire grpc) {
       grpc.limitInflation(SMALL_BYTES);
     }
     // A share of a budget is half of it.
@@ -91,25 +82,6 @@ public final class CallTransport {
   /** Whether the client wants its stream to fail while there is no leader. */
   public boolean needsLeader() {
     return "true".equals(request().getHeader("hasleader"));
-  }
-
-  /** The timeout that the client has set, or else the given one. */
-  public long timeoutNanos(long otherwiseNanos) {
-    String header = request().getHeader("grpc-timeout");
-    Matcher timeout = header == null ? null : TIMEOUT.matcher(header);
-    if (timeout == null || !timeout.matches()) {
-      return otherwiseNanos;
-    }
-    TimeUnit unit =
-        switch (timeout.group(2)) {
-          case "H" -> TimeUnit.HOURS;
-          case "M" -> TimeUnit.MINUTES;
-          case "S" -> TimeUnit.SECONDS;
-          case "m" -> TimeUnit.MILLISECONDS;
-          case "u" -> TimeUnit.MICROSECONDS;
-          default -> TimeUnit.NANOSECONDS;
-        };
-    return unit.toNanos(Long.parseLong(timeout.group(1)));
   }
 
   /**

@@ -5,6 +5,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.quorate.gateway.grpc.JsonMessages;
+import io.quorate.gateway.grpc.PendingBytes;
+import io.quorate.gateway.grpc.Wire;
 import io.quorate.proto.op.Limits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonWire implements Wire {
   /** Base64 makes the largest request a third larger. */
-  private static final int MAX_OBJECT_BYTES = 2 * MAX_REQUEST_BYTES;
+  private static final int MAX_OBJECT_BYTES = 2 * EtcdWire.MAX_REQUEST_BYTES;
 
   /** A level of a transaction takes three levels of JSON. */
   private static final int MAX_DEPTH = 150;
@@ -83,7 +86,7 @@ final class JsonWire implements Wire {
                   ? json.getOriginalMessage()
                   : e.getMessage()));
     }
-    if (message.getSerializedSize() > MAX_REQUEST_BYTES) {
+    if (message.getSerializedSize() > EtcdWire.MAX_REQUEST_BYTES) {
       throw EtcdError.TOO_LARGE.exception();
     }
     return (Q) message;
@@ -149,11 +152,7 @@ final class JsonWire implements Wire {
 
   @Override
   public Buffer encode(Message head, Buffer rest) {
-    try {
-      return encode(head.toBuilder().mergeFrom(rest.getBytes()).build());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the parts of a response are malformed", e);
-    }
+    return encode(Wire.merged(head, rest));
   }
 
   @Override
@@ -162,7 +161,8 @@ final class JsonWire implements Wire {
   }
 
   @Override
-  public Future<Void> fail(HttpServerResponse response, EtcdException error) {
+  public Future<Void> fail(HttpServerResponse response, Throwable failure) {
+    EtcdException error = EtcdError.of(failure);
     if (!response.headWritten()) {
       begin(response.setStatusCode(error.httpStatus()));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.Message;
 import io.quorate.etcd.v3.TxnRequest;
+import io.quorate.gateway.grpc.Wire;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.List;
 class WireFuzzTest {
   @FuzzTest
   void requestsDoNotDependOnChunks(byte[] bytes) {
-    assertThat(read(new GrpcWire(), bytes, 1))
-        .isEqualTo(read(new GrpcWire(), bytes, Integer.MAX_VALUE));
+    assertThat(read(new EtcdWire(), bytes, 1))
+        .isEqualTo(read(new EtcdWire(), bytes, Integer.MAX_VALUE));
     assertThat(read(new JsonWire(true), bytes, 3))
         .isEqualTo(read(new JsonWire(true), bytes, Integer.MAX_VALUE));
   }

@@ -9,6 +9,8 @@ import com.google.protobuf.Message;
 import io.quorate.etcd.v3.PutRequest;
 import io.quorate.etcd.v3.RequestOp;
 import io.quorate.etcd.v3.TxnRequest;
+import io.quorate.gateway.grpc.GrpcWire;
+import io.quorate.gateway.grpc.Wire;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +24,7 @@ class WireTest {
   }
 
   private static List<Object> grpc(Message message) {
-    return WireFuzzTest.read(new GrpcWire(), GrpcWire.firstPart(message, 0), 64 << 10);
+    return WireFuzzTest.read(new EtcdWire(), GrpcWire.firstPart(message, 0), 64 << 10);
   }
 
   private static TxnRequest put(int valueBytes) {
@@ -92,7 +94,7 @@ class WireTest {
 
   @Test
   void anAnnouncedLengthIsRejectedBeforeItsBytesArrive() {
-    Wire wire = new GrpcWire();
+    Wire wire = new EtcdWire();
     wire.append(Buffer.buffer(new byte[] {0, -1, -1, -1, -1}));
 
     assertThatThrownBy(() -> wire.next(TxnRequest.getDefaultInstance(), false))
@@ -111,9 +113,9 @@ class WireTest {
             .appendBytes(compressed.toByteArray())
             .getBytes();
 
-    assertThat(WireFuzzTest.read(new GrpcWire("gzip"), frame, 100))
+    assertThat(WireFuzzTest.read(new EtcdWire("gzip"), frame, 100))
         .containsExactly("etcdserver: request is too large");
-    assertThat(WireFuzzTest.read(new GrpcWire("zstd"), frame, 100))
+    assertThat(WireFuzzTest.read(new EtcdWire("zstd"), frame, 100))
         .containsExactly("quorate: the only supported compression is gzip");
   }
 }

@@ -1,25 +1,24 @@
-package io.quorate.gateway.etcd.rpc;
+package io.quorate.gateway.grpc;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.quorate.proto.op.Limits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The framing of one call's messages. Vert.x's gRPC server is not used, because it can neither
- * charge a message's bytes while they arrive nor send a message in parts. On its event loop only.
- */
-interface Wire {
-  /** The largest request, as in etcd. */
-  int MAX_REQUEST_BYTES = Limits.MAX_VALUE_BYTES;
-
+/** The framing of one call's messages. On its event loop only. */
+public interface Wire {
   /** Adds bytes that have arrived. */
   void append(Buffer bytes);
 
   /** The bytes that have arrived and are not part of a message that was taken. */
   int pendingBytes();
+
+  /** Those of the pending bytes that need room in the budget before a message is taken. */
+  default int chargeableBytes() {
+    return pendingBytes();
+  }
 
   /** The size of the last message that was taken, if it was compressed; else 0. */
   default int inflatedBytes() {
@@ -27,11 +26,10 @@ interface Wire {
   }
 
   /**
-   * Takes the next message.
+   * Takes the next message. Throws the API's error if it is malformed or too large.
    *
    * @param hasEnded whether no more bytes will arrive
    * @return null if no message is complete
-   * @throws EtcdException if the message is malformed or too large
    */
   <Q extends Message> @Nullable Q next(Q prototype, boolean hasEnded);
 
@@ -46,5 +44,15 @@ interface Wire {
   /** Ends a successful response with these bytes. */
   Future<Void> end(HttpServerResponse response, Buffer last);
 
-  Future<Void> fail(HttpServerResponse response, EtcdException error);
+  /** Ends a response with the API's error for a failure. */
+  Future<Void> fail(HttpServerResponse response, Throwable failure);
+
+  /** Parses a message from its parts, for an encoding in which they can't be concatenated. */
+  static Message merged(Message head, Buffer rest) {
+    try {
+      return head.toBuilder().mergeFrom(rest.getBytes()).build();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the parts of a response are malformed", e);
+    }
+  }
 }

@@ -1,4 +1,4 @@
-package io.quorate.gateway.etcd.rpc;
+package io.quorate.gateway.grpc;
 
 import com.google.protobuf.Message;
 import io.quorate.gateway.http.BufferBudget;
@@ -10,13 +10,13 @@ import java.util.function.Function;
 
 /**
  * The request side of one call. It passes on one message at a time, and reads no further until that
- * is handled. A message's bytes are charged to a budget from their arrival until then. On its event
- * loop only.
+ * is handled. A message's bytes are charged to a budget from their arrival until then, as far as
+ * {@link Wire#chargeableBytes} says. On its event loop only.
  */
-final class Requests<Q extends Message> {
+public final class CallRequests<Q extends Message> {
   private final HttpServerRequest request;
   private final Wire wire;
-  private final Responses responses;
+  private final CallResponse<?> response;
   private final BufferBudget.Share room;
   private final Q prototype;
   private final Function<Q, Future<?>> handler;
@@ -32,26 +32,24 @@ final class Requests<Q extends Message> {
    * @param handler its failure fails the call
    * @param whenEnded runs when the client has sent its last message, and that is handled
    */
-  Requests(
-      HttpServerRequest request,
-      Wire wire,
-      Responses responses,
+  public CallRequests(
+      CallResponse<?> response,
       BufferBudget.Share room,
       Q prototype,
       Function<Q, Future<?>> handler,
       Runnable whenEnded) {
-    this.request = request;
-    this.wire = wire;
-    this.responses = responses;
+    this.request = response.exchange.request();
+    this.wire = response.wire;
+    this.response = response;
     this.room = room;
     this.prototype = prototype;
     this.handler = handler;
     this.whenEnded = whenEnded;
   }
 
-  void start() {
-    responses.whenOver(() -> release(chargedBytes));
-    request.exceptionHandler(failure -> responses.over());
+  public void start() {
+    response.whenOver(() -> release(chargedBytes));
+    request.exceptionHandler(failure -> response.abandon());
     request.handler(this::arrived);
     request.endHandler(
         end -> {
@@ -61,10 +59,13 @@ final class Requests<Q extends Message> {
   }
 
   private void arrived(Buffer bytes) {
-    if (responses.isOver() || !charge(bytes.length())) {
+    if (response.isOver()) {
       return;
     }
     wire.append(bytes);
+    if (!charge(isHandling ? bytes.length() : wire.chargeableBytes() - chargedBytes)) {
+      return;
+    }
     if (!isHandling) {
       handleNext();
     } else if (bytes.length() > 0 && GuardedConnection.of(request.connection()).hasBackpressure()) {
@@ -75,19 +76,19 @@ final class Requests<Q extends Message> {
 
   private void handleNext() {
     try {
-      while (!isHandling && !responses.isOver()) {
-        release(chargedBytes - wire.pendingBytes());
+      while (!isHandling && !response.isOver()) {
+        release(Math.max(0, chargedBytes - wire.pendingBytes()));
         Q message = wire.next(prototype, hasEnded);
         if (message == null) {
           awaitMore();
           return;
         }
-        if (wire.inflatedBytes() == 0 || charge(wire.inflatedBytes())) {
+        if (charge(wire.inflatedBytes())) {
           handle(message);
         }
       }
     } catch (RuntimeException e) {
-      responses.fail(e);
+      response.rejectMessage(e);
     }
   }
 
@@ -102,7 +103,7 @@ final class Requests<Q extends Message> {
           isHandling = false;
           handleNext();
         },
-        responses::stop);
+        response::stop);
   }
 
   private void awaitMore() {
@@ -115,9 +116,12 @@ final class Requests<Q extends Message> {
   }
 
   /** Returns false if the call has failed because the budget is full. */
-  private boolean charge(int bytes) {
+  private boolean charge(long bytes) {
+    if (bytes <= 0) {
+      return true;
+    }
     if (!room.reserve(bytes)) {
-      responses.fail(EtcdError.TOO_MANY_REQUESTS.exception());
+      response.rejectForFullBudget();
       return false;
     }
     chargedBytes += bytes;

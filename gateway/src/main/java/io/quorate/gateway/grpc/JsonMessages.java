@@ -1,4 +1,4 @@
-package io.quorate.gateway.etcd.rpc;
+package io.quorate.gateway.grpc;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a message in protobuf's JSON mapping, and skips unknown members. Protobuf's own parser
  * accepts malformed JSON, and a short number such as 1e100000000 keeps it busy for minutes. Pure.
  */
-final class JsonMessages {
+public final class JsonMessages {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final int MAX_NUMBER_CHARS = 32;
 
@@ -27,7 +27,7 @@ final class JsonMessages {
    *
    * @throws IOException if it is not a message of the prototype's type
    */
-  static Message read(ByteString object, Message prototype) throws IOException {
+  public static Message read(ByteString object, Message prototype) throws IOException {
     try (JsonParser json = FACTORY.createParser(object.newInput())) {
       json.nextToken();
       return message(json, prototype.newBuilderForType());
@@ -82,6 +82,10 @@ final class JsonMessages {
             field.getType() == FieldDescriptor.Type.UINT64
                 ? Long.parseUnsignedLong(text)
                 : number(text).longValueExact();
+        case INT ->
+            field.getType() == FieldDescriptor.Type.UINT32
+                ? Integer.parseUnsignedInt(text)
+                : number(text).intValueExact();
         case BOOLEAN -> json.getBooleanValue();
         case ENUM ->
             field.getEnumType().getValues().stream()

@@ -1,4 +1,4 @@
-package io.quorate.gateway.etcd.rpc;
+package io.quorate.gateway.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -6,14 +6,14 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 
 /** The bytes of a request that have arrived and are not yet parsed. Not thread-safe. */
-final class PendingBytes {
+public final class PendingBytes {
   private static final byte[] NONE = {};
 
   private byte[] bytes = NONE;
   private int start;
   private int end;
 
-  void append(Buffer more) {
+  public void append(Buffer more) {
     if (bytes.length - end < more.length()) {
       bytes =
           Arrays.copyOfRange(bytes, start, start + Math.max(2 * size(), size() + more.length()));
@@ -24,16 +24,16 @@ final class PendingBytes {
     end += more.length();
   }
 
-  int size() {
+  public int size() {
     return end - start;
   }
 
-  byte at(int index) {
+  public byte at(int index) {
     return bytes[start + index];
   }
 
   /** Removes the first bytes and returns them, without a copy: they are never overwritten. */
-  ByteString take(int length) {
+  public ByteString take(int length) {
     ByteString taken = UnsafeByteOperations.unsafeWrap(bytes, start, length);
     start += length;
     if (start == end) {
