@@ -1,13 +1,14 @@
 package io.quorate.gateway.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.gateway.audit.SignInJournal;
+import io.quorate.gateway.auth.CachedCredential.AgeFrom;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.auth.TokenVerifier;
@@ -16,6 +17,7 @@ import io.vertx.core.Future;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class BearerApiKeys implements Authenticator {
   private static final Logger log = LoggerFactory.getLogger(BearerApiKeys.class);
   private static final String SCHEME = "Bearer ";
-  private static final int MAX_CACHED = 10_000;
   private static final long READ_EVERY_MS = 60_000;
   private static final long TRUSTED_MS = TokenClaims.ACCESS_SECONDS * 1_000L;
 
@@ -40,8 +41,7 @@ public final class BearerApiKeys implements Authenticator {
   private final Clock clock;
   private final UnverifiedLimit waiting = new UnverifiedLimit();
   private final Map<Client, Future<?>> inFlight = new HashMap<>();
-  private final Cache<String, Verified> verified =
-      Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
+  private final Cache<String, Verified> verified = CachedCredential.newCache();
 
   /** Clients at other addresses have other limits, so they don't share a verification. */
   private record Client(String key, String address) {}
@@ -80,7 +80,7 @@ public final class BearerApiKeys implements Authenticator {
       return Future.succeededFuture();
     }
     RequestOrigin from = origin.get();
-    return waiting.run(from.address(), () -> read(key, from));
+    return waiting.run(from.address(), () -> verify(key, from));
   }
 
   @Override
@@ -97,17 +97,8 @@ public final class BearerApiKeys implements Authenticator {
       throw ErrorCode.UNAUTHENTICATED.error(
           "the API key has expired, or its rights may have changed; send the request again");
     }
-    if (Math.abs(clock.millis() - known.triedAtMs) >= READ_EVERY_MS) {
-      known.triedAtMs = clock.millis();
-      read(key, known.origin)
-          .onFailure(
-              failure ->
-                  log.warn(
-                      "API key not read again, keeping its roles key={} error={}",
-                      known.session.id(),
-                      failure.getMessage()));
-    }
-    return known.principal();
+    known.refresh(key);
+    return known.principal().orElseThrow();
   }
 
   private static @Nullable String keyOf(@Nullable String authorization) {
@@ -121,7 +112,7 @@ public final class BearerApiKeys implements Authenticator {
   }
 
   /** Updates the cache. An invalid key is no failure, because public routes ignore it. */
-  private Future<?> read(String key, RequestOrigin origin) {
+  private Future<?> verify(String key, RequestOrigin origin) {
     Client client = new Client(key, origin.address());
     long startMs = clock.millis();
     Future<?> read =
@@ -144,42 +135,44 @@ public final class BearerApiKeys implements Authenticator {
     return read.andThen(ended -> inFlight.remove(client, read));
   }
 
-  private final class Verified {
-    private final Session session;
+  /** The result of one verification. The next successful one replaces it. */
+  private final class Verified extends CachedCredential<Session> {
     private final RequestOrigin origin;
     private final long readAtMs;
-    private long triedAtMs;
-    private @Nullable Principal principal;
-    private long principalRevision;
 
     Verified(Session session, RequestOrigin origin, long readAtMs) {
-      this.session = session;
+      super(session, readAtMs, AgeFrom.START, clock::millis, catalogs::current);
       this.origin = origin;
       this.readAtMs = readAtMs;
-      this.triedAtMs = readAtMs;
     }
 
     boolean isTrusted(long maxAgeMs) {
       long nowMs = clock.millis();
       return Math.abs(nowMs - readAtMs) < maxAgeMs
-          && nowMs / 1_000 < session.endsAtSeconds()
-          && !tokens.isRevoked(session.id(), session.generation());
+          && nowMs / 1_000 < value().endsAtSeconds()
+          && !tokens.isRevoked(value().id(), value().generation());
     }
 
-    /** The caller, with the current grants of its custom roles. */
-    Principal principal() {
-      long revision = catalogs.current().getRevision();
-      Principal known = principal;
-      if (known == null || revision != principalRevision) {
-        known =
-            tokens
-                .principal(
-                    session.tenantId(), session.tenant(), session.username(), session.roles())
-                .inSession(session.id(), session.generation(), session.endsAtSeconds());
-        principal = known;
-        principalRevision = revision;
+    void refresh(String key) {
+      if (ageMs() >= READ_EVERY_MS) {
+        var unused = read(() -> verify(key, origin).onFailure(this::warn));
       }
-      return known;
+    }
+
+    private void warn(Throwable failure) {
+      log.warn(
+          "API key not read again, keeping its roles key={} error={}",
+          value().id(),
+          failure.getMessage());
+    }
+
+    @Override
+    protected Optional<Principal> principalIn(CatalogView view) {
+      Session key = value();
+      return Optional.of(
+          tokens
+              .principal(key.tenantId(), key.tenant(), key.username(), key.roles())
+              .inSession(key.id(), key.generation(), key.endsAtSeconds()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.auth;
 
+import io.quorate.gateway.auth.CachedCredential.AgeFrom;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
@@ -19,7 +20,6 @@ import io.vertx.core.Future;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * the catalog is unavailable, a copy that is in use and not revoked stays valid until its end. On
  * its event loop only.
  */
-final class CachedSession implements Caller {
+final class CachedSession extends CachedCredential<SessionRecord> implements Caller {
   private static final Logger log = LoggerFactory.getLogger(CachedSession.class);
   private static final long READ_EVERY_MS = 60_000;
 
@@ -76,25 +76,25 @@ final class CachedSession implements Caller {
 
   private final Source source;
   private final Name name;
-  private Future<?> reading = Future.succeededFuture();
-  private long triedAtMs;
   private long checkedAtMs;
-  private boolean hasFailed;
   private boolean hasEnded;
-  private SessionRecord record = SessionRecord.getDefaultInstance();
-  private Optional<Principal> principal = Optional.empty();
-  private @Nullable CatalogView principalsView;
 
   CachedSession(Source source, Name name) {
+    super(
+        SessionRecord.getDefaultInstance(),
+        0,
+        AgeFrom.END,
+        source.clock()::millis,
+        source.catalogs()::current);
     this.source = source;
     this.name = name;
   }
 
   /** Reads the session unless this generation of it is known. This does not count as a use. */
   Future<?> load(int generation) {
-    return hasEnded || record.getGeneration() >= Math.max(1, generation)
+    return hasEnded || value().getGeneration() >= Math.max(1, generation)
         ? Future.succeededFuture()
-        : read(false);
+        : read(() -> fetch(false));
   }
 
   /** Whether a token has the signature of this session's key. */
@@ -103,7 +103,7 @@ final class CachedSession implements Caller {
         && token.isSignedBy(
             TokenVerifier.publicKey(
                 SigningKeyRecord.newBuilder()
-                    .setPublicKey(record.getSliding().getPublicKey())
+                    .setPublicKey(value().getSliding().getPublicKey())
                     .build()),
             SignedToken.Algorithm.RS256);
   }
@@ -113,22 +113,22 @@ final class CachedSession implements Caller {
     if (hasEnded || principal().isEmpty()) {
       return Future.succeededFuture();
     }
-    long ageMs = Math.abs(source.clock().millis() - triedAtMs);
+    long ageMs = ageMs();
     if (isOutdated()) {
-      return read(true);
+      return read(() -> fetch(true));
     }
     checkedAtMs = source.clock().millis();
     if (ageMs >= READ_EVERY_MS
-        || (source.needsExtension(record) && (!hasFailed || ageMs >= RETRY_MS))) {
-      var unused = read(true);
+        || (source.needsExtension(value()) && (!hasFailed() || ageMs >= RETRY_MS))) {
+      var unused = read(() -> fetch(true));
     }
     return Future.succeededFuture();
   }
 
   private boolean isOutdated() {
     return Math.abs(source.clock().millis() - checkedAtMs) >= UNCHECKED_MS
-        || record.getEndsAtMs() <= source.clock().millis()
-        || source.verifier().isRevoked(name.id(), record.getGeneration());
+        || value().getEndsAtMs() <= source.clock().millis()
+        || source.verifier().isRevoked(name.id(), value().getGeneration());
   }
 
   /** An open stream keeps its last roles during the one read that follows a change of roles. */
@@ -138,29 +138,22 @@ final class CachedSession implements Caller {
       throw SessionTokens.refusal();
     }
     var unused = refresh();
-    if (hasFailed && isOutdated()) {
+    if (hasFailed() && isOutdated()) {
       throw ErrorCode.UNAVAILABLE.error("the session can't be read from the catalog; retry later");
     }
     return principal().orElseThrow(SessionTokens::refusal);
   }
 
-  @SuppressWarnings("ReferenceEquality") // a view is the same object until it changes
-  private Optional<Principal> principal() {
-    CatalogView view = source.catalogs().current();
-    if (view != principalsView) {
-      principalsView = view;
-      principal =
-          source
-              .tenant(name.tenantId())
-              .filter(tenant -> !isKeyRevoked(view))
-              .map(
-                  tenant ->
-                      source
-                          .verifier()
-                          .principal(
-                              name.tenantId(), tenant, name.username(), record.getRolesList()));
-    }
-    return principal;
+  @Override
+  protected Optional<Principal> principalIn(CatalogView view) {
+    return source
+        .tenant(name.tenantId())
+        .filter(tenant -> !isKeyRevoked(view))
+        .map(
+            tenant ->
+                source
+                    .verifier()
+                    .principal(name.tenantId(), tenant, name.username(), value().getRolesList()));
   }
 
   /** A rotation that revokes older keys has taken effect when it has left none of them. */
@@ -170,26 +163,22 @@ final class CachedSession implements Caller {
         .filter(
             oldest ->
                 oldest.getRevokesOlder()
-                    && SigningPeriods.beginMs(oldest) > record.getSliding().getSignsFromMs())
+                    && SigningPeriods.beginMs(oldest) > value().getSliding().getSignsFromMs())
         .isPresent();
   }
 
-  private Future<?> read(boolean isUsed) {
-    if (reading.isComplete()) {
-      reading =
-          source
-              .catalog()
-              .session(name.tenantId(), name.username(), name.id())
-              .compose(
-                  found -> {
-                    update(found);
-                    return isUsed && !hasEnded && source.needsExtension(record)
-                        ? extend()
-                        : Future.succeededFuture();
-                  })
-              .andThen(this::tried);
-    }
-    return reading;
+  private Future<?> fetch(boolean isUsed) {
+    return source
+        .catalog()
+        .session(name.tenantId(), name.username(), name.id())
+        .compose(
+            found -> {
+              adopt(found);
+              return isUsed && !hasEnded && source.needsExtension(value())
+                  ? extend()
+                  : Future.succeededFuture();
+            })
+        .andThen(this::logFirstFailure);
   }
 
   private Future<Void> extend() {
@@ -208,28 +197,25 @@ final class CachedSession implements Caller {
             change.build())
         .map(changed -> Optional.of(changed.getSession()))
         .recover(Problems.on(ErrorCode.UNAUTHENTICATED, Future.succeededFuture(Optional.empty())))
-        .onSuccess(this::update)
+        .onSuccess(this::adopt)
         .mapEmpty();
   }
 
-  private void update(Optional<SessionRecord> found) {
+  private void adopt(Optional<SessionRecord> found) {
     hasEnded =
         found.isEmpty()
             || !found.get().hasSliding()
             || !found.get().getSessionId().equals(name.id());
-    record = found.orElse(record);
+    update(found.orElse(value()));
     checkedAtMs = source.clock().millis();
-    principalsView = null;
   }
 
-  private void tried(AsyncResult<?> read) {
-    triedAtMs = source.clock().millis();
-    if (read.failed() && !hasFailed && record.hasSliding()) {
+  private void logFirstFailure(AsyncResult<?> read) {
+    if (read.failed() && !hasFailed() && value().hasSliding()) {
       log.warn(
           "session of the etcd port not read or extended session={} error={}",
           name.id(),
           read.cause().getMessage());
     }
-    hasFailed = read.failed();
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.gateway.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.proto.auth.SignedToken;
 import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.auth.TokenVerifier;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * session lasts, and has the session's current roles. One per event loop.
  */
 public final class SlidingTokens {
-  private static final int MAX_CACHED = 10_000;
 
   /** Longer than a session id and a user name together. Forged ones become keys of caches. */
   private static final int MAX_NAME_CHARS = 200;
@@ -22,10 +20,8 @@ public final class SlidingTokens {
   private final CachedSession.Source source;
   private final SignInThrottle throttle;
   private final UnverifiedLimit unverified = new UnverifiedLimit();
-  private final Cache<TokenVerifier.CacheKey, Caller> verified =
-      Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
-  private final Cache<CachedSession.Name, CachedSession> sessions =
-      Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
+  private final Cache<TokenVerifier.CacheKey, Caller> verified = CachedCredential.newCache();
+  private final Cache<CachedSession.Name, CachedSession> sessions = CachedCredential.newCache();
 
   SlidingTokens(CachedSession.Source source, SignInThrottle throttle) {
     this.source = source;

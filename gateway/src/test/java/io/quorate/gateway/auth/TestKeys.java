@@ -15,10 +15,10 @@ import java.util.Base64;
 import java.util.List;
 
 /** A cluster's keys in the hand of a test, which signs whatever it likes with them. */
-record TestKeys(String keyId, KeyPair pair) {
+public record TestKeys(String keyId, KeyPair pair) {
   static final String CLUSTER = "7b7e0d6c-cluster";
 
-  static TestKeys generate(String keyId) {
+  public static TestKeys generate(String keyId) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
       generator.initialize(2048);
@@ -28,7 +28,7 @@ record TestKeys(String keyId, KeyPair pair) {
     }
   }
 
-  SigningKeyRecord record(long createdAtMs) {
+  public SigningKeyRecord record(long createdAtMs) {
     return SigningKeyRecord.newBuilder()
         .setKeyId(keyId)
         .setPublicKey(ByteString.copyFrom(pair.getPublic().getEncoded()))
@@ -70,10 +70,10 @@ record TestKeys(String keyId, KeyPair pair) {
   }
 
   /** A source that a test changes. */
-  static final class Catalogs implements CatalogSource {
+  public static final class Catalogs implements CatalogSource {
     volatile CatalogView view;
 
-    Catalogs(CatalogView view) {
+    public Catalogs(CatalogView view) {
       this.view = view;
     }
 

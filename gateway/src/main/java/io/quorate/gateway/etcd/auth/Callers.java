@@ -73,7 +73,7 @@ public final class Callers {
 
     this.verifier = new TokenVerifier(tenants::view, () -> clock.millis() / 1_000, metrics::token);
     this.certificates = new ClientCertificates(tenants, clock);
-    this.users = new UserCache(catalog, tenants, verifier);
+    this.users = new UserCache(catalog, tenants, verifier, () -> System.nanoTime() / 1_000_000);
   }
 
   /**

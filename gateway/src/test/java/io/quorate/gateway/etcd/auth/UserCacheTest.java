@@ -1,0 +1,115 @@
+package io.quorate.gateway.etcd.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.gateway.auth.TestKeys;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.UserRecord;
+import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.rpc.Method;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The roles of a certificate's user across the cache's timers. */
+final class UserCacheTest {
+  private static final CatalogView VIEW =
+      CatalogView.newBuilder()
+          .addSigningKeys(TestKeys.generate("key").record(1))
+          .addGroups(GroupRecord.newBuilder().setGroupId(CatalogKeys.GROUP).addReplicas("n1"))
+          .addTenants(TenantRecord.newBuilder().setTenantId(7).setName("acme"))
+          .build();
+  private static final Future<UserRecord> OUTAGE =
+      Future.failedFuture(ErrorCode.UNAVAILABLE.error("down"));
+
+  private Future<UserRecord> stored = Future.succeededFuture(record("writer").build());
+  private long nowMs;
+  private int reads;
+
+  private final CatalogSource catalogs = new TestKeys.Catalogs(VIEW);
+  private final UserCache.User user =
+      new UserCache(
+              new CatalogClient(new Leader(), catalogs, 0),
+              new TenantIndex(catalogs),
+              new TokenVerifier(catalogs::current, () -> 0, check -> {}),
+              () -> nowMs)
+          .of(7, "ada");
+
+  private final class Leader implements NodeClient {
+    @Override
+    @SuppressWarnings("unchecked") // Only users are looked up.
+    public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
+      reads++;
+      return (Future<R>) stored;
+    }
+  }
+
+  private static UserRecord.Builder record(String role) {
+    return UserRecord.newBuilder().setTenantId(7).addRoles(role);
+  }
+
+  private String roles() {
+    assertThat(user.refresh().succeeded()).isTrue();
+    return user.principal().map(known -> String.join(",", known.roleNames())).orElse("none");
+  }
+
+  @Test
+  void aChangeAppliesAfterTwoSeconds() {
+    assertThat(roles()).isEqualTo("writer");
+    stored = Future.succeededFuture(record("writer").setDisabled(true).build());
+    nowMs = 1_999;
+    assertThat(roles()).isEqualTo("writer");
+    nowMs = 2_000;
+    assertThat(roles()).isEqualTo("none");
+  }
+
+  @Test
+  void theUserOfAnotherTenantWithTheSameNameHasNoRoles() {
+    stored = Future.succeededFuture(record("owner").setTenantId(8).build());
+    assertThat(roles()).isEqualTo("none");
+  }
+
+  @Test
+  void onlyAKnownUserOutlastsAnOutage() {
+    stored = OUTAGE;
+    assertThat(user.refresh().failed()).isTrue();
+    stored = Future.succeededFuture(record("reader").build());
+    assertThat(roles()).isEqualTo("reader");
+
+    stored = OUTAGE;
+    nowMs = 86_400_000;
+    assertThat(roles()).isEqualTo("reader");
+  }
+
+  @Test
+  void recentRolesAreUsedDuringARead() {
+    assertThat(roles()).isEqualTo("writer");
+    stored = Promise.<UserRecord>promise().future();
+    nowMs = 4_999;
+    assertThat(roles()).isEqualTo("writer");
+    nowMs = 6_000;
+    assertThat(roles()).isEqualTo("writer");
+    assertThat(reads).isEqualTo(2);
+  }
+
+  @Test
+  void staleRolesAreUsedOnlyAfterAWaitForTheCatalog() throws Exception {
+    assertThat(roles()).isEqualTo("writer");
+    stored = Promise.<UserRecord>promise().future();
+    nowMs = 5_000;
+    long startNanos = System.nanoTime();
+
+    user.refresh().await(20, TimeUnit.SECONDS);
+
+    assertThat(System.nanoTime() - startNanos).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(900));
+    assertThat(roles()).isEqualTo("writer");
+  }
+}
