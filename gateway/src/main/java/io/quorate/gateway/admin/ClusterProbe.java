@@ -3,12 +3,11 @@ package io.quorate.gateway.admin;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.health.ClusterObservation;
-import io.quorate.proto.health.ClusterObservation.NodeAnswer;
+import io.quorate.proto.health.StatusPoll;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
@@ -20,20 +19,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Polls the status of all nodes in parallel, under one short deadline: a dead node makes the view
@@ -49,8 +43,6 @@ public final class ClusterProbe {
 
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration RECENT = Duration.ofSeconds(5);
-  private static final String NO_ANSWER = "no response within " + DEADLINE_MS + " ms";
-  private static final Logger log = LoggerFactory.getLogger(ClusterProbe.class);
 
   private final Vertx vertx;
   private final Clock clock;
@@ -187,49 +179,17 @@ public final class ClusterProbe {
   }
 
   private Future<ClusterObservation> ask(CatalogView catalog, NodeClient nodes) {
-    Map<String, NodeAnswer> answers = new HashMap<>();
-    List<Future<NodeAnswer>> pending = new ArrayList<>();
-    for (NodeRecord node : catalog.getNodesList()) {
-      pending.add(
-          ask(nodes, node.getNodeId()).onSuccess(answer -> answers.put(node.getNodeId(), answer)));
-    }
-    return Future.all(pending)
-        .map(all -> new ClusterObservation(clock.instant(), catalog, answers));
-  }
-
-  private Future<NodeAnswer> ask(NodeClient nodes, String nodeId) {
-    long sentAtMs = clock.millis();
-    long sentNanos = System.nanoTime();
-    return nodes
-        .call(nodeId, Methods.NODE_STATUS, StatusRequest.getDefaultInstance(), DEADLINE_MS)
-        .timeout(DEADLINE_MS + GRACE_MS, TimeUnit.MILLISECONDS)
-        .<NodeAnswer>map(
-            status ->
-                // Another node may have taken over the address.
-                status.getNodeId().equals(nodeId)
-                    ? new NodeAnswer.Answered(
-                        status,
-                        sentAtMs,
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos))
-                    : new NodeAnswer.Silent(
-                        "node " + status.getNodeId() + " replies at its address"))
-        .otherwise(failure -> new NodeAnswer.Silent(reason(nodeId, failure)));
-  }
-
-  private static String reason(String nodeId, Throwable failure) {
-    if (failure instanceof TimeoutException) {
-      return NO_ANSWER;
-    }
-    if (failure instanceof QuorateException error) {
-      return switch (error.code()) {
-        case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> NO_ANSWER;
-        // The operating system's message has numbers that mean nothing to an operator.
-        case UNAVAILABLE ->
-            error.detail().contains("refused") ? "connection refused" : error.detail();
-        default -> error.detail();
-      };
-    }
-    log.error("asking {} for its status failed", nodeId, failure);
-    return "its response could not be read";
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    StatusPoll poll =
+        new StatusPoll(
+            clock,
+            DEADLINE_MS,
+            nodeId ->
+                nodes
+                    .call(nodeId, Methods.NODE_STATUS, request, DEADLINE_MS)
+                    .timeout(DEADLINE_MS + GRACE_MS, TimeUnit.MILLISECONDS)
+                    .toCompletionStage());
+    return Future.fromCompletionStage(poll.round(Memberships.nodeIds(catalog)))
+        .map(answers -> new ClusterObservation(clock.instant(), catalog, answers));
   }
 }
