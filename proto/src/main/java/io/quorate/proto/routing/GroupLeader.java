@@ -22,6 +22,9 @@ public final class GroupLeader {
   private @Nullable String leader;
   private int probe;
 
+  /** The replica at {@code probe}, from when it is targeted until it rejects or loses a call. */
+  private @Nullable String probed;
+
   /** The node to send to. */
   public String target(List<String> replicas, long nowNanos) {
     String known = leader;
@@ -29,13 +32,14 @@ public final class GroupLeader {
       return known;
     }
     for (int i = 0; i < replicas.size(); i++) {
-      String candidate = replicas.get(Math.floorMod(probe + i, replicas.size()));
-      if (!suspect(candidate, nowNanos)) {
+      if (!suspect(replicas.get(Math.floorMod(probe + i, replicas.size())), nowNanos)) {
         probe += i;
-        return candidate;
+        break;
       }
     }
-    return replicas.get(Math.floorMod(probe, replicas.size()));
+    String candidate = replicas.get(Math.floorMod(probe, replicas.size()));
+    probed = candidate;
+    return candidate;
   }
 
   /** Records that a node replied as the leader. */
@@ -54,25 +58,31 @@ public final class GroupLeader {
    */
   public boolean refused(String nodeId, String hint, long nowNanos) {
     suspectUntilNanos.remove(nodeId);
+    pass(nodeId);
     if (!hint.isEmpty() && !hint.equals(nodeId) && !suspect(hint, nowNanos)) {
       boolean news = !hint.equals(leader);
       leader = hint;
       return news;
     }
-    unknown(nodeId);
     return false;
   }
 
   /** Records that a node was unreachable, or lost a call. */
   public void failed(String nodeId, long nowNanos) {
     suspectUntilNanos.put(nodeId, nowNanos + SUSPECT_NANOS);
-    unknown(nodeId);
+    pass(nodeId);
   }
 
-  /** Moves on to probe the next replica, unless another node is known to be the leader. */
-  private void unknown(String nodeId) {
-    if (leader == null || leader.equals(nodeId)) {
+  /**
+   * Stops targeting a node. Probing advances by one replica, however many concurrent calls the node
+   * rejects: otherwise three calls at a time would circle a group of three back to the same node.
+   */
+  private void pass(String nodeId) {
+    if (nodeId.equals(leader)) {
       leader = null;
+    }
+    if (nodeId.equals(probed)) {
+      probed = null;
       probe++;
     }
   }

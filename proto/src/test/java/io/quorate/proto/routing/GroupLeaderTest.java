@@ -22,6 +22,21 @@ final class GroupLeaderTest {
   }
 
   @Test
+  void concurrentCallsAdvanceTheProbeOnce() {
+    List<String> targets = GROUP.stream().map(any -> leader.target(GROUP, 0)).toList();
+    targets.forEach(target -> leader.refused(target, "", 0));
+    assertThat(leader.target(GROUP, 0)).isEqualTo("n2");
+  }
+
+  @Test
+  void aWrongHintDoesNotKeepTheProbeFromTheLeader() {
+    leader.refused(leader.target(GROUP, 0), "", 0);
+    leader.refused(leader.target(GROUP, 0), "n1", 0);
+    leader.refused(leader.target(GROUP, 0), "", 0);
+    assertThat(leader.target(GROUP, 0)).isEqualTo("n3");
+  }
+
+  @Test
   void theOneThatAnsweredStays() {
     leader.answered("n2");
     assertThat(leader.target(GROUP, 0)).isEqualTo("n2");
