@@ -1,8 +1,8 @@
 package io.quorate.storage.cut;
 
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
@@ -11,8 +11,10 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.rpc.GrpcFailure;
+import io.quorate.storage.rpc.client.GroupLeaders;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +54,7 @@ public final class CutCoordinator implements Cuts {
   private final CatalogFeed feed;
   private final CutRounds rounds;
   private final LongSupplier wallClockMs;
-  private final LeaderGuesses leaders = new LeaderGuesses();
+  private final GroupLeaders leaders = new GroupLeaders();
 
   public CutCoordinator(CatalogFeed feed, CutRounds rounds, LongSupplier wallClockMs) {
     this.feed = feed;
@@ -105,21 +107,19 @@ public final class CutCoordinator implements Cuts {
     CompletionStage<Cut> next(Map<String, HistoryPoint> expected) {
       number++;
       holdId = ThreadLocalRandom.current().nextLong();
-      CatalogView view = feed.require();
-      Map<String, List<String>> byNode = leaders.byNode(view, groupIds);
+      Map<String, List<String>> byNode = byLeader(groupIds);
       CompletionStage<RoundReply> roundOne =
           expected.keySet().equals(groupIds)
               ? CompletableFuture.completedStage(
                   RoundReply.newBuilder().putAllPoints(expected).build())
-              : round(view, byNode, patience.callMs() + holdMs, this::observe);
+              : round(byNode, patience.callMs() + holdMs, this::observe);
       return roundOne.thenCompose(
           observed -> {
             long atMs = wallClockMs.getAsLong();
             // Round two also runs after a failure of round one, since it ends the holds.
             byNode.values().forEach(led -> led.removeIf(id -> !observed.containsPoints(id)));
             byNode.values().removeIf(List::isEmpty);
-            return round(
-                    view, byNode, patience.callMs(), (node, led) -> confirm(node, led, observed))
+            return round(byNode, patience.callMs(), (node, led) -> confirm(node, led, observed))
                 .thenCompose(
                     confirmed ->
                         decide(
@@ -189,9 +189,28 @@ public final class CutCoordinator implements Cuts {
     }
   }
 
+  /** The groups by their probable leader. Groups that the catalog lacks are left out. */
+  private Map<String, List<String>> byLeader(Set<String> groupIds) {
+    Map<String, List<String>> byNode = new HashMap<>();
+    for (GroupRecord group : feed.require().getGroupsList()) {
+      if (groupIds.contains(group.getGroupId()) && group.getReplicasCount() > 0) {
+        String nodeId = leaders.target(group.getGroupId(), group.getReplicasList());
+        byNode.computeIfAbsent(nodeId, absent -> new ArrayList<>()).add(group.getGroupId());
+      }
+    }
+    return byNode;
+  }
+
+  private void learn(String groupId, String nodeId, RoundReply reply) {
+    if (reply.containsFailed(groupId)) {
+      leaders.refused(groupId, nodeId, reply.getLeadersOrDefault(groupId, ""));
+    } else {
+      leaders.answered(groupId, nodeId);
+    }
+  }
+
   /** Calls each node once. A call that fails counts as a failure of each of its groups. */
   private CompletionStage<RoundReply> round(
-      CatalogView view,
       Map<String, List<String>> byNode,
       long timeoutMs,
       BiFunction<String, List<String>, CompletionStage<RoundReply>> call) {
@@ -205,7 +224,7 @@ public final class CutCoordinator implements Cuts {
                     .exceptionally(error -> unanswered(nodeId, led, GrpcFailure.unwrap(error)))
                     .thenApply(
                         reply -> {
-                          leaders.learn(view, nodeId, reply);
+                          led.forEach(groupId -> learn(groupId, nodeId, reply));
                           return reply;
                         })));
     return CutParticipant.merged(replies);

@@ -21,6 +21,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Leaders;
 import io.quorate.storage.rpc.Service;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.concurrent.CompletableFuture;
@@ -42,14 +43,7 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
       return CompletableFuture.failedStage(
           ErrorCode.UNAVAILABLE.error("this node does not have the current catalog yet"));
     }
-    return groups
-        .led(call.getGroupId())
-        .map(group -> call(group, call, PAGE_ROWS))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedStage(
-                    ErrorCode.NOT_LEADER.error(
-                        "this node does not lead group " + call.getGroupId())));
+    return call(new Leaders(feed.require(), groups).led(call.getGroupId()), call, PAGE_ROWS);
   }
 
   /** Serves a call. It fails with CONFLICT if the move must be aborted. */

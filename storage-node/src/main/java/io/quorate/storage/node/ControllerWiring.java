@@ -33,9 +33,9 @@ import io.quorate.storage.quota.ClusterUsage;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.replica.SnapshotSchedule;
-import io.quorate.storage.rpc.client.AuditSender;
 import io.quorate.storage.rpc.client.CatalogFollower;
 import io.quorate.storage.rpc.client.ClusterJoin;
+import io.quorate.storage.rpc.client.MetaCalls;
 import io.quorate.storage.rpc.client.PeerCalls;
 import io.quorate.storage.rpc.client.UsageReporter;
 import io.quorate.storage.rpc.internal.AutopilotService;
@@ -131,16 +131,14 @@ final class ControllerWiring {
     NodeReporter reporter =
         new NodeReporter(
             this::processState, replicas, network.addresses, feed, members, backups, spreader);
-    UsageReporter reports =
-        new UsageReporter(process.nodeId, network.newClient(), local.usage, reporter);
+    MetaCalls meta = new MetaCalls(network.newClient(), reporter::metaLeaderAddresses);
+    UsageReporter reports = new UsageReporter(process.nodeId, meta, local.usage, reporter);
     Runnable report = new RepeatedTask("reporting a change", reports::tick);
     members.onProgress(() -> process.scheduler.execute(report));
     backups.onProgress(() -> process.scheduler.execute(report));
     process.everySecond("reporting to the leader of meta", 1, reports::tick);
 
-    this.deletions =
-        new RangeDeletionJournal(
-            new AuditSender(network.newClient(), reporter::metaLeaderAddresses)::send);
+    this.deletions = new RangeDeletionJournal(meta::audit);
     process.everySecond("auditing range deletions", 1, deletions::flush);
     config.join().ifPresent(this::join);
   }

@@ -141,7 +141,7 @@ public final class StorageNode {
         new RatesService(feed, replicas, new RateShares(System::nanoTime)),
         controller.cuts,
         controller.moves,
-        new RevertService(replicas),
+        new RevertService(replicas, feed),
         status.service,
         new ReplicaService(replicas, local.archives),
         new ScrubService(replicas, local.scrubber),

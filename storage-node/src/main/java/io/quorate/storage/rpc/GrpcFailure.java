@@ -14,7 +14,7 @@ public final class GrpcFailure extends RuntimeException {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcFailure.class);
 
   public static final String TRAILER_CODE = "quorate-code";
-  static final String TRAILER_LEADER = "quorate-leader";
+  public static final String TRAILER_LEADER = "quorate-leader";
   static final String TRAILER_EPOCH = "quorate-epoch";
   static final String TRAILER_REVISION = "quorate-current-revision";
 
@@ -47,7 +47,7 @@ public final class GrpcFailure extends RuntimeException {
     if (error instanceof GrpcFailure failure) {
       return failure;
     } else if (error instanceof QuorateException expected) {
-      return of(expected, "", 0);
+      return of(expected, error instanceof NotLeaderException hint ? hint.leader() : "", 0);
     }
     LOG.error("{} failed", method, error);
     return of(ErrorCode.INTERNAL, "internal error; the node's log says more");

@@ -34,6 +34,22 @@ public record Leaders(CatalogView view, Groups groups) {
     return group;
   }
 
+  /**
+   * Returns the group for another node's call, if this node leads it. The hint names only a leader
+   * that the local replica follows: the caller probes the members by itself.
+   *
+   * @throws NotLeaderException if this node does not lead the group
+   */
+  public Group led(String groupId) {
+    return groups
+        .led(groupId)
+        .orElseThrow(
+            () ->
+                new NotLeaderException(
+                    "this node does not lead group " + groupId,
+                    groups.serving(groupId).map(this::leader).orElse("")));
+  }
+
   /** Returns the single result of a reply; throws a {@link GrpcFailure} for a failed reply. */
   public <T> T result(String groupId, Reply<T> reply) {
     if (reply instanceof Reply.Failed<T> failed) {

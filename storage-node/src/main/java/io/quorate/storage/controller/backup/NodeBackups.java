@@ -87,7 +87,7 @@ public final class NodeBackups {
             restores,
             (group, tenantId) ->
                 usage.total(group.groupId(), tenantId, group.machine().share(tenantId)),
-            new RevertCalls(nodeId, new RevertService(groups), pageCalls, feed, stopping),
+            new RevertCalls(nodeId, new RevertService(groups, feed), pageCalls, feed, stopping),
             stopping,
             System::currentTimeMillis);
     var unused =

@@ -1,6 +1,5 @@
 package io.quorate.storage.controller.backup;
 
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
 import io.quorate.proto.catalog.Memberships;
@@ -10,20 +9,14 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.backup.RevertHistory;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.rpc.GrpcFailure;
+import io.quorate.storage.rpc.client.LeaderCalls;
 import io.quorate.storage.rpc.client.PeerCalls;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/**
- * Sends the reads of reverts to the leaders of former owners, which it finds by trying the members
- * in turn. Blocks; thread-safe.
- */
+/** Sends the reads of reverts to the leaders of former owners. Blocks; thread-safe. */
 final class RevertCalls implements RevertHistory.Remote {
   private static final long CALL_MS = 5_000;
 
@@ -32,14 +25,9 @@ final class RevertCalls implements RevertHistory.Remote {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final String nodeId;
-  private final RevertService local;
-  private final PeerCalls peers;
+  private final LeaderCalls<RevertRead, RevertRows> leaders;
   private final CatalogFeed feed;
   private final BooleanSupplier stopping;
-
-  /** By group, how many calls have failed; selects among its members. */
-  private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
   RevertCalls(
       String nodeId,
@@ -47,9 +35,7 @@ final class RevertCalls implements RevertHistory.Remote {
       PeerCalls peers,
       CatalogFeed feed,
       BooleanSupplier stopping) {
-    this.nodeId = nodeId;
-    this.local = local;
-    this.peers = peers;
+    this.leaders = new LeaderCalls<>(nodeId, peers, feed, Methods.REVERTS_READ, local::read);
     this.feed = feed;
     this.stopping = stopping;
   }
@@ -59,16 +45,17 @@ final class RevertCalls implements RevertHistory.Remote {
     String groupId = read.getGroupId();
     long endNanos = System.nanoTime() + RETRY_NANOS;
     while (true) {
-      int failed = failures.getOrDefault(groupId, 0);
+      if (Memberships.group(feed.require(), groupId).isEmpty()) {
+        throw ErrorCode.REVISION_COMPACTED.error("former group " + groupId + " was removed");
+      }
       try {
-        return call(read, failed).toCompletableFuture().join();
+        return leaders.call(groupId, read, CALL_MS).toCompletableFuture().join();
       } catch (CompletionException e) {
         Throwable cause = GrpcFailure.unwrap(e);
         if (cause instanceof QuorateException known
             && known.code() == ErrorCode.REVISION_COMPACTED) {
           throw known.code().error("former group " + groupId + ": " + known.detail(), e);
         }
-        failures.put(groupId, failed + 1);
         if (System.nanoTime() - endNanos >= 0 || stopping.getAsBoolean()) {
           // A step is retried after this code too, but not for ever: the job holds history.
           throw ErrorCode.CONFLICT.error(
@@ -77,19 +64,5 @@ final class RevertCalls implements RevertHistory.Remote {
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
-  }
-
-  private CompletionStage<RevertRows> call(RevertRead read, int failed) {
-    List<String> members =
-        Memberships.group(feed.require(), read.getGroupId())
-            .map(GroupRecord::getReplicasList)
-            .orElseThrow(
-                () ->
-                    ErrorCode.REVISION_COMPACTED.error(
-                        "former group " + read.getGroupId() + " was removed"));
-    String member = members.get(Math.floorMod(failed, members.size()));
-    return member.equals(nodeId)
-        ? local.read(read).toCompletableFuture().orTimeout(CALL_MS, TimeUnit.MILLISECONDS)
-        : peers.call(member, Methods.REVERTS_READ, read, CALL_MS);
   }
 }

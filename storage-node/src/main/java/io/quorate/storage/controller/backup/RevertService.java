@@ -5,31 +5,25 @@ import io.quorate.internal.v1.RevertRows;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.backup.RevertHistory;
+import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Groups;
 import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Leaders;
 import io.quorate.storage.rpc.Service;
 import io.vertx.grpc.server.GrpcServer;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * {@code quorate.internal.v1.Reverts}: the history of shards that have moved away, at the leader of
  * their former group. Thread-safe.
  */
-public record RevertService(Groups groups) implements Service {
+public record RevertService(Groups groups, CatalogFeed feed) implements Service {
   @Override
   public void bind(GrpcServer server) {
     InboundCall.serveAsync(server, Methods.REVERTS_READ, ErrorCode.DEADLINE_EXCEEDED, this::read);
   }
 
   CompletionStage<RevertRows> read(RevertRead read) {
-    return groups
-        .led(read.getGroupId())
-        .map(group -> RevertHistory.serve(group, read))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedStage(
-                    ErrorCode.NOT_LEADER.error(
-                        "this node does not lead group " + read.getGroupId())));
+    return RevertHistory.serve(new Leaders(feed.require(), groups).led(read.getGroupId()), read);
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Method;
 import io.quorate.storage.identity.ClusterKey;
 import io.quorate.storage.rpc.GrpcFailure;
+import io.quorate.storage.rpc.NotLeaderException;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -87,11 +88,16 @@ public final class PeerClient {
       return Future.failedFuture(error);
     }
     String encoded = Objects.toString(trailers.get("grpc-message"), "").replace("+", "%2B");
+    String detail = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
+    String leader = trailers.get(GrpcFailure.TRAILER_LEADER);
+    if (leader != null && code.equals(ErrorCode.NOT_LEADER.code())) {
+      return Future.failedFuture(new NotLeaderException(detail, leader));
+    }
     return Future.failedFuture(
         Stream.of(ErrorCode.values())
             .filter(known -> known.code().equals(code))
             .findFirst()
             .orElse(ErrorCode.INTERNAL)
-            .error(URLDecoder.decode(encoded, StandardCharsets.UTF_8)));
+            .error(detail));
   }
 }

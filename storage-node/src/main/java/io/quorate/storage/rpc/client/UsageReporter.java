@@ -6,35 +6,29 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.UsageShares;
 import io.quorate.storage.quota.UsageLedger;
-import io.vertx.core.net.SocketAddress;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reports this node's state, and the tenants' usage in the groups that it leads, to the leader of
- * {@code meta}, which responds with the cluster's totals. One report is in flight at a time; after
- * a failure, the retry at the next tick goes to the next candidate. Thread-safe.
+ * {@code meta}, which responds with the cluster's totals. One report is in flight at a time, and
+ * the next tick retries a failed one. Thread-safe.
  */
 public final class UsageReporter {
   private static final Logger LOG = LoggerFactory.getLogger(UsageReporter.class);
   private static final long TIMEOUT_MS = 1_000;
 
   private final String nodeId;
-  private final PeerClient client;
+  private final MetaCalls meta;
   private final UsageLedger ledger;
   private final Node node;
 
   // Guarded by this.
   private boolean inFlight;
-  private int failures;
 
   /** The node that reports. */
   public interface Node {
-    /** Candidate addresses for the leader of {@code meta}, the likeliest first. */
-    List<SocketAddress> metaLeaderAddresses();
-
     /** Tenants' usage in the groups that this node leads. */
     Map<String, UsageShares> usage();
 
@@ -45,9 +39,9 @@ public final class UsageReporter {
     void onResponse(NodeState reported, UsageTotals totals);
   }
 
-  public UsageReporter(String nodeId, PeerClient client, UsageLedger ledger, Node node) {
+  public UsageReporter(String nodeId, MetaCalls meta, UsageLedger ledger, Node node) {
     this.nodeId = nodeId;
-    this.client = client;
+    this.meta = meta;
     this.ledger = ledger;
     this.node = node;
   }
@@ -62,11 +56,11 @@ public final class UsageReporter {
     }
     boolean sent = false;
     try {
-      List<SocketAddress> candidates = node.metaLeaderAddresses();
-      if (!candidates.isEmpty()) {
-        report(candidates);
-        sent = true;
-      }
+      Map<String, UsageShares> usages = node.usage();
+      NodeState state = node.state();
+      meta.call(Methods.USAGE_REPORT, to -> report(to, usages, state), TIMEOUT_MS)
+          .onComplete(totals -> onResponse(state, usages, totals), this::failed);
+      sent = true;
     } finally {
       if (!sent) {
         ended();
@@ -74,18 +68,9 @@ public final class UsageReporter {
     }
   }
 
-  private void report(List<SocketAddress> candidates) {
-    Map<String, UsageShares> usages = node.usage();
-    NodeState state = node.state();
-    SocketAddress to;
-    UsageReport report;
-    synchronized (this) {
-      to = candidates.get(failures % candidates.size());
-      report = ledger.report(nodeId, to.toString(), usages).toBuilder().setState(state).build();
-    }
-    client
-        .call(to, Methods.USAGE_REPORT, report, TIMEOUT_MS)
-        .onComplete(totals -> onResponse(state, usages, totals), error -> failed(to, error));
+  private synchronized UsageReport report(
+      String to, Map<String, UsageShares> usages, NodeState state) {
+    return ledger.report(nodeId, to, usages).toBuilder().setState(state).build();
   }
 
   private synchronized void ended() {
@@ -100,10 +85,9 @@ public final class UsageReporter {
     }
   }
 
-  private synchronized void failed(SocketAddress to, Throwable error) {
-    LOG.debug("usage report failed, trying the next candidate to={}", to, error);
+  private synchronized void failed(Throwable error) {
+    LOG.debug("usage report failed, retrying at the next tick", error);
     inFlight = false;
-    failures++;
     ledger.unanswered();
   }
 }

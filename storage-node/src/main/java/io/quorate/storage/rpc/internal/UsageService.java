@@ -83,7 +83,7 @@ public final class UsageService implements Service {
 
   /** Returns the term of {@code meta}; fails with the leader's address on other nodes. */
   private long leaderTerm(CatalogView view) {
-    return new Leaders(view, groups).require(CatalogKeys.GROUP, false).replica().status().term();
+    return new Leaders(view, groups).led(CatalogKeys.GROUP).replica().status().term();
   }
 
   private static long nowMs() {
