@@ -136,7 +136,8 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
               new ProblemDetails(refused.code().httpStatus(), null, refused.currentRevision());
           complete(
               new AttemptResult.Failed<>(
-                  FailedAttempt.refused(refused.code(), refused.detail(), details, 0, effect)));
+                  FailedAttempt.refused(
+                      refused.code(), refused.detail(), refused.field(), details, 0, effect)));
         }
       }
     }

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.LegacyErrors;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -28,9 +29,11 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
   static FailedAttempt of(HttpResponse<?> response, byte[] body, HttpCall.Effect effect) {
     JsonNode problem = parse(body);
     String detail = problem.path("detail").textValue();
+    String field = problem.path("field").textValue();
     return refused(
         ErrorCodes.of(problem.path("code").textValue(), response.statusCode()),
         detail == null ? "the server returned HTTP " + response.statusCode() : detail,
+        field == null && detail != null ? LegacyErrors.field(detail) : field,
         new ProblemDetails(
             response.statusCode(),
             response.headers().firstValue("Quorate-Request-Id").orElse(null),
@@ -43,13 +46,16 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
   static FailedAttempt refused(
       ErrorCode told,
       String detail,
+      @Nullable String field,
       ProblemDetails details,
       long retryAfterMs,
       HttpCall.Effect effect) {
     boolean read = effect == HttpCall.Effect.NONE;
     ErrorCode code = read && told == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : told;
     return new FailedAttempt(
-        code.error(detail, details), !read && code.fate() == ErrorCode.Fate.UNKNOWN, retryAfterMs);
+        code.error(detail, details).withField(field),
+        !read && code.fate() == ErrorCode.Fate.UNKNOWN,
+        retryAfterMs);
   }
 
   /** An I/O failure other than the call's deadline. */

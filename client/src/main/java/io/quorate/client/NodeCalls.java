@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.client.NodeReply.Answered;
 import io.quorate.client.NodeReply.Lost;
 import io.quorate.client.NodeReply.NotSent;
@@ -180,10 +181,12 @@ final class NodeCalls {
     GrpcStatus status = response.status();
     String name = said(response, "quorate-code");
     String message = response.statusMessage();
+    String field = said(response, "quorate-field");
     ErrorCode code = name.isEmpty() ? ofStatus(status) : ErrorCodes.of(name, 504);
     return new Refused<>(
         code,
         message == null || message.isEmpty() ? code.title() : message,
+        field.isEmpty() ? null : QueryStringDecoder.decodeComponent(field),
         said(response, "quorate-leader"),
         number(said(response, "quorate-epoch"), 0),
         number(said(response, "quorate-current-revision"), -1));

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome of one gRPC call to a storage node. */
 sealed interface NodeReply<R> {
@@ -9,11 +10,18 @@ sealed interface NodeReply<R> {
   /**
    * An error that the node returned.
    *
+   * @param field the field that the error is about, if any
    * @param leader the leader's address to redirect to, or empty
    * @param epoch the node's routing epoch, or 0
    * @param currentRevision the key's revision after a failed precondition; -1 otherwise
    */
-  record Refused<R>(ErrorCode code, String detail, String leader, long epoch, long currentRevision)
+  record Refused<R>(
+      ErrorCode code,
+      String detail,
+      @Nullable String field,
+      String leader,
+      long epoch,
+      long currentRevision)
       implements NodeReply<R> {}
 
   /** The request was certainly not sent. */

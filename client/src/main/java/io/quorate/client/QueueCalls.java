@@ -99,7 +99,7 @@ final class QueueCalls {
 
   /** A gateway rejects a long poll that its idle timeout would cut off. */
   private static boolean isWaitTooLong(QuorateException e) {
-    return e.code() == ErrorCode.INVALID_ARGUMENT && e.detail().startsWith("invalid wait:");
+    return e.code() == ErrorCode.INVALID_ARGUMENT && e.field().equals(Optional.of("wait"));
   }
 
   /** Whether to retry: the error is transient. Retries stop when the lease is lost. */

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.LegacyErrors;
 import io.quorate.proto.error.QuorateException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -87,9 +88,7 @@ public final class SignOn {
       return result(finish("/v1/auth/sso/finish", body));
     } catch (QuorateException e) {
       // An earlier version rejects any_tenant before it uses the code.
-      if (e.code() != ErrorCode.INVALID_ARGUMENT
-          || !e.detail().contains("unknown member")
-          || body.remove("any_tenant") == null) {
+      if (!LegacyErrors.isUnknownMember(e) || body.remove("any_tenant") == null) {
         throw e;
       }
       return result(finish("/v1/auth/sso/finish", body));

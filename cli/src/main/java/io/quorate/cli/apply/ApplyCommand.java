@@ -90,9 +90,7 @@ public final class ApplyCommand extends ResultCommand {
       confirmation.ask(shell, planner.deletions() + "This applies " + changes + ".", "apply");
       apply(steps);
       print(report, applied -> "Applied " + changes + ".");
-      if (steps.stream()
-          .flatMap(step -> step.differences().stream())
-          .anyMatch(PlanText::createsUser)) {
+      if (planner.createsUsers()) {
         shell.say(
             "New users can sign in after `quorate user password` or `quorate api-key create`.");
       }

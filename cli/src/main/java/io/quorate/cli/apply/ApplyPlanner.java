@@ -88,6 +88,15 @@ final class ApplyPlanner {
     return steps;
   }
 
+  boolean createsUsers() {
+    return tenants.values().stream()
+        .anyMatch(
+            change ->
+                !Definitions.users(change.before())
+                    .keySet()
+                    .containsAll(Definitions.users(change.after()).keySet()));
+  }
+
   /** A sentence about the users that the plan deletes, with a space after it; else empty. */
   String deletions() {
     int users = 0;

@@ -33,13 +33,13 @@ final class DefinitionFiles {
    * A definition in a file.
    *
    * @param label such as {@code tenant shop}
-   * @param parts the places of its parts, by the names with which the cluster's errors begin
+   * @param parts the places of its parts, by the fields that the cluster's errors name
    */
   record Declared<T>(String label, T definition, String place, Map<String, String> parts) {
     /** Adds the place to an error of the cluster. */
     QuorateException locate(QuorateException error) {
-      String at = parts.getOrDefault(error.detail().split(": ", 2)[0], place);
-      return error.code().error(at + ": " + label + ": " + error.detail(), error);
+      String at = error.field().map(parts::get).orElse(place);
+      return error.prefixed(at + ": " + label + ": ");
     }
   }
 
@@ -119,17 +119,23 @@ final class DefinitionFiles {
     Map<String, NodeTuple> members = yaml.members(tenant, "a tenant", TenantDefinition.class);
     members.values().removeIf(member -> YamlFile.isNull(member.getValueNode()));
     Map<String, String> places = new HashMap<>();
-    members.forEach((name, member) -> places.put(name, file.place(member.getKeyNode())));
+    members.forEach((name, member) -> places.put(field(name), file.place(member.getKeyNode())));
     Map.of("user", TenantDefinition.User.class, "role", TenantDefinition.CustomRole.class)
         .forEach(
             (kind, type) -> {
               for (Node item : items(members, kind + "s")) {
                 Optional.ofNullable(yaml.members(item, kind, type).get("name"))
                     .flatMap(name -> file.text(name.getValueNode(), "name"))
-                    .ifPresent(name -> places.put(kind + " " + name, file.place(item)));
+                    .ifPresent(
+                        name -> places.put(field(kind + "s[" + name + "]"), file.place(item)));
               }
             });
     return places;
+  }
+
+  /** The path of a part of a tenant in the request that puts its definition. */
+  static String field(String part) {
+    return "definition." + part;
   }
 
   private static List<Node> items(Map<String, NodeTuple> members, String key) {
@@ -147,7 +153,11 @@ final class DefinitionFiles {
       if (sections.putIfAbsent(key, section.getValue()) != null) {
         errors.add(
             "%s: '%s' of %s is already defined in %s"
-                .formatted(added.parts().get(key), key, added.label(), first.parts().get(key)));
+                .formatted(
+                    added.parts().get(field(key)),
+                    key,
+                    added.label(),
+                    first.parts().get(field(key))));
       }
     }
     Map<String, String> parts = new HashMap<>(added.parts());

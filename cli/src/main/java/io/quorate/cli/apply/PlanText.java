@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The lines of a plan. Each right that is given (+) or taken (-) has a line of its own. */
 final class PlanText {
-  private static final String SERVICE_ACCOUNT = " (service account)";
-
   private PlanText() {}
 
   /**
@@ -65,7 +63,7 @@ final class PlanText {
     if (after == null) {
       lines.add("- " + user);
     } else if (before == null) {
-      lines.add("+ " + user + (after.serviceAccount() ? SERVICE_ACCOUNT : ""));
+      lines.add("+ " + user + (after.serviceAccount() ? " (service account)" : ""));
     }
     if (isEnabled) {
       lines.add("+ " + user + " is enabled, and can sign in again");
@@ -86,10 +84,6 @@ final class PlanText {
       }
     }
     return lines;
-  }
-
-  static boolean createsUser(String line) {
-    return line.replace(SERVICE_ACCOUNT, "").matches("\\+ user \\S+");
   }
 
   /** The most recent use of any of these keys. */

@@ -152,8 +152,9 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
         .findFirst()
         .ifPresent(
             holder -> {
-              throw ErrorCode.ROLE_IN_USE.error(
-                  "roles: can't delete %s: %s has this role".formatted(role, holder));
+              throw ErrorCode.ROLE_IN_USE
+                  .error("roles: can't delete %s: %s has this role".formatted(role, holder))
+                  .withField(DefinitionFiles.field("roles"));
             });
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.client.SignOn;
 import io.quorate.proto.error.QuorateException;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -63,7 +64,7 @@ final class SignOnOptions {
               URI.create("http://" + host + ":" + port + LoopbackSignOn.PATH),
               new LoopbackSignOn(shell, port));
     } catch (QuorateException e) {
-      throw e.detail().startsWith("'tenant' must")
+      throw e.field().equals(Optional.of("tenant"))
           ? e.code().error(e.detail() + "; run the command again with --tenant", e)
           : e;
     }

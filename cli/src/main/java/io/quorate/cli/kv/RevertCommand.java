@@ -1,5 +1,6 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeArgument;
@@ -17,13 +18,11 @@ import io.quorate.client.admin.RevertRequests.GetRevert;
 import io.quorate.client.admin.RevertRequests.PreviewRevert;
 import io.quorate.client.admin.RevertRequests.StartRevert;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.RevertEffect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -156,10 +155,10 @@ final class RevertCommand extends ResultCommand {
     }
     JobInfo job =
         new JobWait(shell, admin).untilEnded(begun.job(), () -> admin.call(request).job());
-    if (!job.state().equals("ok")) {
-      throw failure(job);
-    }
     RevertInfo ended = admin.call(request);
+    if (!job.state().equals("ok")) {
+      throw failure(job, ended.errorCode());
+    }
     RevertSummary done =
         new RevertSummary(
             ended.restored(),
@@ -184,12 +183,11 @@ final class RevertCommand extends ResultCommand {
     return ExitCode.OK;
   }
 
-  /** A job's error begins with its code, which decides the exit code. */
-  private static QuorateException failure(JobInfo job) {
-    String error = Objects.requireNonNullElse(job.error(), "");
+  /** The code of a failed job decides the exit code. */
+  private static RuntimeException failure(JobInfo job, @Nullable String errorCode) {
     for (ErrorCode code : ErrorCode.values()) {
-      if (error.startsWith(code.code() + ": ")) {
-        return code.error(error.substring(code.code().length() + 2));
+      if (code.code().equals(errorCode)) {
+        return new CliException(ExitCode.of(code), String.valueOf(job.error()));
       }
     }
     return ErrorCode.CONFLICT.error(

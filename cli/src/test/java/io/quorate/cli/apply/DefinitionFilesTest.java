@@ -89,8 +89,8 @@ final class DefinitionFilesTest {
 
     assertThat(tenant())
         .isEqualTo("{'name':'a','quota':{'max_keys':5},'users':[{'name':'ann','roles':[]}]}");
-    assertThat(files.tenants().get(0).locate(QuorateException.invalid("user ann: no")).detail())
-        .startsWith("team.yaml, line 2: ");
+    QuorateException error = QuorateException.invalid("definition.users[ann]", "no");
+    assertThat(files.tenants().get(0).locate(error).detail()).startsWith("team.yaml, line 2: ");
   }
 
   @Test

@@ -227,7 +227,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
     if (group != null) {
       if (tenant.getShards() > 0) {
         throw QuorateException.invalid(
-            "invalid group: a group backup covers all tenants; set tenant to 'system'");
+            "group", "invalid group: a group backup covers all tenants; set tenant to 'system'");
       }
       return createOfGroup(call, group, call.request().priority());
     }
@@ -257,7 +257,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   static JobPriority priority(Call<?> call, @Nullable String name) {
     JobPriority priority = JobPriorities.parse(name);
     if (priority == JobPriority.JOB_PRIORITY_HIGH && !call.caller().isStaff()) {
-      throw QuorateException.invalid("invalid priority: only staff can choose high");
+      throw QuorateException.invalid("priority", "invalid priority: only staff can choose high");
     }
     return priority;
   }

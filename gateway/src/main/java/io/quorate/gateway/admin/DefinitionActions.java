@@ -199,7 +199,8 @@ record DefinitionActions(TenantActions tenants, BackupActions backups) {
     }
     String cron = wanted.cron();
     if (cron == null) {
-      throw QuorateException.invalid("backup_schedule: 'cron' is missing");
+      throw QuorateException.invalid(
+          "definition.backup_schedule", "backup_schedule: 'cron' is missing");
     }
     ScheduleBackups schedule =
         new ScheduleBackups(

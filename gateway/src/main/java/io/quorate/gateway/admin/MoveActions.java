@@ -87,7 +87,7 @@ record MoveActions(
       Matcher range = SHARDS.matcher(wanted.shards());
       if (!range.matches()) {
         throw QuorateException.invalid(
-            "invalid shards: give one shard or one range, such as 3 or 0-7");
+            "shards", "invalid shards: give one shard or one range, such as 3 or 0-7");
       }
       request
           .setFirstShard(Integer.parseInt(range.group(1)))

@@ -72,7 +72,7 @@ record RestoreActions(
     }
     String named = request.backup();
     if (named == null && request.at() == null) {
-      throw QuorateException.invalid("'backup' is missing; name one, or give a time as 'at'");
+      throw QuorateException.invalidField("backup", "is missing; name one, or give a time as 'at'");
     }
     Future<BackupInfo> found =
         named == null

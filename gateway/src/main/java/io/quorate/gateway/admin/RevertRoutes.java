@@ -1,6 +1,7 @@
 package io.quorate.gateway.admin;
 
 import com.google.protobuf.ByteString;
+import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.RevertInfo;
 import io.quorate.client.admin.RevertPreview;
 import io.quorate.client.admin.RevertRequests.GetRevert;
@@ -91,7 +92,7 @@ public record RevertRoutes(
         Keys.checkBound(Objects.requireNonNullElse(request.start(), RevertWorks.start(scope)));
     if (!RevertWorks.contains(scope, ByteString.copyFrom(start))) {
       throw QuorateException.invalid(
-          "invalid start: it must be the next_start of a page for the same keys");
+          "start", "invalid start: it must be the next_start of a page for the same keys");
     }
     return resolve(scope, request.before())
         .compose(
@@ -182,13 +183,15 @@ public record RevertRoutes(
   private static RevertInfo info(JobRecord job) {
     RevertScope scope = job.getRevert().getScope();
     RevertCounts done = job.getRevert().getDone();
+    JobInfo info = JobAssessment.info(job);
     return new RevertInfo(
-        JobAssessment.info(job),
+        info,
         done.getRestored(),
         done.getDeleted(),
         done.getSkipped(),
         Timestamps.orNull(scope.getAsOfMs()),
         Positions.of(scope.getTargetMap()).text(),
-        Positions.of(scope.getReplacedMap()).text());
+        Positions.of(scope.getReplacedMap()).text(),
+        info.state().equals("failed") ? job.getResult() : null);
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.gateway.auth;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.client.admin.AccessToken;
 import io.quorate.client.admin.GrantInfo;
@@ -197,7 +197,7 @@ public final class AuthRoutes implements RouteModule {
 
   private static String required(String name, @Nullable String value) {
     if (value == null) {
-      throw invalid("'" + name + "' is missing");
+      throw invalidField(name, "is missing");
     }
     return value;
   }

@@ -66,7 +66,7 @@ record TokenRequest(
       String name = decoded(parts[0]);
       if (parts.length == 2 && !parts[1].isEmpty() && known.contains(name)) {
         if (json.containsKey(name)) {
-          throw QuorateException.invalid("'" + name + "' is repeated");
+          throw QuorateException.invalidField(name, "is repeated");
         }
         json.put(name, decoded(parts[1]));
       }

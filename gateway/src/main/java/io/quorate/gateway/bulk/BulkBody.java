@@ -66,7 +66,7 @@ final class BulkBody {
         throw ErrorCode.INVALID_ARGUMENT.error(
             "record " + index + " is malformed or truncated: " + e.getMessage(), e);
       } catch (QuorateException e) {
-        throw e.code().error("record " + index + ": " + e.detail(), e);
+        throw e.prefixed("record " + index + ": ");
       }
     }
     return new BulkBody(body, records);

@@ -10,6 +10,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -111,6 +112,7 @@ final class QuorateWire extends GrpcWire {
     MultiMap trailers =
         putStatus(response, error.code().grpcStatus(), Utils.utf8PercentEncode(error.detail()));
     trailers.set("quorate-code", error.code().code());
+    GrpcRequests.putField(trailers, error);
     if (error instanceof PreconditionFailedException refusal) {
       trailers.set("quorate-current-revision", Long.toString(refusal.currentRevision()));
     }

@@ -1,6 +1,7 @@
 package io.quorate.gateway.http;
 
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.proto.bytes.PercentDecoder;
 import io.quorate.proto.error.ErrorCode;
@@ -91,7 +92,7 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
     if (text.equalsIgnoreCase("true") || text.equals("1")) {
       return true;
     }
-    throw invalid("'" + name + "' must be true or false");
+    throw invalidField(name, "must be true or false");
   }
 
   /** A decimal number between two bounds, or the default when it is absent. */
@@ -107,9 +108,9 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
         return value;
       }
     } catch (NumberFormatException e) {
-      throw ErrorCode.INVALID_ARGUMENT.error(range(name, min, max), e);
+      throw ErrorCode.INVALID_ARGUMENT.error(range(name, min, max), e).withField(name);
     }
-    throw invalid(range(name, min, max));
+    throw invalid(name, range(name, min, max));
   }
 
   private static String range(String name, long min, long max) {
@@ -131,7 +132,7 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
     }
     byte[] value = PercentDecoder.decode(uri, Math.min(nameEnd + 1, to), to);
     if (values.put(name, value) != null) {
-      throw invalid("query parameter '" + name + "' is repeated");
+      throw invalid(name, "query parameter '" + name + "' is repeated");
     }
     return name;
   }

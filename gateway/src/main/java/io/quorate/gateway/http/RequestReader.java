@@ -1,6 +1,7 @@
 package io.quorate.gateway.http;
 
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -138,7 +139,7 @@ public final class RequestReader {
       } else if (!value.isMissingNode() && !value.isNull()) {
         check(member, value);
       } else if (!member.isOptional()) {
-        throw invalid("'" + member.name() + "' is missing");
+        throw invalidField(member.name(), "is missing");
       }
     }
   }
@@ -169,7 +170,11 @@ public final class RequestReader {
       value.forEach(item -> check(member.item(), item));
     } else if (member.rawType().isRecord()) {
       String what = "'" + member.name() + "'";
-      checkMembers(what, Member.of(member.rawType()), object(what, value));
+      try {
+        checkMembers(what, Member.of(member.rawType()), object(what, value));
+      } catch (QuorateException e) {
+        throw e.within(member.name());
+      }
     }
   }
 
@@ -182,9 +187,10 @@ public final class RequestReader {
 
   private static QuorateException rejection(Member member, String what) {
     return new QuorateException(
-        member.name().equals("page_token")
-            ? ErrorCode.PAGE_TOKEN_INVALID
-            : ErrorCode.INVALID_ARGUMENT,
-        "'" + member.name() + "' must be " + what);
+            member.name().equals("page_token")
+                ? ErrorCode.PAGE_TOKEN_INVALID
+                : ErrorCode.INVALID_ARGUMENT,
+            "'" + member.name() + "' must be " + what)
+        .withField(member.name());
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.gateway.identity;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.client.admin.ApiKeyInfo;
 import io.quorate.client.admin.UserRequests.CreateApiKey;
@@ -82,7 +82,8 @@ record ApiKeyActions(TenantRecords records) {
     }
     OptionalLong ms = TimeSpan.parseMs(text);
     if (ms.isEmpty() || ms.getAsLong() < 1_000 || ms.getAsLong() > MAX_LIFETIME_MS) {
-      throw invalid("'expires_in' must be a time span such as 90d, up to ten years, or 'never'");
+      throw invalidField(
+          "expires_in", "must be a time span such as 90d, up to ten years, or 'never'");
     }
     return ms.getAsLong();
   }

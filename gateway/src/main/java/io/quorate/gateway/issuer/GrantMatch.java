@@ -1,6 +1,6 @@
 package io.quorate.gateway.issuer;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.internal.v1.ExternalSession;
 import io.quorate.internal.v1.IssuerRecord;
@@ -98,7 +98,7 @@ final class GrantMatch {
    */
   List<ExternalIdentity> choices(Optional<String> wanted, boolean isAny) {
     if (wanted.isEmpty() && !isAny && identities.size() > 1) {
-      throw invalid("'tenant' must be one of " + String.join(", ", tenants()));
+      throw invalidField("tenant", "must be one of " + String.join(", ", tenants()));
     }
     List<ExternalIdentity> choices =
         identities.stream()

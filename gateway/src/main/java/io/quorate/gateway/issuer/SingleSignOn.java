@@ -100,7 +100,7 @@ public final class SingleSignOn {
             .orElseThrow(
                 () ->
                     QuorateException.invalid(
-                        "invalid issuer: none with this name offers single sign-on"));
+                        "issuer", "invalid issuer: none with this name offers single sign-on"));
     FormatLevel.SELF_SERVICE.require(catalogs.current(), "single sign-on");
     return issuer;
   }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Parses a request body as strict JSON: duplicate members, unknown members, wrong types and
  * trailing bytes are rejected. A caller could wrongly rely on a member that is silently ignored.
  *
- * <p>While a value is read, it is the parser's current token.
+ * <p>An error has the path of the value as its field. While a value is read, it is the parser's
+ * current token.
  */
 public record StrictJson(JsonParser json) {
   private static final JsonFactory FACTORY =
@@ -66,7 +67,11 @@ public record StrictJson(JsonParser json) {
     while (json.nextToken() != JsonToken.END_OBJECT) {
       String name = json.currentName();
       json.nextToken();
-      member.read(name);
+      try {
+        member.read(name);
+      } catch (QuorateException e) {
+        throw e.within(name);
+      }
     }
   }
 
@@ -109,7 +114,7 @@ public record StrictJson(JsonParser json) {
       try {
         all.add(value.read(this));
       } catch (QuorateException e) {
-        throw e.code().error(name + " " + all.size() + ": " + e.detail(), e);
+        throw e.prefixed(name + " " + all.size() + ": ").within("[" + all.size() + "]");
       }
     }
     return all;

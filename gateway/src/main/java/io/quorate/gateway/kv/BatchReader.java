@@ -1,6 +1,7 @@
 package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.json.StrictJson;
 import io.quorate.proto.error.QuorateException;
@@ -42,7 +43,7 @@ final class BatchReader {
         });
     List<KeyOperation> read = operations.get();
     if (read == null) {
-      throw invalid("'operations' is missing");
+      throw invalidField("operations", "is missing");
     }
     return read;
   }

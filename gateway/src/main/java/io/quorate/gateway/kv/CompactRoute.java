@@ -35,7 +35,8 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
             }
           });
       if (revision < 0 || (revision != 0 && raise)) {
-        throw QuorateException.invalid("'revision' must not be negative, and excludes 'raise'");
+        throw QuorateException.invalidField(
+            "revision", "must not be negative, and excludes 'raise'");
       }
       return this;
     }

@@ -52,7 +52,7 @@ record EntityTags(boolean any, List<Tag> tags) {
       end = next.end();
     }
     if (tags.isEmpty() || !REST.matcher(text).region(end, text.length()).matches()) {
-      throw invalid(name + " must be * or a list of quoted entity tags");
+      throw invalid(name, name + " must be * or a list of quoted entity tags");
     }
     return new EntityTags(false, tags);
   }

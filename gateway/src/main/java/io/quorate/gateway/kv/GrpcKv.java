@@ -52,7 +52,7 @@ public final class GrpcKv {
     byte[] key = Keys.check(request.getKey().toByteArray());
     Authorizer.requireRead(caller, key);
     if (request.getRevision() < 0) {
-      throw invalid("invalid revision: it must be less than 2^63");
+      throw invalid("revision", "invalid revision: it must be less than 2^63");
     }
     return plane
         .dispatcher()

@@ -33,7 +33,7 @@ public record HistoryRoute(DataPlane plane) {
     RawQuery query = exchange.query(PARAMETERS);
     byte[] key = query.bytes("key");
     if (key == null) {
-      throw QuorateException.invalid("the query parameter 'key' is missing");
+      throw QuorateException.invalid("key", "the query parameter 'key' is missing");
     }
     Authorizer.requireRead(caller, Keys.check(key));
     int limit = (int) query.number("limit", 1, ReadOperation.Versions.MAX_LIMIT, DEFAULT_LIMIT);

@@ -1,6 +1,7 @@
 package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
@@ -81,7 +82,7 @@ public final class KeyUpdates {
       throw ErrorCode.OPERATION_UNKNOWN.error("'op' must be increment or append");
     }
     if (query.text("by") != null) {
-      throw invalid("'by' is only valid with op=increment");
+      throw invalidField("by", "is only valid with op=increment");
     }
     return body -> new TxnStep.Append(key, body);
   }
@@ -95,9 +96,11 @@ public final class KeyUpdates {
         return Long.parseLong(text);
       }
     } catch (NumberFormatException e) {
-      throw ErrorCode.INVALID_ARGUMENT.error("'by' must be a whole number of 64 bits", e);
+      throw ErrorCode.INVALID_ARGUMENT
+          .error("'by' must be a whole number of 64 bits", e)
+          .withField("by");
     }
-    throw invalid("'by' must be a whole number of 64 bits");
+    throw invalidField("by", "must be a whole number of 64 bits");
   }
 
   private static List<Compare> compares(Condition condition, byte[] key) {

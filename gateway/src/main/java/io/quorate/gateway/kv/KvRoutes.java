@@ -1,6 +1,6 @@
 package io.quorate.gateway.kv;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.netty.buffer.Unpooled;
 import io.quorate.gateway.batch.WriteOrigin;
@@ -230,7 +230,7 @@ public final class KvRoutes {
     if (consistency.equals("stale")) {
       return true;
     }
-    throw invalid("'consistency' must be linearizable or stale");
+    throw invalidField("consistency", "must be linearizable or stale");
   }
 
   static byte[] key(Exchange exchange) {

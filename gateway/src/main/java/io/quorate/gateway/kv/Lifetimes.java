@@ -56,6 +56,7 @@ public final class Lifetimes {
     OptionalLong ms = spanMs(text);
     if (ms.isEmpty() || ms.getAsLong() > maxMs) {
       throw invalid(
+          "wait",
           "invalid wait: use a duration such as 500ms or 20s, at most " + TimeSpan.text(maxMs));
     }
     return ms.getAsLong();

@@ -3,6 +3,7 @@ package io.quorate.gateway.kv;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.json.StrictJson;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
@@ -103,14 +104,14 @@ final class OperationMembers {
 
   byte[] key() {
     if (key == null) {
-      throw invalid("'key' is missing");
+      throw QuorateException.invalidField("key", "is missing");
     }
     return Keys.check(key);
   }
 
   byte[] value() {
     if (value == null) {
-      throw invalid("'value' is missing");
+      throw QuorateException.invalidField("value", "is missing");
     }
     Keys.checkValue(value.length);
     return value;

@@ -79,7 +79,7 @@ final class TxnReader {
       json.object(name -> member(name, json));
       byte[] given = key;
       if (given == null) {
-        throw invalid("'key' is missing");
+        throw invalid("'key' is missing").withField("key");
       }
       Keys.check(given);
       if (target == null) {

@@ -37,7 +37,7 @@ final class GrantRequest {
           }
         });
     if (ttlMs == 0) {
-      throw ErrorCode.TTL_INVALID.error("'ttl' is missing");
+      throw ErrorCode.TTL_INVALID.error("'ttl' is missing").withField("ttl");
     }
     return new LeaseGrant(ttlMs, chosenId, scope);
   }

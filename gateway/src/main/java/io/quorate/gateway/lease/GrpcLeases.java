@@ -1,6 +1,6 @@
 package io.quorate.gateway.lease;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
@@ -73,8 +73,9 @@ public final class GrpcLeases {
       Principal caller, LeaseListRequest request, long deadline) {
     int limit = request.getLimit() == 0 ? USUAL_PAGE : request.getLimit();
     if (limit < 0 || limit > Limits.MAX_LEASE_PAGE || request.getAfterId() < 0) {
-      throw invalid(
-          "'limit' must be from 1 to " + Limits.MAX_LEASE_PAGE + ", and 'after_id' less than 2^63");
+      throw invalidField(
+          "limit",
+          "must be from 1 to " + Limits.MAX_LEASE_PAGE + ", and 'after_id' less than 2^63");
     }
     Authorizer.requireRead(caller, NO_BOUND, NO_BOUND);
     return leases

@@ -1,6 +1,6 @@
 package io.quorate.gateway.lock;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
@@ -97,7 +97,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
   private static long leaseId(Exchange exchange) {
     String lease = exchange.query(Set.of("lease")).text("lease");
     if (lease == null) {
-      throw invalid("'lease' is missing");
+      throw invalidField("lease", "is missing");
     }
     return Lifetimes.leaseId(lease);
   }

@@ -18,8 +18,14 @@ public class ProblemException extends QuorateException {
     this.members = members;
   }
 
-  /** Returns a failure's extension members; empty for most failures. */
+  /** Returns a failure's extension members, such as its field; empty for most failures. */
   public static JsonObject membersOf(Throwable failure) {
-    return failure instanceof ProblemException problem ? problem.members : new JsonObject();
+    if (failure instanceof ProblemException problem) {
+      return problem.members;
+    }
+    return Problems.errorOf(failure)
+        .field()
+        .map(field -> JsonObject.of("field", field))
+        .orElseGet(JsonObject::new);
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.gateway.scan;
 
-import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.proto.bytes.ByteWriter;
@@ -36,7 +36,8 @@ record Listing(Folders folders, byte[] contains, boolean counts) {
             new Folders(prefixLength, pattern(query, "delimiter")), contains, query.flag("count"));
     boolean isRange = query.bytes("start") != null || query.bytes("end") != null;
     if (listing.hasFolders() && (isRange || query.flag("reverse") || listing.isSearch())) {
-      throw invalid("'delimiter' can't be combined with start, end, reverse, contains or count");
+      throw invalidField(
+          "delimiter", "can't be combined with start, end, reverse, contains or count");
     }
     return listing;
   }
@@ -44,7 +45,7 @@ record Listing(Folders folders, byte[] contains, boolean counts) {
   private static byte[] pattern(RawQuery query, String name) {
     byte[] pattern = Objects.requireNonNullElse(query.bytes(name), NOTHING);
     if (pattern.length > MAX_PATTERN_BYTES) {
-      throw invalid("'" + name + "' must have at most " + MAX_PATTERN_BYTES + " bytes");
+      throw invalidField(name, "must have at most " + MAX_PATTERN_BYTES + " bytes");
     }
     return pattern;
   }

@@ -43,14 +43,16 @@ sealed interface ReadPoint {
       try {
         return new AtPosition(Positions.parse(text));
       } catch (QuorateException e) {
-        throw ErrorCode.INVALID_ARGUMENT.error(
-            "invalid before: a position must be like g1:41,g2:17", e);
+        throw ErrorCode.INVALID_ARGUMENT
+            .error("invalid before: a position must be like g1:41,g2:17", e)
+            .withField("before");
       }
     }
     long nowMs = System.currentTimeMillis();
     long timeMs = TimeText.parse("before", text, nowMs).toEpochMilli();
     if (timeMs >= nowMs || nowMs - timeMs > ReadOperation.Scan.MAX_AGE_MS) {
       throw QuorateException.invalid(
+          "before",
           "invalid before: it must be in the past, by at most a year; the time is now "
               + Instant.ofEpochMilli(nowMs));
     }
@@ -77,6 +79,7 @@ sealed interface ReadPoint {
         if (revisions.getOrDefault(group.groupId(), 0L) == 0) {
           return Future.failedFuture(
               QuorateException.invalid(
+                  "before",
                   "invalid before: the position has no revision for group " + group.groupId()));
         }
       }

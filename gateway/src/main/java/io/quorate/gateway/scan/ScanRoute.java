@@ -1,6 +1,7 @@
 package io.quorate.gateway.scan;
 
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.BufferBudget;
@@ -142,7 +143,7 @@ public final class ScanRoute {
           start == null ? NO_BOUND : start, end == null ? NO_BOUND : end, keysOnly, reverse);
     }
     if (start != null || end != null) {
-      throw invalid("'prefix' excludes 'start' and 'end'");
+      throw invalidField("prefix", "excludes 'start' and 'end'");
     }
     return ScanRange.ofPrefix(prefix, keysOnly, reverse);
   }
@@ -238,10 +239,10 @@ public final class ScanRoute {
     if (consistency == null || consistency.equals("linearizable")) {
       return before == null ? null : ReadPoint.before(before);
     } else if (!consistency.equals("snapshot")) {
-      throw invalid("'consistency' of a scan must be linearizable or snapshot");
+      throw invalidField("consistency", "of a scan must be linearizable or snapshot");
     } else if (before != null) {
-      throw invalid(
-          "'before' can't be combined with consistency=snapshot, which reads the present");
+      throw invalidField(
+          "before", "can't be combined with consistency=snapshot, which reads the present");
     }
     return new ReadPoint.Snapshot();
   }

@@ -31,7 +31,7 @@ final class NodeErrors {
   }
 
   /** gRPC percent-encodes messages; one that is not valid is shown as it is. */
-  private static String decoded(String message) {
+  static String decoded(String message) {
     try {
       byte[] text = PercentDecoder.decode(message, 0, message.length());
       return new String(text, StandardCharsets.UTF_8);

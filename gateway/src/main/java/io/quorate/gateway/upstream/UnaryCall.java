@@ -97,8 +97,10 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   private R decoded(HttpClientResponse response, Buffer body) {
     String status = either(response, "grpc-status");
     if (!"0".equals(status)) {
+      String field = either(response, "quorate-field");
       throw NodeErrors.of(
-          nodeId, status, either(response, "quorate-code"), either(response, "grpc-message"));
+              nodeId, status, either(response, "quorate-code"), either(response, "grpc-message"))
+          .withField(field == null ? null : NodeErrors.decoded(field));
     }
     if (body.length() < PREFIX_BYTES
         || body.getByte(0) != 0

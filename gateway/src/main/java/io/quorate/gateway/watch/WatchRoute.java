@@ -1,6 +1,7 @@
 package io.quorate.gateway.watch;
 
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
@@ -72,7 +73,8 @@ public final class WatchRoute {
     return switch (filter) {
       case "put" -> new ChangeFilter(true, false, previous);
       case "delete" -> new ChangeFilter(false, true, previous);
-      default -> throw invalid("'filter' must be put or delete: the kind of event to receive");
+      default ->
+          throw invalidField("filter", "must be put or delete: the kind of event to receive");
     };
   }
 
@@ -82,7 +84,7 @@ public final class WatchRoute {
     String after = query.text("after");
     long revision = query.number("start_revision", 1, Long.MAX_VALUE, 0);
     if (after != null && revision > 0) {
-      throw invalid("'after' excludes 'start_revision'");
+      throw invalidField("after", "excludes 'start_revision'");
     }
     if (last != null && !last.isEmpty()) {
       return new WatchStart.Resume(last);

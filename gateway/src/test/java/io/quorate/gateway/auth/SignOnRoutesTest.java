@@ -413,7 +413,9 @@ final class SignOnRoutesTest {
   @Test
   void aMemberOfTwoTenantsEntersAnyOrANamedOne() throws Exception {
     provider.claims = json("{'groups':['sales','devs','others']}");
-    assertThat(signOn().getString("detail")).isEqualTo("'tenant' must be one of acme, shop");
+    assertThat(signOn().getMap())
+        .containsEntry("detail", "'tenant' must be one of acme, shop")
+        .containsEntry("field", "tenant");
 
     JsonObject any = signOn("{'any_tenant':true}");
     assertThat(whoami(any).getString("tenant")).isEqualTo("acme");

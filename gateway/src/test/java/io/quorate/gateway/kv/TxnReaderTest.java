@@ -126,6 +126,21 @@ class TxnReaderTest {
     assertRefused(json, code, said);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{'compare':[{'version':1}]} | compare[0].key",
+        "{'compare':[{'key':'k','version':-1}]} | compare[0].version",
+        "{'success':[{'get':{'key':'k'}},{'put':{'key':'k'}}]} | success[1].put.value",
+        "{'then':[]} | then",
+      })
+  void anErrorNamesThePathOfItsField(String json, String field) {
+    assertThatThrownBy(() -> read(json))
+        .isInstanceOfSatisfying(QuorateException.class, e -> assertThat(e.field()).contains(field));
+  }
+
   @Test
   void moreThanTheLimitIsRefused() {
     String gets = String.join(",", Collections.nCopies(128, "{'get':{'key':'k'}}"));

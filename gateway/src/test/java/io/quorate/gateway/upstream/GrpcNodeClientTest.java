@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -88,6 +88,19 @@ final class GrpcNodeClientTest {
   void ourOwnCodesComeThrough() throws Exception {
     int port = serve(request -> answer(request, null, "14", "not_leader"));
     assertThat(call(port, 5_000)).isEqualTo("NOT_LEADER");
+  }
+
+  @Test
+  void theFieldOfAnErrorComesThrough() throws Exception {
+    String field = "definition.users[\u00e4+\n]";
+    int port =
+        serve(
+            request -> {
+              GrpcRequests.putField(
+                  request.response().trailers(), QuorateException.invalid(field, "no"));
+              answer(request, null, "3", "invalid_argument");
+            });
+    assertThat(call(port, 5_000)).isEqualTo("INVALID_ARGUMENT " + field);
   }
 
   /** gRPC percent-encodes what is no printable ASCII, and the percent sign. */
@@ -179,7 +192,9 @@ final class GrpcNodeClientTest {
     return server.actualPort();
   }
 
-  /** The answer, or the code of the failure. Port 0 stands for a node that is not known. */
+  /**
+   * The answer, or the code and field of the failure. Port 0 stands for a node that is not known.
+   */
   private String call(int port, long timeoutMs) throws Exception {
     Promise<String> promise = Promise.promise();
     vertx.runOnContext(
@@ -191,13 +206,13 @@ final class GrpcNodeClientTest {
               .call("n1", Methods.DATA_WRITE, Buffer.buffer("hello"), timeoutMs)
               .onComplete(
                   answer -> promise.complete("OK " + answer),
-                  failure -> promise.complete(codeOf(failure).name()));
+                  failure -> promise.complete(text((QuorateException) failure)));
         });
     return await(promise.future());
   }
 
-  private static ErrorCode codeOf(Throwable failure) {
-    return ((QuorateException) failure).code();
+  private static String text(QuorateException error) {
+    return error.code().name() + error.field().map(field -> " " + field).orElse("");
   }
 
   private static <T> T await(Future<T> future)

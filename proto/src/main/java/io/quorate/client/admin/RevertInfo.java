@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import io.quorate.proto.error.LegacyErrors;
 import org.jspecify.annotations.Nullable;
 
 /** A revert. Its counts are those of the groups that have finished. */
@@ -15,5 +16,22 @@ public record RevertInfo(
             format = "date-time")
         @Nullable String asOf,
     @Schema("The state that it returns to") String position,
-    @Schema("The state that it replaces; a revert to this position undoes it")
-        String undoPosition) {}
+    @Schema("The state that it replaces; a revert to this position undoes it") String undoPosition,
+    @Schema("The code of the error with which it failed") @Nullable String errorCode) {
+  /** An older gateway sends the code only within the job's error. */
+  public RevertInfo {
+    errorCode = errorCode == null ? LegacyErrors.codeOfJob(job.error()) : errorCode;
+  }
+
+  /** Creates a revert without the code of an error. */
+  public RevertInfo(
+      JobInfo job,
+      long restored,
+      long deleted,
+      long skipped,
+      @Nullable String asOf,
+      String position,
+      String undoPosition) {
+    this(job, restored, deleted, skipped, asOf, position, undoPosition, null);
+  }
+}

@@ -100,11 +100,13 @@ public final class RestoreChecks {
     try {
       long ms = Instant.parse(at).toEpochMilli();
       if (ms <= 0) {
-        throw QuorateException.invalid("invalid at: it must be after the time of the backup");
+        throw QuorateException.invalid("at", "invalid at: it must be after the time of the backup");
       }
       return ms;
     } catch (DateTimeException | ArithmeticException e) {
-      throw ErrorCode.INVALID_ARGUMENT.error("invalid at: it must be like 2026-12-31T23:59:59Z", e);
+      throw ErrorCode.INVALID_ARGUMENT
+          .error("invalid at: it must be like 2026-12-31T23:59:59Z", e)
+          .withField("at");
     }
   }
 }

@@ -33,7 +33,9 @@ public final class JobPriorities {
       case JobInfo.LOW -> JobPriority.JOB_PRIORITY_LOW;
       case JobInfo.NORMAL -> JobPriority.JOB_PRIORITY_NORMAL;
       case JobInfo.HIGH -> JobPriority.JOB_PRIORITY_HIGH;
-      default -> throw QuorateException.invalid("invalid priority: choose low, normal or high");
+      default ->
+          throw QuorateException.invalid(
+              "priority", "invalid priority: choose low, normal or high");
     };
   }
 

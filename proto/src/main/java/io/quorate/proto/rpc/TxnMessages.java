@@ -55,8 +55,7 @@ public final class TxnMessages {
       try {
         all.add(reader.apply(message));
       } catch (QuorateException e) {
-        String place = name + " " + all.size() + ": ";
-        throw e.code().error(place + e.detail(), e);
+        throw e.prefixed(name + " " + all.size() + ": ");
       }
     }
     return all;

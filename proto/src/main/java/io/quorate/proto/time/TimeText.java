@@ -53,7 +53,7 @@ public final class TimeText {
     }
     Matcher parts = TIME.matcher(text.strip().toUpperCase(Locale.ROOT));
     if (!parts.matches()) {
-      throw QuorateException.invalid("invalid " + name + ": it must be " + FORMS);
+      throw QuorateException.invalid(name, "invalid " + name + ": it must be " + FORMS);
     }
     try {
       // Unlike LocalDateTime, Instant also reads 24:00:00 and leap seconds.
@@ -65,6 +65,7 @@ public final class TimeText {
       List<ZoneOffset> offsets = zone == null ? List.of() : zone.getRules().getValidOffsets(local);
       if (offsets.size() != 1) {
         throw QuorateException.invalid(
+            name,
             "invalid %s: %s; add UTC or an offset such as +01:00"
                 .formatted(
                     name,
@@ -74,8 +75,9 @@ public final class TimeText {
       }
       return local.toInstant(offsets.get(0));
     } catch (DateTimeException e) {
-      throw ErrorCode.INVALID_ARGUMENT.error(
-          "invalid " + name + ": there is no such date, time or offset", e);
+      throw ErrorCode.INVALID_ARGUMENT
+          .error("invalid " + name + ": there is no such date, time or offset", e)
+          .withField(name);
     }
   }
 }

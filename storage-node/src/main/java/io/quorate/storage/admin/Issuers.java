@@ -7,6 +7,7 @@ import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.UpdateIssuerRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -156,8 +157,9 @@ final class Issuers {
   }
 
   static void requireText(String name, String value) {
-    checkArgument(
-        !value.isBlank() && value.length() <= MAX_TEXT_LENGTH,
-        "'" + name + "' must have 1 to " + MAX_TEXT_LENGTH + " characters");
+    if (value.isBlank() || value.length() > MAX_TEXT_LENGTH) {
+      throw QuorateException.invalidField(
+          name, "must have 1 to " + MAX_TEXT_LENGTH + " characters");
+    }
   }
 }

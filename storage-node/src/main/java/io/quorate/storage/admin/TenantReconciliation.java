@@ -18,6 +18,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.Collections;
@@ -31,14 +32,44 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a tenant match a definition. Each difference becomes an ordinary change, with that change's
- * rules and audit line, and all of them commit in one transaction. An error begins with the part
- * that it concerns, such as {@code user ada: }, by which the CLI finds the line of its file. Pure.
+ * rules and audit line, and all of them commit in one transaction. An error names the part that it
+ * concerns as its field, by which the CLI finds the line of its file. Pure.
  */
 final class TenantReconciliation {
   // These bound the size of the log entry, and the time for which other changes wait.
   private static final int MAX_CHANGES = 500;
   private static final int MAX_WRITES = 10_000;
   private static final int MAX_LISTED = 200_000;
+
+  private static final Part WHOLE = new Part("definition", "");
+  private static final Part USERS = Part.section("users");
+
+  /**
+   * A part of the definition.
+   *
+   * @param label begins the messages about the part; older versions of the CLI parse it
+   */
+  private record Part(String field, String label) {
+    static Part section(String name) {
+      return new Part("definition." + name, name + ": ");
+    }
+
+    static Part item(String kind, String name) {
+      return new Part("definition." + kind + "s[" + name + "]", kind + " " + name + ": ");
+    }
+
+    Part deleting(String name) {
+      return new Part(field, label + "can't delete " + name + ": ");
+    }
+
+    QuorateException locate(QuorateException error) {
+      return error.prefixed(label).withField(field);
+    }
+
+    QuorateException conflict(String detail) {
+      return locate(AdminErrors.conflict(detail));
+    }
+  }
 
   private final CatalogChange change;
   private final ApplyTenantRequest wanted;
@@ -61,7 +92,7 @@ final class TenantReconciliation {
     catalog.describe("tenant.apply", "tenant/" + name).setTenant(name);
     Optional<TenantState> before = find().map(tenant -> DeclaredState.read(tenant, catalog));
     if (before.isEmpty()) {
-      include("", plan().setCreateTenant(wanted.getTenant()));
+      include(WHOLE, plan().setCreateTenant(wanted.getTenant()));
     } else {
       updateSettings(before.get().getTenant());
     }
@@ -72,7 +103,8 @@ final class TenantReconciliation {
       prune(current);
     }
     if (wanted.getBackups().hasSchedule() || (wanted.hasBackups() && wanted.getPrune())) {
-      includeIfChanged("backup_schedule: ", plan().setScheduleBackups(wanted.getBackups()));
+      includeIfChanged(
+          Part.section("backup_schedule"), plan().setScheduleBackups(wanted.getBackups()));
     }
     TenantState after = DeclaredState.read(catalog.tenant(name), catalog);
     if (changes > 0) {
@@ -80,15 +112,15 @@ final class TenantReconciliation {
     }
     // New users have no password yet, so the rule that an owner must remain is not enough.
     if (isManagedByCaller(current) && !isManagedByCaller(after)) {
-      throw conflict(
-          "users: this would delete, disable or demote your own user %s; keep it in the list, or let another user apply this"
+      throw USERS.conflict(
+          "this would delete, disable or demote your own user %s; keep it in the list, or let another user apply this"
               .formatted(catalog.actor().getSubject()));
     }
     if (name.equals(Principal.SYSTEM_TENANT)
         && !admins(current).isEmpty()
         && Collections.disjoint(admins(current), admins(after))) {
-      throw conflict(
-          "users: one of the current administrators must remain until a new one has a password");
+      throw USERS.conflict(
+          "one of the current administrators must remain until a new one has a password");
     }
     catalog.audit().setAction(AuditLog.NO_LINE);
     TenantApplied.Builder applied = TenantApplied.newBuilder().setAfter(after);
@@ -114,17 +146,18 @@ final class TenantReconciliation {
   private void updateSettings(TenantRecord current) {
     CreateTenantRequest tenant = wanted.getTenant();
     if (tenant.getShards() != 0 && tenant.getShards() != current.getShards()) {
-      throw conflict(
-          "shards: the tenant has %s, which can't be changed".formatted(current.getShards()));
+      throw Part.section("shards")
+          .conflict("the tenant has %s, which can't be changed".formatted(current.getShards()));
     }
     if (wanted.getSetsGroups()
         && !Set.copyOf(tenant.getAllowedGroupsList())
             .equals(Set.copyOf(current.getAllowedGroupsList()))) {
-      throw conflict(
-          "allowed_groups: the tenant has %s; only quorate tenant move changes them"
-              .formatted(current.getAllowedGroupsList()));
+      throw Part.section("allowed_groups")
+          .conflict(
+              "the tenant has %s; only quorate tenant move changes them"
+                  .formatted(current.getAllowedGroupsList()));
     }
-    includeIfChanged("", plan().setUpdateTenant(tenant.getSettings().toBuilder().setName(name)));
+    includeIfChanged(WHOLE, plan().setUpdateTenant(tenant.getSettings().toBuilder().setName(name)));
     if (changes > 0 && wanted.getCallerTenantId() != 0) {
       throw ErrorCode.PERMISSION_DENIED.error(
           "only staff can change quota, rates, history_window and etcd; leave them out, or use their current values");
@@ -135,7 +168,7 @@ final class TenantReconciliation {
     for (RoleRecord role : wanted.getRolesList()) {
       if (!current.getRolesList().contains(role)) {
         include(
-            "role " + role.getName() + ": ",
+            Part.item("role", role.getName()),
             plan()
                 .setPutRole(
                     PutRoleRequest.newBuilder()
@@ -172,7 +205,7 @@ final class TenantReconciliation {
   }
 
   private void putUser(UserRecord user, @Nullable UserRecord current) {
-    String part = "user " + user.getUsername() + ": ";
+    Part part = Part.item("user", user.getUsername());
     if (current == null) {
       CatalogChange.Builder create = plan();
       create
@@ -185,10 +218,9 @@ final class TenantReconciliation {
           .setOneTime(true);
       include(part, create);
     } else if (current.getPasswordHash().isEmpty() != user.getPasswordHash().isEmpty()) {
-      throw conflict(
-          part
-              + "service_account is %s, which can't be changed; correct it, or delete the user first"
-                  .formatted(current.getPasswordHash().isEmpty()));
+      throw part.conflict(
+          "service_account is %s, which can't be changed; correct it, or delete the user first"
+              .formatted(current.getPasswordHash().isEmpty()));
     }
     if (current == null ? user.getDisabled() : !current.equals(DeclaredState.of(user))) {
       CatalogChange.Builder update = plan();
@@ -214,13 +246,13 @@ final class TenantReconciliation {
             .setTenant(name)
             .getDeleteUserBuilder()
             .setUsername(user.getUsername());
-        include("users: can't delete " + user.getUsername() + ": ", delete);
+        include(USERS.deleting(user.getUsername()), delete);
       }
     }
     for (RoleRecord role : current.getRolesList()) {
       if (wanted.getSetsRoles() && lacks(wanted.getRolesList(), role)) {
         include(
-            "roles: can't delete " + role.getName() + ": ",
+            Part.section("roles").deleting(role.getName()),
             plan()
                 .setDeleteRole(
                     DeleteRoleRequest.newBuilder()
@@ -260,14 +292,14 @@ final class TenantReconciliation {
     return CatalogChange.newBuilder().setActor(change.getActor());
   }
 
-  private void includeIfChanged(String part, CatalogChange.Builder step) {
+  private void includeIfChanged(Part part, CatalogChange.Builder step) {
     if (!DeclaredState.of(decide(part, step).answer().getTenant())
         .equals(DeclaredState.of(catalog.tenant(name)))) {
       include(part, step);
     }
   }
 
-  private void include(String part, CatalogChange.Builder step) {
+  private void include(Part part, CatalogChange.Builder step) {
     AdminErrors.checkArgument(
         ++changes <= MAX_CHANGES,
         "the definition needs more than " + MAX_CHANGES + " changes; apply it in several steps");
@@ -279,14 +311,14 @@ final class TenantReconciliation {
     catalog.include(planned);
   }
 
-  private Administration.Decision decide(String part, CatalogChange.Builder step) {
+  private Administration.Decision decide(Part part, CatalogChange.Builder step) {
     Administration.Decision decision =
         rules.decide(new StepReader(), step.build(), catalog.nowMs());
     decision
         .refusal()
         .ifPresent(
             refusal -> {
-              throw refusal.code().error(part + refusal.detail(), refusal);
+              throw part.locate(refusal);
             });
     return decision;
   }

@@ -59,7 +59,7 @@ final class TenantUpdate {
       StorageQuota quota = request.getStorageQuota();
       if (quota.getWarnPercent() > 100 || quota.getMaxBytes() < 0 || quota.getMaxKeys() < 0) {
         throw invalid(
-            "invalid quota: limits must not be negative, and warn_percent is at most 100");
+            "quota", "invalid quota: limits must not be negative, and warn_percent is at most 100");
       }
       if (quota.equals(StorageQuota.getDefaultInstance())) {
         next.clearStorageQuota();

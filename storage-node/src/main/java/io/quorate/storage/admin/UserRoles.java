@@ -21,7 +21,7 @@ final class UserRoles {
    */
   static void require(Identity identity, List<String> roles) {
     if (roles.size() > MAX_ROLES || roles.stream().distinct().count() != roles.size()) {
-      throw invalid("invalid roles: list at most " + MAX_ROLES + ", without duplicates");
+      throw invalid("roles", "invalid roles: list at most " + MAX_ROLES + ", without duplicates");
     }
     for (String role : roles) {
       if (!exists(identity.catalog(), identity.tenantId(), role)) {

@@ -3,6 +3,7 @@ package io.quorate.storage.rpc;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.util.concurrent.CompletionException;
@@ -18,8 +19,7 @@ public final class GrpcFailure extends RuntimeException {
   static final String TRAILER_EPOCH = "quorate-epoch";
   static final String TRAILER_REVISION = "quorate-current-revision";
 
-  private final ErrorCode code;
-  private final String detail;
+  private final QuorateException error;
   private final String leader;
   private final long epoch;
   private final long currentRevision;
@@ -29,17 +29,16 @@ public final class GrpcFailure extends RuntimeException {
    * @param epoch of the routing table that this node knows, 0: not relevant
    * @param currentRevision of the key whose condition failed, 0: it is absent; -1: not relevant
    */
-  GrpcFailure(ErrorCode code, String detail, String leader, long epoch, long currentRevision) {
-    super(detail, null, false, false);
-    this.code = code;
-    this.detail = detail;
+  GrpcFailure(QuorateException error, String leader, long epoch, long currentRevision) {
+    super(error.detail(), null, false, false);
+    this.error = error;
     this.leader = leader;
     this.epoch = epoch;
     this.currentRevision = currentRevision;
   }
 
   public static GrpcFailure of(ErrorCode code, String detail) {
-    return new GrpcFailure(code, detail, "", 0, -1);
+    return new GrpcFailure(code.error(detail), "", 0, -1);
   }
 
   /** Converts an expected error; anything else is a bug, and is logged with its stack trace. */
@@ -57,14 +56,15 @@ public final class GrpcFailure extends RuntimeException {
   public static GrpcFailure of(QuorateException error, String leader, long epoch) {
     long revision =
         error instanceof PreconditionFailedException refusal ? refusal.currentRevision() : -1;
-    return new GrpcFailure(error.code(), error.detail(), leader, epoch, revision);
+    return new GrpcFailure(error, leader, epoch, revision);
   }
 
   /** Ends the response; on its event loop. */
   public void end(GrpcServerResponse<?, ?> response) {
-    GrpcStatus status = GrpcStatus.valueOf(code.grpcStatus());
-    response.status(status == null ? GrpcStatus.UNKNOWN : status).statusMessage(detail);
-    response.trailers().set(TRAILER_CODE, code.code());
+    GrpcStatus status = GrpcStatus.valueOf(error.code().grpcStatus());
+    response.status(status == null ? GrpcStatus.UNKNOWN : status).statusMessage(error.detail());
+    response.trailers().set(TRAILER_CODE, error.code().code());
+    GrpcRequests.putField(response.trailers(), error);
     if (!leader.isEmpty()) {
       response.trailers().set(TRAILER_LEADER, leader);
     }

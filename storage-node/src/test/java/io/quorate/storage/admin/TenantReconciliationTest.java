@@ -3,6 +3,7 @@ package io.quorate.storage.admin;
 import static io.quorate.storage.admin.IdentityFixture.TENANT;
 import static io.quorate.storage.admin.IdentityFixture.TENANT_ID;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.ApplyTenantRequest;
 import io.quorate.internal.v1.CatalogChange;
@@ -11,6 +12,7 @@ import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import org.junit.jupiter.api.Test;
 
@@ -71,5 +73,16 @@ class TenantReconciliationTest {
         TenantRecord.newBuilder().setTenantId(TENANT_ID + 1).setName(TENANT).setShards(16).build());
 
     assertThat(DefinitionTags.of(apply(ApplyTenantRequest.newBuilder()))).isNotEqualTo(first);
+  }
+
+  @Test
+  void anErrorNamesThePartOfTheDefinitionInItsFieldAndItsMessage() {
+    ApplyTenantRequest.Builder request = reader("svc");
+    request.getUsersBuilder(0).setRoles(0, "unknown");
+
+    assertThatThrownBy(() -> apply(request))
+        .hasMessageStartingWith("user svc: there is no role 'unknown'")
+        .isInstanceOfSatisfying(
+            QuorateException.class, e -> assertThat(e.field()).contains("definition.users[svc]"));
   }
 }
