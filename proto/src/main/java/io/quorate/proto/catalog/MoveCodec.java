@@ -85,6 +85,12 @@ public final class MoveCodec {
         .build();
   }
 
+  /** Makes a command abort its move, in whichever of the two groups applies it. */
+  public static MoveCommand.Builder abortEitherSide(
+      MoveCommand.Builder command, long revisionFloor) {
+    return command.setResolveTarget(encode(new MoveOutcome.Aborted(revisionFloor)));
+  }
+
   public static MoveDecision encode(VerifiedCopy copy) {
     return encodeArchiveEnd(copy.frozenAt()).toBuilder()
         .setTargetRevision(copy.sealedAt().getRevision())

@@ -58,7 +58,7 @@ public final class MoveJobs {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(new DefaultThreadFactory("moves", true));
   private final Map<Long, Run> running = new ConcurrentHashMap<>();
-  private final MoveRepairs repairs;
+  private final MoveRepairRunner repairs;
 
   public MoveJobs(
       MoveCalls calls,
@@ -72,7 +72,7 @@ public final class MoveJobs {
     this.catalog = catalog;
     this.usage = usage;
     this.throttle = throttle;
-    this.repairs = new MoveRepairs(calls, feed, catalog, states, threads);
+    this.repairs = new MoveRepairRunner(calls, feed, catalog, states, threads);
   }
 
   /** Starts a driver for each move that has none. */

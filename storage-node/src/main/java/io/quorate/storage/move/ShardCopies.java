@@ -1,8 +1,6 @@
 package io.quorate.storage.move;
 
 import io.quorate.internal.v1.Handover;
-import io.quorate.internal.v1.MovePhase;
-import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
@@ -16,37 +14,38 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What the groups have of some adjacent shards of one route, and which of these copies is to serve.
- * Pure.
+ * What the groups have of some adjacent shards of one route. The <i>routed group</i> is the one
+ * that the route names. Pure.
  *
  * @param listings of the groups that own or have released all of these shards
- * @param staged of the groups with a copy of them from a move that no job drives
+ * @param staged the orphaned moves whose targets have a copy of them
  */
 record ShardCopies(
-    ShardRangeRecord route, int first, int last, List<Listing> listings, List<Staged> staged) {
+    ShardRangeRecord route,
+    int first,
+    int last,
+    List<Listing> listings,
+    List<OrphanedMove> staged) {
+  /** A line of a group's inventory. */
   record Listing(String groupId, ShardInventory.Owned shards) {
     long epoch() {
       return shards.getEpoch();
     }
-  }
 
-  record Staged(String groupId, MoveStatus status) {
-    boolean isWhole() {
-      return status.getPhase() == MovePhase.MOVE_PHASE_SEALED;
-    }
-
-    long moveId() {
-      return status.getMove().getMoveId();
+    /** Whether the group has got the shards without a move, and thus without keys. */
+    boolean wasAssigned() {
+      return shards.getAdoptedRevision() == 0;
     }
   }
 
   /** Divides a route wherever one of its tenant's listings or staged copies begins or ends. */
-  static List<ShardCopies> of(ShardRangeRecord route, List<Listing> listings, List<Staged> staged) {
+  static List<ShardCopies> of(
+      ShardRangeRecord route, List<Listing> listings, List<OrphanedMove> staged) {
     NavigableSet<Integer> bounds = new TreeSet<>(List.of(route.getLastShard() + 1));
     listings.forEach(
         one -> bounds.addAll(List.of(one.shards.getFirstShard(), one.shards.getLastShard() + 1)));
     staged.stream()
-        .map(one -> one.status.getMove())
+        .map(OrphanedMove::move)
         .forEach(move -> bounds.addAll(List.of(move.getFirstShard(), move.getLastShard() + 1)));
     List<ShardCopies> parts = new ArrayList<>();
     int next = route.getFirstShard();
@@ -62,7 +61,7 @@ record ShardCopies(
                       one ->
                           one.shards.getFirstShard() <= first && first <= one.shards.getLastShard())
                   .toList(),
-              staged.stream().filter(one -> overlap(one.status.getMove(), first, first)).toList()));
+              staged.stream().filter(one -> overlap(one.move(), first, first)).toList()));
       next = end;
     }
     return parts;
@@ -84,9 +83,24 @@ record ShardCopies(
     return listings.stream().filter(one -> !one.shards.getReleased());
   }
 
-  /** Whether the group of the route owns the shards, although perhaps in an older state. */
+  /** The routed group, if it owns the shards, although perhaps in an older state. */
+  Optional<Listing> routedOwner() {
+    return owners().filter(one -> areRoutedTo(one.groupId)).findFirst();
+  }
+
   boolean areServed() {
-    return owners().anyMatch(one -> areRoutedTo(one.groupId));
+    return routedOwner().isPresent();
+  }
+
+  /** The routed group's verified copy, which it only has to adopt. */
+  Optional<OrphanedMove> routedCopy() {
+    return staged.stream().filter(one -> areRoutedTo(one.groupId()) && one.isSealed()).findFirst();
+  }
+
+  /** The newest verified copy, or else the newest incomplete one. */
+  Optional<OrphanedMove> bestCopy() {
+    return staged.stream()
+        .max(Comparator.comparing(OrphanedMove::isSealed).thenComparing(OrphanedMove::moveId));
   }
 
   /** Whether a group has released the shards in a move that the catalog has lost. */
@@ -95,37 +109,36 @@ record ShardCopies(
         .anyMatch(one -> one.shards.getReleased() && one.epoch() > route.getEpoch());
   }
 
-  /** The route to an owner that has got the shards in an epoch that the catalog has lost. */
-  Optional<ShardRangeRecord> newerRoute() {
-    return newestOwner()
-        .filter(owner -> owner.epoch() > route.getEpoch())
-        // Only lost shards are assigned to a group without a move.
-        .map(
-            owner ->
-                routeTo(
-                    handover(owner, owner.epoch())
-                        .setLost(owner.shards.getAdoptedRevision() == 0)));
+  /** The newest owner, if it has got the shards in an epoch that the catalog has lost. */
+  Optional<Listing> laterOwner() {
+    return newest(owners()).filter(owner -> owner.epoch() > route.getEpoch());
   }
 
   /**
-   * The route to the newest former owner, if the group of the route has lost a later move. Its own
-   * older copy stays in use once an earlier repair has chosen it, since it has taken writes.
+   * The newest owner, if the routed group has lost a later move and so has an older copy or none.
+   * An older copy stays in use once a repair has chosen it, since it has taken writes.
    */
-  Optional<ShardRangeRecord> routeToFormerOwner(long epoch) {
+  Optional<Listing> formerOwner() {
     boolean hasBeenChosen = areServed() && MoveWorks.lastHandover(route).getSource().isEmpty();
-    return newestOwner()
+    return newest(owners())
         .filter(owner -> !areRoutedTo(owner.groupId) && !hasBeenChosen)
-        .filter(owner -> ownWholeCopy().filter(copy -> copy.moveId() >= owner.epoch()).isEmpty())
-        .map(owner -> routeTo(handover(owner, epoch)));
+        .filter(owner -> routedCopy().filter(copy -> copy.moveId() >= owner.epoch()).isEmpty());
   }
 
-  /** The route to an owner from before the shards were marked as lost. */
-  Optional<ShardRangeRecord> routeToFoundCopy(long epoch) {
-    long lostEpoch = lastLossEpoch();
-    return owners()
-        .filter(owner -> owner.epoch() < lostEpoch && !areRoutedTo(owner.groupId))
-        .max(Comparator.comparingLong(Listing::epoch))
-        .map(owner -> routeTo(handover(owner, epoch).setFound(true)));
+  /** The newest other owner from before the shards were last marked as lost. */
+  Optional<Listing> ownerBeforeLoss() {
+    long lostEpoch =
+        route.getHandoversList().stream()
+            .filter(Handover::getLost)
+            .mapToLong(Handover::getEpoch)
+            .max()
+            .orElse(0);
+    return newest(
+        owners().filter(owner -> owner.epoch() < lostEpoch && !areRoutedTo(owner.groupId)));
+  }
+
+  private static Optional<Listing> newest(Stream<Listing> owners) {
+    return owners.max(Comparator.comparingLong(Listing::epoch));
   }
 
   /**
@@ -135,68 +148,8 @@ record ShardCopies(
   boolean wereStartedEmpty() {
     return MoveWorks.lastHandover(route).getLost()
         || (route.getHandoversCount() > 0
-            && owners()
-                .filter(owner -> areRoutedTo(owner.groupId))
-                .anyMatch(
-                    owner ->
-                        owner.epoch() == route.getEpoch()
-                            && owner.shards.getAdoptedRevision() == 0));
-  }
-
-  private long lastLossEpoch() {
-    return route.getHandoversList().stream()
-        .filter(Handover::getLost)
-        .mapToLong(Handover::getEpoch)
-        .max()
-        .orElse(0);
-  }
-
-  /** The same route in a later epoch, if its group owns the shards. */
-  Optional<ShardRangeRecord> renewedRoute(long epoch) {
-    return owners()
-        .filter(owner -> areRoutedTo(owner.groupId))
-        .findFirst()
-        .map(owner -> routeTo(handover(owner, epoch)));
-  }
-
-  /** The verified copy in the group of the route, which only has to adopt it. */
-  Optional<Staged> ownWholeCopy() {
-    return staged.stream().filter(one -> areRoutedTo(one.groupId) && one.isWhole()).findFirst();
-  }
-
-  /**
-   * The route of shards that no group owns. Without a verified copy they are lost, and go to a
-   * group that has a part of them, or else to the given one.
-   */
-  ShardRangeRecord routeWithoutOwner(long epoch, String fallback) {
-    Optional<Staged> best =
-        staged.stream().max(Comparator.comparing(Staged::isWhole).thenComparing(Staged::moveId));
-    return routeTo(
-        Handover.newBuilder()
-            .setEpoch(epoch)
-            .setTarget(best.map(Staged::groupId).orElse(fallback))
-            .setLost(best.filter(Staged::isWhole).isEmpty()));
-  }
-
-  private Optional<Listing> newestOwner() {
-    return owners().max(Comparator.comparingLong(Listing::epoch));
-  }
-
-  private static Handover.Builder handover(Listing owner, long epoch) {
-    return Handover.newBuilder()
-        .setEpoch(epoch)
-        .setTarget(owner.groupId)
-        .setTargetRevision(owner.shards.getAdoptedRevision());
-  }
-
-  private ShardRangeRecord routeTo(Handover.Builder handover) {
-    return ShardRangeRecord.newBuilder()
-        .setTenantId(route.getTenantId())
-        .setFirstShard(first)
-        .setLastShard(last)
-        .setGroupId(handover.getTarget())
-        .setEpoch(handover.getEpoch())
-        .addHandovers(handover)
-        .build();
+            && routedOwner()
+                .filter(owner -> owner.epoch() == route.getEpoch() && owner.wasAssigned())
+                .isPresent());
   }
 }

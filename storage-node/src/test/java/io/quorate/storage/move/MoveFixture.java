@@ -131,9 +131,10 @@ final class MoveFixture implements MoveDriver.Ports {
     Map<String, ShardInventory> inventories = new TreeMap<>();
     groups.keySet().forEach(id -> inventories.put(id, ownership(id).inventory()));
     return new MoveRepair(
-        TenantDirectory.of(catalog.view()),
-        inventories,
-        new MoveRepair.Reports(hasAllReports, led, lostRemovals));
+        new ClusterInventory(
+            TenantDirectory.of(catalog.view()),
+            inventories,
+            new ClusterInventory.Reports(hasAllReports, led, lostRemovals)));
   }
 
   /** Runs the repair to its end, and assigns new and lost shards as the groups' leaders do. */

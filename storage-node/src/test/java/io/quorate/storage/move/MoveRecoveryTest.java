@@ -253,7 +253,7 @@ final class MoveRecoveryTest {
     MoveFixture cluster = after(0, 0, targetHasTheShards ? log("g2").size() : 0);
     cluster.groups.remove("g1");
     cluster.catalog.recover();
-    assertThat(repair(cluster, Set.of()).missing()).containsExactly("g1");
+    assertThat(repair(cluster, Set.of()).cluster().missing).containsExactly("g1");
     long epoch = whole.catalog.view().getEpoch();
     cluster.repairAll(Map.of("g1", new LostRemoval(epoch, true)));
     assertThat(Memberships.group(cluster.catalog.view(), "g1").isPresent())

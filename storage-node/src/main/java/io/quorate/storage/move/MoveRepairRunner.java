@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * Runs a {@link MoveRepair} after each recovery, and when a node first leads {@code meta} after
  * one, until nothing is left to do. {@link #tick} is for the reconciler thread.
  */
-final class MoveRepairs {
-  private static final Logger LOG = LoggerFactory.getLogger(MoveRepairs.class);
+final class MoveRepairRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(MoveRepairRunner.class);
   private static final long CALL_MS = 3_000;
 
   private final MoveCalls calls;
@@ -45,7 +45,7 @@ final class MoveRepairs {
 
   private volatile Set<String> awaited = Set.of();
 
-  MoveRepairs(
+  MoveRepairRunner(
       MoveCalls calls,
       CatalogFeed feed,
       CatalogService catalog,
@@ -106,16 +106,17 @@ final class MoveRepairs {
     long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     MoveRepair repair =
         new MoveRepair(
-            feed.tenants(),
-            inventories,
-            new MoveRepair.Reports(
-                states.hasHadTimeForReports(nowMs),
-                states.ledGroups(nowMs),
-                states.lostRemovals(view)));
+            new ClusterInventory(
+                feed.tenants(),
+                inventories,
+                new ClusterInventory.Reports(
+                    states.hasHadTimeForReports(nowMs),
+                    states.ledGroups(nowMs),
+                    states.lostRemovals(view))));
     if (repair.hasChangedSince(view)) {
       return false;
     }
-    Set<String> missing = repair.missing();
+    Set<String> missing = repair.cluster().missing;
     if (!missing.isEmpty() && !missing.equals(awaited)) {
       LOG.warn(
           "the check of routes after a recovery waits for groups that have no leader or no catalog record groups={}",
