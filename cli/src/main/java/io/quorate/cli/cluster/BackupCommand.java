@@ -21,7 +21,6 @@ import io.quorate.client.admin.BackupRequests.DeleteBackup;
 import io.quorate.client.admin.BackupRequests.GetBackup;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.ListBackups;
-import io.quorate.client.admin.BackupRequests.ScheduleBackups;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
@@ -33,11 +32,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -291,107 +287,18 @@ public final class BackupCommand extends CommandGroup {
   void schedule(
       @Mixin ResultOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant,
-      @Option(
-              names = "--cron",
-              paramLabel = "EXPRESSION",
-              required = true,
-              description = "When, such as '0 3 * * *' for each night at three, or @daily.")
-          String cron,
-      @Option(
-              names = "--time-zone",
-              paramLabel = "ZONE",
-              description = "Such as Europe/Berlin (default for a new schedule: UTC).")
-          @Nullable String timeZone,
-      @Option(
-              names = "--keep",
-              paramLabel = "N",
-              description =
-                  "How many of the latest backups to keep (default for a new schedule: 7).")
-          @Nullable Integer keep,
-      @Option(
-              names = "--keep-within",
-              paramLabel = "AGE",
-              description =
-                  "Also keep backups newer than AGE, such as 30d (m is minutes); 0d disables. Staff only.")
-          @Nullable String keepWithin,
-      @Option(
-              names = "--keep-days",
-              paramLabel = "N",
-              description = "Also keep the last backup of each day, for N days.")
-          @Nullable Integer keepDays,
-      @Option(
-              names = "--keep-weeks",
-              paramLabel = "N",
-              description = "Also keep the last backup of each week, for N weeks.")
-          @Nullable Integer keepWeeks,
-      @Option(
-              names = "--keep-months",
-              paramLabel = "N",
-              description = "Also keep the last backup of each month, for N months.")
-          @Nullable Integer keepMonths,
-      @Option(
-              names = "--try",
-              negatable = true,
-              description = "Test-restore each backup; --no-try disables it.")
-          @Nullable Boolean trial,
-      @Mixin PriorityOption priority) {
+      @Mixin ScheduleOptions schedule) {
     Admin admin = options.admin();
     BackupScheduleInfo present =
         admin.call(new ListBackupSchedules()).stream()
-            .filter(schedule -> schedule.tenant().equals(tenant))
+            .filter(one -> one.tenant().equals(tenant))
             .findFirst()
             .orElse(null);
-    String chosen = or(priority.name, present, BackupScheduleInfo::priority);
-    ScheduleBackups schedule =
-        new ScheduleBackups(
-            tenant,
-            cron,
-            or(timeZone, present, BackupScheduleInfo::timeZone),
-            or(keep, present, BackupScheduleInfo::keep),
-            or(keepDays, present, BackupScheduleInfo::keepDays),
-            or(keepWeeks, present, BackupScheduleInfo::keepWeeks),
-            or(keepMonths, present, BackupScheduleInfo::keepMonths),
-            Boolean.TRUE.equals(or(trial, present, BackupScheduleInfo::trial)),
-            or(keepWithin, present, BackupScheduleInfo::keepWithin),
-            // An older gateway rejects the member, and normal is the default.
-            JobInfo.NORMAL.equals(chosen) ? null : chosen);
-    BackupScheduleInfo set = admin.call(schedule);
+    BackupScheduleInfo set = admin.call(schedule.request(tenant, present));
     if (present != null) {
-      shell.say(changes(present, set));
+      shell.say(ScheduleOptions.changes(present, set));
     }
     options.print(schedules(), List.of(set));
-  }
-
-  /** Says how an existing schedule has changed, by the names of the options. */
-  private static String changes(BackupScheduleInfo before, BackupScheduleInfo after) {
-    List<String> changes = new ArrayList<>();
-    BiConsumer<String, Function<BackupScheduleInfo, Object>> compare =
-        (name, value) -> {
-          if (!value.apply(before).equals(value.apply(after))) {
-            changes.add(
-                "%s from '%s' to '%s'".formatted(name, value.apply(before), value.apply(after)));
-          }
-        };
-    compare.accept("cron", BackupScheduleInfo::cron);
-    compare.accept("time-zone", BackupScheduleInfo::timeZone);
-    compare.accept("keep", BackupScheduleInfo::keep);
-    compare.accept("keep-within", one -> Objects.requireNonNullElse(one.keepWithin(), "0d"));
-    compare.accept("keep-days", BackupScheduleInfo::keepDays);
-    compare.accept("keep-weeks", BackupScheduleInfo::keepWeeks);
-    compare.accept("keep-months", BackupScheduleInfo::keepMonths);
-    compare.accept("try", BackupScheduleInfo::trial);
-    compare.accept("priority", BackupScheduleInfo::priority);
-    return changes.isEmpty()
-        ? after.tenant() + " already has this schedule"
-        : "changed the schedule of %s: %s".formatted(after.tenant(), String.join(", ", changes));
-  }
-
-  /** The request replaces the whole schedule, so an omitted option keeps its current value. */
-  private static <T> @Nullable T or(
-      @Nullable T given,
-      @Nullable BackupScheduleInfo present,
-      Function<BackupScheduleInfo, @Nullable T> rule) {
-    return given != null || present == null ? given : rule.apply(present);
   }
 
   @Command(

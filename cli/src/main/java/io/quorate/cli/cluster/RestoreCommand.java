@@ -1,6 +1,5 @@
 package io.quorate.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
@@ -9,14 +8,11 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
-import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.Table;
-import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.CancelRestore;
 import io.quorate.client.admin.BackupRequests.GetBackup;
-import io.quorate.client.admin.BackupRequests.GetRestoreRange;
 import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
@@ -25,9 +21,7 @@ import io.quorate.client.admin.BackupRequests.RestoreInPlace;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.RestorePlan;
-import io.quorate.client.admin.RestoreRange;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,11 +40,6 @@ import picocli.CommandLine.Parameters;
 public final class RestoreCommand extends CommandGroup {
   private static final String AT =
       "Replay archived changes up to TIME: " + TimeArgument.FORMS + ", or latest.";
-  private static final String BACKUP =
-      BackupCommand.ID + " With --at, the default is the last one before that time.";
-
-  /** A backup, and the tenant to take from it if that is known. */
-  private record ChosenBackup(String id, @Nullable String source) {}
 
   /** The options of all commands that start a restore. */
   static final class RunOptions {
@@ -85,16 +74,9 @@ public final class RestoreCommand extends CommandGroup {
       })
   void plan(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "BACKUP", arity = "0..1", description = BACKUP)
-          @Nullable String named,
+      @Mixin BackupChoice choice,
       @Option(names = "--into", paramLabel = "TENANT", description = "The new tenant.")
           @Nullable String into,
-      @Option(
-              names = "--source",
-              paramLabel = "TENANT",
-              description =
-                  "The tenant to restore from a cluster backup, or whose backup --at chooses.")
-          @Nullable String tenant,
       @Option(
               names = "--in-place",
               paramLabel = "TARGET",
@@ -112,9 +94,10 @@ public final class RestoreCommand extends CommandGroup {
               description = AT)
           @Nullable TimeArgument time) {
     String at = time == null ? null : time.forRequest();
-    ChosenBackup chosen = choose(options, named, target == null ? tenant : target, at);
+    BackupChoice.Chosen chosen =
+        choice.choose(shell, options, target == null ? choice.source : target, at);
     String backup = chosen.id();
-    String source = target == null ? chosen.source() : tenant;
+    String source = target == null ? chosen.source() : choice.source;
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     shell.warnIfIgnored(target != null && into != null, "--into", "--in-place creates no tenant");
@@ -123,34 +106,11 @@ public final class RestoreCommand extends CommandGroup {
     } else if (source != null) {
       BackupCommand.warnIfOfAnother(shell, found, "--source", source);
     }
-    print(
+    RestorePlanText.print(
         options,
         found,
         admin.call(
             new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix)));
-  }
-
-  /** Lets the cluster choose the backup unless one is named. */
-  private ChosenBackup choose(
-      ResultOptions options, @Nullable String named, @Nullable String tenant, @Nullable String at) {
-    if (named != null) {
-      return new ChosenBackup(named, tenant);
-    }
-    UsageChecks.check(at != null, "name a BACKUP, or give a time with --at");
-    RestoreRange range = options.admin().call(new GetRestoreRange(tenant, at));
-    String backup = Objects.requireNonNull(range.backupId());
-    if (!range.archive()) {
-      throw new CliException(
-          ExitCode.CONFLICT,
-          "can't restore to a time, because the archive of changes is off (backup.archive_interval_ms); the last backup before that time is %s, which you can restore without --at"
-              .formatted(backup));
-    }
-    shell.say(
-        "Using backup "
-            + backup
-            + ", the last one before "
-            + (Objects.equals(at, "latest") ? "now" : range.at()));
-    return new ChosenBackup(backup, range.tenant());
   }
 
   /** Prints the plan of a restore, which must be of the command's kind. */
@@ -168,15 +128,9 @@ public final class RestoreCommand extends CommandGroup {
           "this command can't restore %s with these options; see: quorate restore plan %1$s"
               .formatted(backup));
     }
-    print(options, found, plan);
+    RestorePlanText.print(options, found, plan);
     shell.say(DryRun.NOTE);
     return ExitCode.OK;
-  }
-
-  private static void print(ResultOptions options, BackupInfo found, RestorePlan plan) {
-    ObjectNode result = (ObjectNode) JsonOutput.tree(found);
-    result.setAll((ObjectNode) JsonOutput.tree(plan));
-    options.print(result, unused -> text(plan, found));
   }
 
   /**
@@ -185,52 +139,6 @@ public final class RestoreCommand extends CommandGroup {
    */
   private static Table<JobInfo> table() {
     return JobCommand.table().text("TENANT", JobInfo::tenant).text("STATE OF", JobInfo::reachedAt);
-  }
-
-  private static String text(RestorePlan plan, BackupInfo backup) {
-    String source = plan.source();
-    // A cluster backup has no counts per tenant.
-    boolean isPart = source != null && backup.group() == null && backup.tenant().equals("system");
-    String all = "%s keys (%s)".formatted(plan.keys(), Units.bytes(plan.sizeBytes()));
-    String matching = plan.prefix() == null ? "" : " that begin with \"" + plan.prefix() + "\"";
-    String restored =
-        isPart || plan.prefix() != null
-            ? "the keys%s%s among the %s of %s"
-                .formatted(
-                    source == null ? "" : " of " + source,
-                    matching,
-                    all,
-                    isPart ? "a cluster backup" : "the backup")
-            : all + (source == null ? "" : " of " + source);
-    String keys =
-        plan.at() == null
-            ? restored + ", as of " + plan.createdAt()
-            : "%s, with the archived changes from %s to %s"
-                .formatted(
-                    restored,
-                    plan.createdAt(),
-                    plan.at().equals("latest") ? "the latest one" : plan.at());
-    String time =
-        "; takes %sabout %s s%s"
-            .formatted(
-                isPart || plan.prefix() != null ? "up to " : "",
-                plan.estimatedSeconds(),
-                plan.at() == null ? "" : ", and more for the changes");
-    return switch (plan.kind()) {
-      case "in_place" ->
-          "%s, in place of %s %s present keys of %s%s, which are backed up first%s"
-              .formatted(
-                  keys,
-                  plan.replacedKeysUpperBound() ? "at most" : "the",
-                  plan.replacedKeys(),
-                  plan.target(),
-                  matching,
-                  time);
-      case "new_cluster" -> keys + ", with all tenants and users, into a new cluster" + time;
-      default ->
-          "%s, into a new tenant%s; replaces nothing%s"
-              .formatted(keys, plan.target() == null ? "" : " " + plan.target(), time);
-    };
   }
 
   @Command(
@@ -283,8 +191,7 @@ public final class RestoreCommand extends CommandGroup {
       })
   int start(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "BACKUP", arity = "0..1", description = BACKUP)
-          @Nullable String named,
+      @Mixin BackupChoice choice,
       @Option(
               names = "--into",
               paramLabel = "TENANT",
@@ -296,18 +203,12 @@ public final class RestoreCommand extends CommandGroup {
               description = "Number of shards, a power of two (default: as many as it had).")
           @Nullable Integer shards,
       @Option(
-              names = "--source",
-              paramLabel = "TENANT",
-              description =
-                  "The tenant to restore from a cluster backup, or whose backup --at chooses.")
-          @Nullable String tenant,
-      @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
               description = "Restore only keys with this prefix.")
           @Nullable String prefix,
       @Mixin RunOptions run) {
-    ChosenBackup chosen = choose(options, named, tenant, run.at());
+    BackupChoice.Chosen chosen = choice.choose(shell, options, choice.source, run.at());
     String backup = chosen.id();
     String source = chosen.source();
     if (run.dryRun.isRequested()) {

@@ -1,0 +1,53 @@
+package io.quorate.cli.cluster;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.ResultOptions;
+import io.quorate.client.admin.BackupRequests.GetRestoreRange;
+import io.quorate.client.admin.RestoreRange;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that select the backup of a restore: its id, or a tenant and a time. */
+final class BackupChoice {
+  @Parameters(
+      paramLabel = "BACKUP",
+      arity = "0..1",
+      description = BackupCommand.ID + " With --at, the default is the last one before that time.")
+  @Nullable String named;
+
+  @Option(
+      names = "--source",
+      paramLabel = "TENANT",
+      description = "The tenant to restore from a cluster backup, or whose backup --at chooses.")
+  @Nullable String source;
+
+  /** A backup, and the tenant to take from it if that is known. */
+  record Chosen(String id, @Nullable String source) {}
+
+  /** Lets the cluster choose the backup unless one is named. */
+  Chosen choose(Shell shell, ResultOptions options, @Nullable String tenant, @Nullable String at) {
+    if (named != null) {
+      return new Chosen(named, tenant);
+    }
+    UsageChecks.check(at != null, "name a BACKUP, or give a time with --at");
+    RestoreRange range = options.admin().call(new GetRestoreRange(tenant, at));
+    String backup = Objects.requireNonNull(range.backupId());
+    if (!range.archive()) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "can't restore to a time, because the archive of changes is off (backup.archive_interval_ms); the last backup before that time is %s, which you can restore without --at"
+              .formatted(backup));
+    }
+    shell.say(
+        "Using backup "
+            + backup
+            + ", the last one before "
+            + (Objects.equals(at, "latest") ? "now" : range.at()));
+    return new Chosen(backup, range.tenant());
+  }
+}

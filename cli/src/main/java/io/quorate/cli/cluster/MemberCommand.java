@@ -1,0 +1,78 @@
+package io.quorate.cli.cluster;
+
+import io.quorate.client.admin.AdminRequest;
+import io.quorate.client.admin.MemberRequests.AddMember;
+import io.quorate.client.admin.MemberRequests.DemoteMember;
+import io.quorate.client.admin.MemberRequests.PromoteMember;
+import io.quorate.client.admin.MemberRequests.RemoveMember;
+import io.quorate.client.admin.MembershipPlan;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A membership change of one node in one group. */
+abstract class MemberCommand extends MembershipCommand {
+  @Parameters(paramLabel = "GROUP", description = "The group, such as g1.")
+  String group;
+
+  @Parameters(paramLabel = "NODE", description = "The node, such as n4.")
+  String node;
+
+  @Override
+  String word() {
+    return group;
+  }
+
+  @Command(
+      name = "add",
+      header = "Add a node to a group.",
+      description = "A voter copies the group's state before it counts for the quorum.",
+      footer = {"  quorate cluster add g1 n4", "  quorate cluster add g1 n4 --learner"})
+  static final class Add extends MemberCommand {
+    @Option(names = "--learner", description = "Add it without a vote.")
+    boolean learner;
+
+    @Mixin PriorityOption priority = new PriorityOption();
+
+    @Override
+    AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
+      return new AddMember(group, node, learner, planOnly, planId, priority.name);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      header = "Remove a node from a group.",
+      description = "The node deletes its replica of the group.",
+      footer = "  quorate cluster remove g1 n4")
+  static final class Remove extends MemberCommand {
+    @Override
+    AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
+      return new RemoveMember(group, node, planOnly, planId);
+    }
+  }
+
+  @Command(
+      name = "promote",
+      header = "Make a learner a voter.",
+      footer = "  quorate cluster promote g1 n4")
+  static final class Promote extends MemberCommand {
+    @Override
+    AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
+      return new PromoteMember(group, node, planOnly, planId);
+    }
+  }
+
+  @Command(
+      name = "demote",
+      header = "Make a voter a learner.",
+      footer = "  quorate cluster demote g1 n4")
+  static final class Demote extends MemberCommand {
+    @Override
+    AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
+      return new DemoteMember(group, node, planOnly, planId);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.quorate.cli.cluster;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.output.JsonOutput;
+import io.quorate.cli.output.Units;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.RestorePlan;
+
+/** Prints the plan of a restore, as a sentence or with all members of its backup. */
+final class RestorePlanText {
+  private RestorePlanText() {}
+
+  static void print(ResultOptions options, BackupInfo found, RestorePlan plan) {
+    ObjectNode result = (ObjectNode) JsonOutput.tree(found);
+    result.setAll((ObjectNode) JsonOutput.tree(plan));
+    options.print(result, unused -> text(plan, found));
+  }
+
+  private static String text(RestorePlan plan, BackupInfo backup) {
+    String source = plan.source();
+    // A cluster backup has no counts per tenant.
+    boolean isPart = source != null && backup.group() == null && backup.tenant().equals("system");
+    String all = "%s keys (%s)".formatted(plan.keys(), Units.bytes(plan.sizeBytes()));
+    String matching = plan.prefix() == null ? "" : " that begin with \"" + plan.prefix() + "\"";
+    String restored =
+        isPart || plan.prefix() != null
+            ? "the keys%s%s among the %s of %s"
+                .formatted(
+                    source == null ? "" : " of " + source,
+                    matching,
+                    all,
+                    isPart ? "a cluster backup" : "the backup")
+            : all + (source == null ? "" : " of " + source);
+    String keys =
+        plan.at() == null
+            ? restored + ", as of " + plan.createdAt()
+            : "%s, with the archived changes from %s to %s"
+                .formatted(
+                    restored,
+                    plan.createdAt(),
+                    plan.at().equals("latest") ? "the latest one" : plan.at());
+    String time =
+        "; takes %sabout %s s%s"
+            .formatted(
+                isPart || plan.prefix() != null ? "up to " : "",
+                plan.estimatedSeconds(),
+                plan.at() == null ? "" : ", and more for the changes");
+    return switch (plan.kind()) {
+      case "in_place" ->
+          "%s, in place of %s %s present keys of %s%s, which are backed up first%s"
+              .formatted(
+                  keys,
+                  plan.replacedKeysUpperBound() ? "at most" : "the",
+                  plan.replacedKeys(),
+                  plan.target(),
+                  matching,
+                  time);
+      case "new_cluster" -> keys + ", with all tenants and users, into a new cluster" + time;
+      default ->
+          "%s, into a new tenant%s; replaces nothing%s"
+              .formatted(keys, plan.target() == null ? "" : " " + plan.target(), time);
+    };
+  }
+}
