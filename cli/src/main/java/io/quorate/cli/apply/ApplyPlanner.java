@@ -51,9 +51,6 @@ final class ApplyPlanner {
   private final Map<String, IssuerDifference> differences = new LinkedHashMap<>();
   private final Map<String, TenantChange> tenants = new HashMap<>();
 
-  /** The tenants of the files that have an error. */
-  private final Set<String> rejected = new HashSet<>();
-
   ApplyPlanner(QuorateClient client, boolean prunes, Consumer<String> notes) {
     this.client = client;
     this.prunes = prunes;
@@ -77,11 +74,8 @@ final class ApplyPlanner {
       TenantDefinition wanted = tenant.definition();
       errors.check(
           tenant, () -> planTenant(wanted, own, revoked.getOrDefault(wanted.name(), Set.of())));
-      if (!tenants.containsKey(wanted.name())) {
-        rejected.add(wanted.name());
-      }
     }
-    files.issuers().ifPresent(declared -> declared.forEach(this::checkIssuer));
+    files.issuers().ifPresent(declared -> declared.forEach(issuer -> checkIssuer(issuer, files)));
     errors.requireNone();
     differences.forEach(this::planIssuer);
     steps.addAll(0, removals);
@@ -174,7 +168,7 @@ final class ApplyPlanner {
     }
   }
 
-  private void checkIssuer(Declared<IssuerDefinition> declared) {
+  private void checkIssuer(Declared<IssuerDefinition> declared, DefinitionFiles files) {
     IssuerDefinition wanted = declared.definition();
     IssuerDifference difference = Objects.requireNonNull(differences.get(wanted.name()));
     int earlier = errors.count();
@@ -182,17 +176,13 @@ final class ApplyPlanner {
       errors.check(declared, () -> checkRoles(grant));
     }
     for (Grant grant : difference.added()) {
-      errors.check(declared, () -> noteTenant(grant.tenant()));
+      errors.check(declared, () -> noteTenant(grant.tenant(), files));
     }
     // The cluster can't check the grants of tenants and roles that don't exist yet.
     boolean areTenantsKnown = errors.count() == earlier;
     List<Grant> checkable =
         difference.added().stream()
-            .filter(
-                grant ->
-                    areTenantsKnown
-                        && !tenants.containsKey(grant.tenant())
-                        && !rejected.contains(grant.tenant()))
+            .filter(grant -> areTenantsKnown && !files.hasTenant(grant.tenant()))
             .toList();
     errors.check(
         declared,
@@ -207,11 +197,12 @@ final class ApplyPlanner {
                     warning -> notes.accept("warning: " + declared.label() + ": " + warning)));
   }
 
-  private void noteTenant(String name) {
+  /** A tenant of the files that has no change has an error, which is already reported. */
+  private void noteTenant(String name, DefinitionFiles files) {
     TenantChange change = tenants.get(name);
     if (change != null && change.before() == null) {
       granted.notePlanned(name);
-    } else if (!rejected.contains(name)) {
+    } else if (change != null || !files.hasTenant(name)) {
       granted.noteExisting(name);
     }
   }

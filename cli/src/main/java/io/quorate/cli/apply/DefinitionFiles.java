@@ -189,6 +189,10 @@ final class DefinitionFiles {
     return List.copyOf(tenants.values());
   }
 
+  boolean hasTenant(String name) {
+    return tenants.containsKey("tenant " + name);
+  }
+
   /** Empty if no file has the key {@code issuers}. */
   Optional<List<Declared<IssuerDefinition>>> issuers() {
     return listsIssuers ? Optional.of(List.copyOf(issuers.values())) : Optional.empty();
