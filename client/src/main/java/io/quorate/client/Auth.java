@@ -26,15 +26,28 @@ public final class Auth {
    * The caller's identity, as the server authenticated it.
    *
    * @param grants the keys that all of the caller's roles allow; empty without a custom role
+   * @param tenants the tenants of a session of single sign-on, with its own; otherwise empty
    */
   public record Identity(
       String subject,
       String tenant,
       List<String> roles,
       @Nullable String expiresAt,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<KeyGrant> grants) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<KeyGrant> grants,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> tenants) {
     public Identity {
       grants = grants == null ? List.of() : List.copyOf(grants);
+      tenants = tenants == null ? List.of() : List.copyOf(tenants);
+    }
+
+    /** Creates an identity without single sign-on. */
+    public Identity(
+        String subject,
+        String tenant,
+        List<String> roles,
+        @Nullable String expiresAt,
+        List<KeyGrant> grants) {
+      this(subject, tenant, roles, expiresAt, grants, List.of());
     }
 
     /** Creates an identity without custom roles. */

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +22,11 @@ public final class TenantSessions {
     this.transport = transport;
   }
 
-  private record Whoami(@Nullable List<String> tenants) {}
-
   private record Started(String accessToken, @Nullable String refreshToken, long expiresIn) {}
 
   /** The tenants of a session of single sign-on, with its own; empty for any other sign-in. */
   public List<String> tenants() {
-    Whoami caller =
-        transport.await(
-            HttpCall.get("/v1/auth/whoami"),
-            ResponseDecoder.ofBody(body -> Json.read(body, Whoami.class)));
-    return Objects.requireNonNullElse(caller.tenants(), List.of());
+    return new Auth(transport).whoami().tenants();
   }
 
   /**

@@ -1,13 +1,9 @@
 package io.quorate.cli.context;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ConnectionOptions.Audience;
-import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Auth;
-import io.quorate.client.QuorateClient;
-import io.quorate.proto.auth.ExternalAccess;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -20,14 +16,10 @@ import picocli.CommandLine.Command;
 public final class WhoamiCommand extends ResultCommand {
   @Override
   public Integer call() {
-    QuorateClient client = client(Audience.ANY);
-    Auth.Identity who = client.auth().whoami();
-    List<String> tenants =
-        ExternalAccess.isUser(who.subject()) ? client.tenantSessions().tenants() : List.of();
-    ObjectNode result = (ObjectNode) JsonOutput.tree(who);
-    tenants.forEach(tenant -> result.withArrayProperty("tenants").add(tenant));
+    Auth.Identity who = client(Audience.ANY).auth().whoami();
+    List<String> tenants = who.tenants();
     print(
-        result,
+        who,
         unused ->
             "%s of tenant %s (%s)"
                     .formatted(who.subject(), who.tenant(), String.join(", ", who.roles()))

@@ -75,7 +75,10 @@ final class SignOnLoginTest {
           "{'device_code':'d','code_verifier':'v','user_code':'WDJB-MJHT','interval':1,"
               + "'verification_uri':'https://idp.invalid/device','expires_in':60}";
       case "sso/finish", "sso/device/finish", "switch" -> finish(body);
-      case "whoami" -> "{'subject':'corp:ada','tenant':'" + tenant + "','roles':['writer']}";
+      case "whoami" ->
+          "{'subject':'corp:ada','tenant':'"
+              + tenant
+              + "','roles':['writer'],'tenants':['acme','shop']}";
       default -> "{}";
     };
   }
@@ -129,7 +132,9 @@ final class SignOnLoginTest {
         .asString()
         .contains("Bearer acme", "\"tenant\":\"shop\"", "\"refresh_token\":\"r\"");
     assertThat(requestsTo("logout")).containsExactly("logout Bearer acme ");
-    assertThat(new Cli(home).run("whoami").out()).contains("of tenant shop");
+    requests.clear();
+    assertThat(new Cli(home).run("whoami").out()).contains("of tenant shop", "tenants: acme, shop");
+    assertThat(requests).hasSize(1);
   }
 
   @Test
