@@ -39,7 +39,7 @@ class ArchitectureTest {
   static final ArchRule onlyTheImportOfOldLogsKnowsRocksDb =
       noClasses()
           .that()
-          .haveNameNotMatching(".*\\.RocksDbImport(Test)?(\\$.*)?")
+          .resideOutsideOfPackage(ROOT + "raft.log.legacy")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.rocksdb..");

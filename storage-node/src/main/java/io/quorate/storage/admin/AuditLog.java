@@ -21,7 +21,7 @@ import java.util.Optional;
  * own users, and to each tenant's lines about keys, which any writer can cause. A log counts the
  * lines that it drops.
  */
-final class AuditLog {
+public final class AuditLog {
   /** The action of routine changes, such as a token renewal, which are not audited. */
   static final String NO_LINE = "-";
 
@@ -77,7 +77,7 @@ final class AuditLog {
   }
 
   /** Appends a line copied from another log, with a new sequence number and hash chain link. */
-  static void append(CatalogTransaction catalog, int tenantId, AuditRecord line) {
+  public static void append(CatalogTransaction catalog, int tenantId, AuditRecord line) {
     AuditLog log = new AuditLog(catalog, tenantId);
     log.add(line.toBuilder(), true);
     catalog.put(CatalogKeys.auditHead(tenantId), log.head.build());

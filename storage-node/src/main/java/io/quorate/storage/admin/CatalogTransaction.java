@@ -38,7 +38,7 @@ import java.util.TreeMap;
  * head, so of two changes planned on the same state one fails. Unaudited changes, such as session
  * renewals, depend only on records read by name. Not thread-safe.
  */
-final class CatalogTransaction {
+public final class CatalogTransaction {
   private final CatalogReader reader;
   private final long nowMs;
   private final AuditRecord.Builder audit;
@@ -50,7 +50,7 @@ final class CatalogTransaction {
    *
    * @param nowMs the leader's wall clock, for timestamps in records
    */
-  CatalogTransaction(CatalogReader reader, long nowMs) {
+  public CatalogTransaction(CatalogReader reader, long nowMs) {
     this.reader = reader;
     this.nowMs = nowMs;
     this.audit = AuditRecord.newBuilder().setTimeMs(nowMs);
@@ -179,7 +179,7 @@ final class CatalogTransaction {
   }
 
   /** Reads a record's raw bytes, for records that are not protobuf messages. */
-  Optional<byte[]> getBytes(String name) {
+  public Optional<byte[]> getBytes(String name) {
     Optional<byte[]> written = writes.get(name);
     if (written != null) {
       return written;
@@ -209,12 +209,12 @@ final class CatalogTransaction {
   }
 
   /** Writes a record that is not a protobuf message. */
-  void putBytes(String name, byte[] record) {
+  public void putBytes(String name, byte[] record) {
     guard(name);
     writes.put(name, Optional.of(record));
   }
 
-  void delete(String name) {
+  public void delete(String name) {
     guard(name);
     writes.put(name, Optional.empty());
   }
@@ -245,7 +245,7 @@ final class CatalogTransaction {
     }
   }
 
-  CatalogUpdate toCommand() {
+  public CatalogUpdate toCommand() {
     List<Guard> expected = new ArrayList<>(guards.size());
     guards.forEach((name, mod) -> expected.add(new Guard(CatalogKeys.bytes(name), mod)));
     List<Mutation> changes = new ArrayList<>(writes.size());

@@ -7,6 +7,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
+import io.quorate.storage.backup.legacy.LegacyArchive;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.io.IOException;
 import java.time.Instant;
@@ -48,7 +49,7 @@ final class ArchivedChanges {
       legacy = new LegacyArchive.Continuation(List.of(), savedRevision, savedMs, false, false);
       start = cut.get().getGroupsOrThrow(part.groupId());
     } else {
-      legacy = new LegacyArchive(archive).after(savedRevision, store.savedMs(backup, part));
+      legacy = archive.legacy().after(savedRevision, store.savedMs(backup, part));
       start = Segment.point(legacy.revision(), 0);
     }
     markMs = Instant.parse(backup.createdAt()).toEpochMilli();
@@ -97,7 +98,7 @@ final class ArchivedChanges {
           accept(revision, row, sink);
         };
     if (passedRevision == 0) {
-      new LegacyArchive(archive).forEachChange(legacy.files(), savedRevision, last, changes);
+      archive.legacy().forEachChange(legacy.files(), savedRevision, last, changes::accept);
     }
     long after = Math.max(passedRevision, start.getRevision());
     for (Segment segment : path) {

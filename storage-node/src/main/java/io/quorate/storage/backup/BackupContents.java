@@ -2,8 +2,9 @@ package io.quorate.storage.backup;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.backup.legacy.LegacyParts;
+import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotReader;
@@ -12,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
@@ -20,18 +22,15 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
 
   /** Passes the name and bytes of each catalog record in a cluster backup to the sink. */
   public void forEachCatalogRecord(BiConsumer<String, byte[]> sink) {
-    for (BackupInfo.Part part : backup.parts()) {
-      if (part.groupId().equals(CatalogKeys.GROUP)) {
-        store.run(
-            () -> {
-              try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
-                for (Iterator<Row> rows = reader.rows(); rows.hasNext(); ) {
-                  Row row = rows.next();
-                  String name = new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8);
-                  sink.accept(name, row.versions().get(0).value());
-                }
-              }
-            });
+    BackupCuts.catalogPart(backup).ifPresent(part -> store.run(() -> read(part, sink)));
+  }
+
+  private void read(BackupInfo.Part part, BiConsumer<String, byte[]> sink) throws IOException {
+    try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
+      for (Iterator<Row> rows = reader.rows(); rows.hasNext(); ) {
+        Row row = rows.next();
+        String name = new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8);
+        sink.accept(name, row.versions().get(0).value());
       }
     }
   }
@@ -64,16 +63,18 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
       throws IOException {
     long keys = 0;
     try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
-      for (Iterator<Row> rows = reader.rows(); rows.hasNext(); ) {
+      int tenantId = source.tenantId();
+      KeyRange all =
+          new KeyRange(
+              StoreKeys.of(tenantId, 0, new byte[0]), StoreKeys.of(tenantId + 1, 0, new byte[0]));
+      Iterator<Row> rows = LegacyParts.rows(reader, backup, part, tenantId, List.of(all));
+      while (rows.hasNext()) {
         Row row = rows.next();
-        byte[] storeKey = BackupReader.storeKey(backup, part, source, row);
         Version version = row.versions().get(0);
         long expiresAtMs = version.expiresAtMs();
-        if (StoreKeys.tenantOf(storeKey) == source.tenantId()
-            && version.leaseId() == 0
-            && (expiresAtMs == 0 || expiresAtMs > nowMs)) {
+        if (version.leaseId() == 0 && (expiresAtMs == 0 || expiresAtMs > nowMs)) {
           Map<String, Object> record = new LinkedHashMap<>();
-          record.put("key", StoreKeys.keyOf(storeKey));
+          record.put("key", StoreKeys.keyOf(row.key()));
           record.put("value", version.value());
           if (expiresAtMs > 0) {
             record.put("expires_in_ms", expiresAtMs - nowMs);

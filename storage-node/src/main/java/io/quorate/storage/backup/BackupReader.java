@@ -8,7 +8,6 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
@@ -22,6 +21,7 @@ import io.quorate.storage.apply.HistoryHold.Holder;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
+import io.quorate.storage.backup.legacy.LegacyParts;
 import io.quorate.storage.catalog.CounterFloors;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
@@ -33,7 +33,6 @@ import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotReader;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -177,10 +176,8 @@ public final class BackupReader {
   }
 
   private void addAll(BackupInfo backup, List<KeyRange> ranges) {
-    for (BackupInfo.Part part : backup.parts()) {
-      if (!part.groupId().equals(CatalogKeys.GROUP)) {
-        store.run(() -> add(backup, part, ranges));
-      }
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      store.run(() -> add(backup, part, ranges));
     }
     // Archived changes come after all keys, so that a key's last change wins.
     batch.flush();
@@ -335,10 +332,7 @@ public final class BackupReader {
    * @param name may be empty when the backup has one tenant
    */
   public static BackupInfo.Tenant source(BackupInfo backup, String name) {
-    if (backup.format() == 1) {
-      return new BackupInfo.Tenant(backup.tenant(), 0, backup.shards());
-    }
-    return backup.tenants().stream()
+    return LegacyParts.tenants(backup).stream()
         .filter(tenant -> tenant.name().equals(name) || backup.shards() > 0)
         .findFirst()
         .orElseThrow(
@@ -360,48 +354,15 @@ public final class BackupReader {
   private void add(BackupInfo backup, BackupInfo.Part part, List<KeyRange> ranges)
       throws IOException {
     try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
-      Iterator<Row> rows = rows(reader, backup, part, ranges);
-      BackupInfo.Tenant source = source(backup);
+      Iterator<Row> rows =
+          LegacyParts.rows(reader, backup, part, source(backup).tenantId(), ranges);
       while (rows.hasNext()) {
         batch.keyRead();
         Row row = rows.next();
         copied.increment();
-        add(storeKey(backup, part, source, row), row.versions().get(0), Condition.ABSENT);
+        add(row.key(), row.versions().get(0), Condition.ABSENT);
       }
     }
-  }
-
-  /** Returns a part's rows in the ranges, or all its rows if their keys are not store keys. */
-  static Iterator<Row> rows(
-      SnapshotReader file, BackupInfo backup, BackupInfo.Part part, List<KeyRange> ranges)
-      throws IOException {
-    return hasStoreKeys(backup, part) ? file.rows(ranges) : file.rows();
-  }
-
-  private static boolean hasStoreKeys(BackupInfo backup, BackupInfo.Part part) {
-    return backup.format() > 1 && hasTenants(part);
-  }
-
-  /** Whether keys begin with the tenant; those of earlier versions began with the shard. */
-  private static boolean hasTenants(BackupInfo.Part part) {
-    return part.file().endsWith(BackupWriter.WITH_TENANTS);
-  }
-
-  /**
-   * Converts a row's key to a store key. During a rolling upgrade, one backup can have parts in
-   * both formats, and a manifest in either.
-   */
-  static byte[] storeKey(
-      BackupInfo backup, BackupInfo.Part part, BackupInfo.Tenant source, Row row) {
-    if (hasStoreKeys(backup, part)) {
-      return row.key();
-    }
-    int skipped = hasTenants(part) ? Integer.BYTES : 0;
-    int length = row.key().length - skipped;
-    return ByteBuffer.allocate(Integer.BYTES + length)
-        .putInt(source.tenantId())
-        .put(row.key(), skipped, length)
-        .array();
   }
 
   /** Adds a write for a store key from the backup, if it belongs to this group. */

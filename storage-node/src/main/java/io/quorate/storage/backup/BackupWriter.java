@@ -14,6 +14,7 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.backup.legacy.LegacyParts;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.group.ShardCursor;
@@ -51,9 +52,6 @@ public record BackupWriter(
     BackgroundThrottle throttle,
     BooleanSupplier cancelled,
     LongAdder copied) {
-  /** The file name suffix of parts whose keys begin with the tenant id. */
-  static final String WITH_TENANTS = "-2.qsnap";
-
   static final ScanBudget PAGE = new ScanBudget(1_000, 1 << 20, false, false);
 
   /** Writes a group's part. The caller holds the history. */
@@ -116,7 +114,7 @@ public record BackupWriter(
     }
     long nowMs = System.currentTimeMillis();
     long clockLagMs = nowMs - group.nowMs();
-    String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, WITH_TENANTS);
+    String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, LegacyParts.WITH_TENANTS);
     Position now = view.position();
     Position saved =
         revision == now.revision()

@@ -7,6 +7,7 @@ import io.quorate.storage.apply.MovedRows;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
+import io.quorate.storage.backup.legacy.LegacyArchive;
 import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.mvcc.MvccStore.Change;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
@@ -26,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -71,6 +73,36 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   /** The archive's directory, whose name can't collide with a backup id. */
   String directory() {
     return "archive.v2." + BackupId.clusterDigits(clusterId) + "." + groupId;
+  }
+
+  /** The files that versions before format level 3 wrote for this group. */
+  LegacyArchive legacy() {
+    String directory = "archive." + BackupId.clusterDigits(clusterId) + "." + groupId;
+    return new LegacyArchive(
+        groupId,
+        new LegacyArchive.Directory() {
+          @Override
+          public List<String> list(String after, int limit) throws IOException {
+            return store.files().list(directory, after, limit);
+          }
+
+          @Override
+          public void read(String name, long lastRevision, BiConsumer<Long, Row> sink)
+              throws IOException {
+            ChangeArchive.this.read(directory, name, lastRevision, sink::accept);
+          }
+
+          @Override
+          public void delete(String name) throws IOException {
+            store.files().delete(directory, name);
+          }
+        });
+  }
+
+  /** Whether there is a segment that ends at that time or later, or any earlier version's file. */
+  boolean hasFiles(long fromMs) throws IOException {
+    return !store.files().list(directory(), Segment.namesFrom(fromMs), 1).isEmpty()
+        || !legacy().directory().list("", 1).isEmpty();
   }
 
   boolean isMeta() {
@@ -176,7 +208,8 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   }
 
   /** Reads a file in the format of a segment, which must end at that revision. */
-  void read(String directory, String name, long lastRevision, ChangeSink sink) throws IOException {
+  private void read(String directory, String name, long lastRevision, ChangeSink sink)
+      throws IOException {
     try (SnapshotReader reader = store.open(directory, name)) {
       if (!reader.info().groupId().equals(groupId)
           || !reader.info().clusterId().equals(clusterId)
@@ -232,6 +265,6 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
         store.files().delete(directory(), name);
       }
     }
-    return new LegacyArchive(this).deleteBefore(ms) || old.size() == MAX_DELETED;
+    return legacy().deleteBefore(ms, MAX_DELETED) || old.size() == MAX_DELETED;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.storage.backup;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.storage.backup.legacy.LegacyParts;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
@@ -27,7 +28,7 @@ final class MergedParts implements StateMerge.SortedRows, Closeable {
       new PriorityQueue<>(
           (one, other) -> Arrays.compareUnsigned(one.row().key(), other.row().key()));
 
-  private record Head(KeyVersion row, BackupInfo.Part part, Iterator<Row> rest) {}
+  private record Head(KeyVersion row, Iterator<Row> rest) {}
 
   MergedParts(BackupStore store, BackupInfo backup, BackupInfo.Tenant source) {
     this.store = store;
@@ -39,21 +40,17 @@ final class MergedParts implements StateMerge.SortedRows, Closeable {
   void open(BackupInfo.Part part, List<KeyRange> ranges) throws IOException {
     SnapshotReader file = store.open(backup.backupId(), part.file());
     files.add(file);
-    if (!advance(part, BackupReader.rows(file, backup, part, ranges))) {
+    if (!advance(LegacyParts.rows(file, backup, part, source.tenantId(), ranges))) {
       files.remove(files.size() - 1).close();
     }
   }
 
-  private boolean advance(BackupInfo.Part part, Iterator<Row> rows) {
+  private boolean advance(Iterator<Row> rows) {
     if (!rows.hasNext()) {
       return false;
     }
     Row row = rows.next();
-    return heads.add(
-        new Head(
-            new KeyVersion(BackupReader.storeKey(backup, part, source, row), row.versions().get(0)),
-            part,
-            rows));
+    return heads.add(new Head(new KeyVersion(row.key(), row.versions().get(0)), rows));
   }
 
   @Override
@@ -62,7 +59,7 @@ final class MergedParts implements StateMerge.SortedRows, Closeable {
     if (first == null) {
       return null;
     }
-    advance(first.part(), first.rest());
+    advance(first.rest());
     return first.row();
   }
 

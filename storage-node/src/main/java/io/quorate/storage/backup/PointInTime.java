@@ -71,7 +71,9 @@ public final class PointInTime {
           Optional<Cut> cut = ms == LATEST ? latest(cuts) : at(cuts, ms);
           return cut.isPresent()
               ? new Target(verified(cut.get(), ms, tenantId), true)
-              : new Target(verified(byClocks(ms, isUpgraded), ms, tenantId), isOfOneGroup());
+              : new Target(
+                  verified(ClockCuts.at(store, backup, ms, isUpgraded), ms, tenantId),
+                  isOfOneGroup());
         });
   }
 
@@ -115,15 +117,11 @@ public final class PointInTime {
   }
 
   private static boolean hasArchive(BackupStore store, BackupInfo backup) throws IOException {
-    String after =
-        Segment.namesFrom(
-            Instant.parse(backup.createdAt()).toEpochMilli() - ChangeArchive.CLOCK_SLACK_MS);
+    long fromMs = Instant.parse(backup.createdAt()).toEpochMilli() - ChangeArchive.CLOCK_SLACK_MS;
     List<String> groupIds = new ArrayList<>(List.of(CatalogKeys.GROUP));
     BackupCuts.dataParts(backup).forEach(part -> groupIds.add(part.groupId()));
     for (String groupId : groupIds) {
-      ChangeArchive archive = new ChangeArchive(store, backup.clusterId(), groupId);
-      if (!store.files().list(archive.directory(), after, 1).isEmpty()
-          || !store.files().list(new LegacyArchive(archive).directory(), "", 1).isEmpty()) {
+      if (new ChangeArchive(store, backup.clusterId(), groupId).hasFiles(fromMs)) {
         return true;
       }
     }
@@ -201,33 +199,6 @@ public final class PointInTime {
           }
           return incomplete.isEmpty();
         });
-  }
-
-  /** Each group's revision by its own clock, at the earliest of the times that they reach. */
-  private Cut byClocks(long ms, boolean isUpgraded) throws IOException {
-    Cut.Builder cut = Cut.newBuilder().setAtMs(ms);
-    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
-      // During an upgrade, upgraded leaders write segments before there are cuts.
-      ArchivedChanges changes = new ArchivedChanges(store, backup, part);
-      List<Segment> later = ms == LATEST ? changes.chain().newestBranch() : List.of();
-      if (ms == LATEST && changes.chain().isBroken()) {
-        throw changes.unreachable();
-      } else if (later.isEmpty()) {
-        LegacyArchive.Reached reached =
-            new LegacyArchive(new ChangeArchive(store, backup.clusterId(), part.groupId()))
-                .revisionAt(part.revision(), store.savedMs(backup, part), ms);
-        cut.putGroups(part.groupId(), Segment.point(reached.revision(), 0))
-            .setAtMs(Math.min(cut.getAtMs(), reached.ms()));
-      } else if (isUpgraded) {
-        Segment last = later.get(later.size() - 1);
-        cut.putGroups(part.groupId(), last.to()).setAtMs(Math.min(cut.getAtMs(), last.endMs()));
-      } else {
-        throw ErrorCode.ARCHIVE_INCOMPLETE.error(
-            "some nodes can't read the newest changes of group %s: finish the upgrade, or choose a time before it"
-                .formatted(part.groupId()));
-      }
-    }
-    return cut.build();
   }
 
   /** Reads all changes up to a cut. A tenant that was purged before it ends at that time. */

@@ -6,6 +6,7 @@ import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.raft.jraft.LogEnd;
 import io.quorate.storage.raft.log.SharedLog;
+import io.quorate.storage.raft.log.legacy.RocksDbImport;
 import io.quorate.storage.replica.SnapshotArchives;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class RecoveryPrompt {
         throw new IdentityException(
             "this node has no replica of meta: recover it on a node that has one");
       }
-      try (SharedLog log = SharedLog.open(directory.path().resolve("log"))) {
+      try (SharedLog log = RocksDbImport.open(directory.path().resolve("log"))) {
         Path home =
             new SnapshotArchives(directory.path(), config.node().id()).home(CatalogKeys.GROUP);
         LogEnd end = LogEnd.of(log, CatalogKeys.GROUP, home);

@@ -13,6 +13,7 @@ import io.quorate.storage.health.Readiness;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.FormatLevelGuard;
 import io.quorate.storage.raft.log.SharedLog;
+import io.quorate.storage.raft.log.legacy.RocksDbImport;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.quorate.storage.rates.RateShares;
 import io.quorate.storage.replica.LeadershipHandover;
@@ -94,7 +95,7 @@ public final class StorageNode {
     try {
       levels = new FormatLevelGuard(directory.path());
       config.requireSignIn(directory.identity().clusterId());
-      log = SharedLog.open(directory.path().resolve("log"));
+      log = RocksDbImport.open(directory.path().resolve("log"));
     } catch (RuntimeException e) {
       directory.close();
       throw e;

@@ -14,6 +14,7 @@ import io.quorate.proto.audit.AuditLine;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.admin.legacy.DigitMigration;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.backup.legacy.LegacyArchive;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The archive as earlier versions wrote it. */
 class LegacyArchiveTest {
+  private static final String DIRECTORY = "archive." + BackupId.clusterDigits("c1c2c3c4") + ".g1";
   private static final MasterKeySource KEY =
       MasterKeySource.text("AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
 
@@ -39,7 +41,7 @@ class LegacyArchiveTest {
   @BeforeEach
   void open() {
     store = new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), KEY));
-    archive = new LegacyArchive(new ChangeArchive(store, "c1c2c3c4", "g1"));
+    archive = new ChangeArchive(store, "c1c2c3c4", "g1").legacy();
   }
 
   private static String name(long from, long to, long endMs) {
@@ -50,7 +52,7 @@ class LegacyArchiveTest {
   private void write(long from, long to, long endMs) throws IOException {
 
     Position position = new Position(1, 1, to, 0, endMs, 0, 0);
-    try (BackupFile file = store.createFile(archive.directory(), name(from, to, endMs));
+    try (BackupFile file = store.createFile(DIRECTORY, name(from, to, endMs));
         SnapshotWriter out =
             SnapshotWriter.create(
                 file,
@@ -93,7 +95,7 @@ class LegacyArchiveTest {
   }
 
   private long revisionAt(long revision, long savedMs, long ms) throws IOException {
-    return archive.revisionAt(revision, savedMs, ms).revision();
+    return ClockCuts.reached(archive, revision, savedMs, ms).revision();
   }
 
   private ErrorCode failure(long revision, long ms) {
@@ -132,7 +134,7 @@ class LegacyArchiveTest {
   void anEmptySegmentIsNotRead() throws IOException {
     write(10, 20, 2_000);
     String name = name(20, 20, 3_000);
-    Files.createFile(directory.resolve(archive.directory()).resolve(name));
+    Files.createFile(directory.resolve(DIRECTORY).resolve(name));
     assertThat(revisionAt(12, 3_000)).isEqualTo(20);
     assertThat(changes(18, 1_000, 20)).containsExactly(19L, 20L);
   }
@@ -153,8 +155,8 @@ class LegacyArchiveTest {
     assertThat(changes(12, 1_000, 25)).hasSize(13).startsWith(13L, 14L).endsWith(24L, 25L);
     write(26, 30, 4_000);
     assertThat(failure(12, 4_000)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
-    assertThat(archive.deleteBefore(2_400)).isFalse();
-    assertThat(store.files().list(archive.directory()))
+    assertThat(archive.deleteBefore(2_400, ChangeArchive.MAX_DELETED)).isFalse();
+    assertThat(store.files().list(DIRECTORY))
         .containsExactlyInAnyOrder(name(15, 25, 2_500), name(26, 30, 4_000));
   }
 
@@ -163,8 +165,7 @@ class LegacyArchiveTest {
   void changesThatARecoveryGaveUpAreNotMixedWithLaterOnes() throws IOException {
     write(10, 20, 2_000);
     write(20, 25, 3_000);
-    Files.createFile(
-        directory.resolve(archive.directory()).resolve("0000000000000004000.timeline"));
+    Files.createFile(directory.resolve(DIRECTORY).resolve("0000000000000004000.timeline"));
     write(18, 18, 4_000);
     write(18, 22, 5_000);
     write(22, 30, 6_000);
@@ -184,15 +185,15 @@ class LegacyArchiveTest {
   void aTimeWithoutSamplesIsRefused() throws IOException {
     write(10, 20, 2_000);
     write(20, 30, 30_000);
-    assertThat(archive.revisionAt(12, 1_000, 2_900))
-        .isEqualTo(new LegacyArchive.Reached(20, 2_000));
+    assertThat(ClockCuts.reached(archive, 12, 1_000, 2_900))
+        .isEqualTo(new LegacyArchive.Reached(20, 2_000, 29_500));
     assertThat(failure(12, 11_000)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
   }
 
   @Test
   void aDamagedOrForeignSegmentIsFound() throws IOException {
     write(10, 20, 2_000);
-    Path file = directory.resolve(archive.directory()).resolve(name(10, 20, 2_000));
+    Path file = directory.resolve(DIRECTORY).resolve(name(10, 20, 2_000));
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < bytes.length; i += 7) {
       byte[] changed = bytes.clone();
@@ -212,7 +213,7 @@ class LegacyArchiveTest {
   @Test
   void aKeptSegmentIsRead() throws IOException {
     String name = name(10, 20, 2_000);
-    Path home = Files.createDirectories(directory.resolve(archive.directory()));
+    Path home = Files.createDirectories(directory.resolve(DIRECTORY));
     try (var in = LegacyArchiveTest.class.getResourceAsStream("archive-format-1.qsnap")) {
       Files.write(home.resolve(name), in.readAllBytes());
     }

@@ -28,12 +28,12 @@ import java.util.List;
  * @param head the payload without the entries
  * @param entries the entries' bytes, split into any number of arrays
  */
-record LogChange(byte[] head, List<byte[]> entries) {
+public record LogChange(byte[] head, List<byte[]> entries) {
   static final byte APPEND = 'E';
   static final byte COPY = 'M';
   static final byte DROP_PREFIX = 'P';
   static final byte DROP_SUFFIX = 'S';
-  static final byte RESET = 'R';
+  public static final byte RESET = 'R';
   static final byte VOTE = 'V';
   static final byte CREATE = 'G';
   static final byte DESTROY = 'D';
@@ -44,7 +44,7 @@ record LogChange(byte[] head, List<byte[]> entries) {
   private static final int HEADER_BYTES = 13;
   private static final int AT_CHANGE = 5;
 
-  static LogChange append(int group, long first, List<GroupLog.Entry> entries) {
+  public static LogChange append(int group, long first, List<GroupLog.Entry> entries) {
     return entries(APPEND, group, first, entries);
   }
 
@@ -64,22 +64,22 @@ record LogChange(byte[] head, List<byte[]> entries) {
   }
 
   /** A change whose body is only an index. */
-  static LogChange to(byte kind, int group, long index) {
+  public static LogChange to(byte kind, int group, long index) {
     return new LogChange(head(kind, group, 8).putLong(index).array(), List.of());
   }
 
-  static LogChange vote(int group, Vote vote) {
+  public static LogChange vote(int group, Vote vote) {
     byte[] peer = vote.votedFor().getBytes(UTF_8);
     return new LogChange(
         head(VOTE, group, 8 + peer.length).putLong(vote.term()).put(peer).array(), List.of());
   }
 
-  static LogChange create(int group, String groupId) {
+  public static LogChange create(int group, String groupId) {
     byte[] id = groupId.getBytes(UTF_8);
     return new LogChange(head(CREATE, group, id.length).put(id).array(), List.of());
   }
 
-  static LogChange destroy(int group) {
+  public static LogChange destroy(int group) {
     return new LogChange(head(DESTROY, group, 0).array(), List.of());
   }
 

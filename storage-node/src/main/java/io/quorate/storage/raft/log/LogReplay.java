@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Earlier segments were fully synced, so a bad record there is damage. Replay continues after it,
  * and the later records show which groups are affected.
  */
-final class LogReplay {
+public final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
   private record Segment(Path path, WalFormat.Header header) {}
@@ -190,7 +190,7 @@ final class LogReplay {
    * @param whole whether a read error is thrown; otherwise the unreadable rest counts as damage and
    *     is left out
    */
-  static ByteBuffer read(Path file, int limit, boolean whole) throws IOException {
+  public static ByteBuffer read(Path file, int limit, boolean whole) throws IOException {
     return read(file, size -> ByteBuffer.allocate((int) Math.min(size, limit)), whole);
   }
 

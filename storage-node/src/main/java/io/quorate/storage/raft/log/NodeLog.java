@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * a later write could be acknowledged on top of it. Thread-safe; a writing thread must not be
  * interrupted, since that can fail the node's whole log.
  */
-final class NodeLog implements AutoCloseable {
+public final class NodeLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
   /** Segments of garbage that are tolerated before live entries are copied. */
@@ -62,7 +62,7 @@ final class NodeLog implements AutoCloseable {
   private long damagedSegment;
 
   /** Opens the log in a directory, or creates it. */
-  static NodeLog open(Path directory) throws IOException {
+  public static NodeLog open(Path directory) throws IOException {
     Files.createDirectories(directory);
     DurableFiles.syncDirectory(directory.resolveSibling(""));
     return new NodeLog(directory, WalFile::open, WalPool.segmentBytes(directory));
@@ -91,7 +91,7 @@ final class NodeLog implements AutoCloseable {
   }
 
   /** Writes a change, which is durable on return. */
-  void write(LogChange change) throws IOException {
+  public void write(LogChange change) throws IOException {
     throwIfFailed();
     commits.submit(new LogCommits.Write(change));
     // This write's commit may have failed, or a concurrent one.

@@ -24,6 +24,11 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Opening it reads the whole log.
  */
 public final class SharedLog implements AutoCloseable {
+  public static final String SEGMENTS = "segments";
+
+  /** The directory of an earlier release's log. */
+  public static final String OLD_LOG = "rocksdb";
+
   private static final Logger LOG = LoggerFactory.getLogger(SharedLog.class);
 
   private final NodeLog log;
@@ -42,12 +47,14 @@ public final class SharedLog implements AutoCloseable {
    *     another process has them open, the disk is full, permissions
    */
   public static SharedLog open(Path directory) {
+    if (Files.exists(directory.resolve(OLD_LOG))) {
+      // A new, empty log beside it would count as its finished conversion.
+      throw new IllegalStateException("the log in " + directory + " is not converted yet");
+    }
     try {
       Files.createDirectories(directory);
       Watermarks watermarks = Watermarks.open(directory.resolve("watermarks"));
-      Path segments = directory.resolve("segments");
-      RocksDbImport.run(directory.resolve("rocksdb"), segments);
-      SharedLog shared = new SharedLog(NodeLog.open(segments), watermarks);
+      SharedLog shared = new SharedLog(NodeLog.open(directory.resolve(SEGMENTS)), watermarks);
       shared.compareGroups();
       return shared;
     } catch (IOException e) {

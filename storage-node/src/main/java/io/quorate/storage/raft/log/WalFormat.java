@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The on-disk format of the log; all numbers are big-endian. Payloads are {@link LogChange}s; those
- * of version 1 were RocksDB write batches: see {@link RocksDbImport}.
+ * of version 1 were RocksDB write batches: see {@code RocksDbImport}.
  *
  * <pre>
  *   segment = header:64 record*
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * identifies the opening of the log that wrote them, or in the sequence number, which increases
  * across all segments. Stateless.
  */
-final class WalFormat {
+public final class WalFormat {
   static final int VERSION = 2;
-  static final int HEADER_BYTES = 64;
+  public static final int HEADER_BYTES = 64;
   static final int RECORD_HEADER_BYTES = 24;
   static final int ALIGNMENT = 8;
 
@@ -30,15 +30,15 @@ final class WalFormat {
   private static final int AT_VERSION = 12;
 
   /** A segment's header. */
-  record Header(int version, long incarnation, long number, long firstSequence) {}
+  public record Header(int version, long incarnation, long number, long firstSequence) {}
 
   /**
    * A valid record.
    *
    * @param end the offset of the next record
    */
-  record Entry(long sequence, int payloadAt, int length, int end) {
-    byte[] payload(ByteBuffer segment) {
+  public record Entry(long sequence, int payloadAt, int length, int end) {
+    public byte[] payload(ByteBuffer segment) {
       byte[] payload = new byte[length];
       segment.get(payloadAt, payload);
       return payload;
@@ -56,7 +56,7 @@ final class WalFormat {
   }
 
   /** Null when the header is missing or damaged. With an unknown version, only that is valid. */
-  static @Nullable Header header(ByteBuffer segment) {
+  public static @Nullable Header header(ByteBuffer segment) {
     if (segment.limit() < HEADER_BYTES
         || segment.getLong(0) != MAGIC
         || segment.getInt(AT_HEADER_CRC) != crc(segment, AT_VERSION, HEADER_BYTES - AT_VERSION)) {
@@ -89,7 +89,7 @@ final class WalFormat {
   }
 
   /** Parses the record at an offset; null unless it is valid and of this incarnation. */
-  static @Nullable Entry record(ByteBuffer segment, int at, long incarnation) {
+  public static @Nullable Entry record(ByteBuffer segment, int at, long incarnation) {
     if (at + RECORD_HEADER_BYTES > segment.limit() || segment.getLong(at + 8) != incarnation) {
       return null;
     }

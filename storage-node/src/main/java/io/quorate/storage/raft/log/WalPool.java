@@ -19,7 +19,7 @@ import java.util.Locale;
  *
  * <p>Thread-safe: the writer takes files, the cleaner returns them.
  */
-final class WalPool {
+public final class WalPool {
   static final String IN_USE = ".wal";
   static final String SPARE = ".spare";
 
@@ -155,7 +155,7 @@ final class WalPool {
   }
 
   /** Whether a file is part of the log. Earlier versions used the digits of any locale. */
-  static boolean owns(Path file) {
+  public static boolean owns(Path file) {
     String name = file.getFileName().toString();
     return name.endsWith(IN_USE) || name.endsWith(SPARE);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.raft.log.WatermarkRecord.State;
+import io.quorate.storage.raft.log.legacy.RocksDbImport;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -100,7 +101,7 @@ class RocksDbImportTest {
 
   private void assertTakenOver() {
     for (int start = 0; start < 2; start++) {
-      try (SharedLog shared = SharedLog.open(directory)) {
+      try (SharedLog shared = RocksDbImport.open(directory)) {
         assertThat(shared.damages()).isEmpty();
         GroupLog first = shared.openGroup("g1");
         assertThat(first.firstIndex()).isEqualTo(11);
@@ -137,7 +138,7 @@ class RocksDbImportTest {
           }
         }) {
       Method open =
-          withoutLibrary.loadClass(SharedLog.class.getName()).getMethod("open", Path.class);
+          withoutLibrary.loadClass(RocksDbImport.class.getName()).getMethod("open", Path.class);
 
       assertThatThrownBy(() -> open.invoke(null, directory))
           .hasStackTraceContaining("The packages have it for Linux with glibc");
@@ -165,10 +166,16 @@ class RocksDbImportTest {
   }
 
   @Test
+  void aLogThatIsNotConvertedDoesNotOpen() {
+    assertThatThrownBy(() -> SharedLog.open(directory)).hasMessageContaining("not converted yet");
+    assertTakenOver();
+  }
+
+  @Test
   void aDamagedDatabaseIsKeptAndItsGroupsAreMissed() throws IOException {
     Files.delete(directory.resolve("rocksdb").resolve("CURRENT"));
     for (int start = 0; start < 2; start++) {
-      try (SharedLog shared = SharedLog.open(directory)) {
+      try (SharedLog shared = RocksDbImport.open(directory)) {
         assertThat(shared.damages())
             .extracting(LogDamage::kind)
             .containsExactly(LogDamage.Kind.LOG_MISSING, LogDamage.Kind.LOG_MISSING);
@@ -183,7 +190,7 @@ class RocksDbImportTest {
     try (RandomAccessFile file = new RandomAccessFile(wal.toFile(), "rw")) {
       file.setLength(file.length() - 20);
     }
-    try (SharedLog shared = SharedLog.open(directory)) {
+    try (SharedLog shared = RocksDbImport.open(directory)) {
       assertThatThrownBy(() -> shared.openGroup("g1")).hasMessageContaining("LOG_TRUNCATED");
       assertThat(shared.openGroup("g2").lastIndex()).isEqualTo(5);
     }

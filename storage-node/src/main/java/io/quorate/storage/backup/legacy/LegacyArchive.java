@@ -1,7 +1,8 @@
-package io.quorate.storage.backup;
+package io.quorate.storage.backup.legacy;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.mvcc.MvccStores.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,12 +20,15 @@ import java.util.regex.Pattern;
  * ids and no cuts, so they continue only the backups of those versions, and each group reaches a
  * time by its own clock. Methods block.
  *
- * <p>A file is named {@code <from>.<to>.<end>.<node>.qsnap} and has the format of a {@link
- * Segment}. A key that is only a revision is a time sample: its value, eight bytes, is a time in
- * Unix milliseconds at which the group was at that revision. An empty file {@code <time>.timeline}
- * says that the group was recovered then, and reused revisions.
+ * <p>A file is named {@code <from>.<to>.<end>.<node>.qsnap} and has the format of a segment. A key
+ * that is only a revision is a time sample: its value, eight bytes, is a time in Unix milliseconds
+ * at which the group was at that revision. An empty file {@code <time>.timeline} says that the
+ * group was recovered then, and reused revisions.
  */
-record LegacyArchive(ChangeArchive archive) {
+public record LegacyArchive(String groupId, Directory directory) {
+  /** The most names that are held in memory. */
+  private static final int MAX_LISTED = 100_000;
+
   private static final Pattern NAME =
       Pattern.compile("(\\d{19})\\.(\\d{19})\\.(\\d{19})\\.[a-z0-9-]+\\.qsnap");
   private static final Pattern TIMELINE = Pattern.compile("(\\d{19})\\.timeline");
@@ -34,7 +39,7 @@ record LegacyArchive(ChangeArchive archive) {
    * @param from the revision after which its changes start
    * @param endMs a time at which the group was still at {@code to}
    */
-  record LegacyFile(String name, long from, long to, long endMs) {
+  public record LegacyFile(String name, long from, long to, long endMs) {
     static Optional<LegacyFile> parse(String name) {
       Matcher parts = NAME.matcher(name);
       return parts.matches()
@@ -56,14 +61,29 @@ record LegacyArchive(ChangeArchive archive) {
    * @param isRecovered whether the group later lost changes in a recovery
    * @param hasMore whether later files exist, beyond a gap or the limit of a listing
    */
-  record Continuation(
+  public record Continuation(
       List<LegacyFile> files, long revision, long endMs, boolean isRecovered, boolean hasMore) {}
 
-  /** A revision, and the time at which the group had it. */
-  record Reached(long revision, long ms) {}
+  /**
+   * A revision, and the time at which the group had it.
+   *
+   * @param nextMs the next time whose revision is known, if the wanted time lies before that
+   */
+  public record Reached(long revision, long ms, long nextMs) {
+    Reached(long revision, long ms) {
+      this(revision, ms, ms);
+    }
+  }
 
-  String directory() {
-    return "archive." + BackupId.clusterDigits(archive.clusterId()) + "." + archive.groupId();
+  /** The group's directory in the backup store. */
+  public interface Directory {
+    /** One page of the names in ascending order; only the last has fewer than the limit. */
+    List<String> list(String after, int limit) throws IOException;
+
+    /** Verifies a file, and passes on its rows with their revisions. */
+    void read(String name, long lastRevision, BiConsumer<Long, Row> sink) throws IOException;
+
+    void delete(String name) throws IOException;
   }
 
   /**
@@ -71,15 +91,15 @@ record LegacyArchive(ChangeArchive archive) {
    *
    * @param savedMs a time at which the group had that revision
    */
-  Continuation after(long revision, long savedMs) throws IOException {
+  public Continuation after(long revision, long savedMs) throws IOException {
     List<LegacyFile> files = new ArrayList<>();
     long startMs = 0;
-    long recoveredMs = PointInTime.LATEST;
+    long recoveredMs = Long.MAX_VALUE;
     boolean hasMore = false;
     List<String> names = List.of("");
     do {
       String last = names.get(names.size() - 1);
-      names = archive.store().files().list(directory(), last, ChangeArchive.MAX_LISTED);
+      names = directory.list(last, MAX_LISTED);
       for (String name : names) {
         Matcher timeline = TIMELINE.matcher(name);
         Optional<LegacyFile> file = LegacyFile.parse(name).filter(one -> one.to() >= revision);
@@ -87,13 +107,13 @@ record LegacyArchive(ChangeArchive archive) {
           long ms = Long.parseLong(timeline.group(1));
           startMs = ms <= savedMs ? Math.max(startMs, ms) : startMs;
           recoveredMs = ms > savedMs ? Math.min(recoveredMs, ms) : recoveredMs;
-        } else if (files.size() < ChangeArchive.MAX_LISTED) {
+        } else if (files.size() < MAX_LISTED) {
           file.ifPresent(files::add);
         } else {
           hasMore |= file.isPresent();
         }
       }
-    } while (names.size() == ChangeArchive.MAX_LISTED);
+    } while (names.size() == MAX_LISTED);
 
     files.sort(Comparator.comparingLong(LegacyFile::to).thenComparingLong(LegacyFile::endMs));
     List<LegacyFile> path = new ArrayList<>();
@@ -110,23 +130,21 @@ record LegacyArchive(ChangeArchive archive) {
       reached = new Reached(file.to(), Math.max(reached.ms(), file.endMs()));
     }
     return new Continuation(
-        path, reached.revision(), reached.ms(), recoveredMs != PointInTime.LATEST, hasMore);
+        path, reached.revision(), reached.ms(), recoveredMs != Long.MAX_VALUE, hasMore);
   }
 
   /**
-   * Returns the group's revision at a time, to within a second.
+   * Returns the group's last known revision at or before a time.
    *
    * @param revision the revision of the backup that the restore starts from
    * @param savedMs a time at which the group had that revision
+   * @param untilMs not before {@code savedMs}; Long.MAX_VALUE for the end of the archive
    * @throws QuorateException ARCHIVE_INCOMPLETE
    */
-  Reached revisionAt(long revision, long savedMs, long untilMs) throws IOException {
-    if (untilMs < savedMs) {
-      throw PointInTime.beforeBackup(untilMs);
-    }
+  public Reached revisionAt(long revision, long savedMs, long untilMs) throws IOException {
     Continuation after = after(revision, savedMs);
     boolean isBroken = after.isRecovered() || after.hasMore();
-    if (untilMs == PointInTime.LATEST && !isBroken && !after.files().isEmpty()) {
+    if (untilMs == Long.MAX_VALUE && !isBroken && !after.files().isEmpty()) {
       return new Reached(after.revision(), after.endMs());
     }
     Reached before = new Reached(revision, savedMs);
@@ -142,10 +160,10 @@ record LegacyArchive(ChangeArchive archive) {
     throw ErrorCode.ARCHIVE_INCOMPLETE.error(
         after.files().isEmpty()
             ? "the archive has no changes of group %s after this backup: restore it without a time, or choose another backup"
-                .formatted(archive.groupId())
+                .formatted(groupId)
             : "the archive of group %s %s at %s: choose that time, an earlier one, or a later backup"
                 .formatted(
-                    archive.groupId(),
+                    groupId,
                     isBroken ? "has a gap that begins" : "ends",
                     Instant.ofEpochMilli(after.endMs())));
   }
@@ -159,8 +177,7 @@ record LegacyArchive(ChangeArchive archive) {
       return new Reached(before.revision(), untilMs);
     }
     List<Reached> samples = new ArrayList<>();
-    archive.read(
-        directory(),
+    directory.read(
         file.name(),
         file.to(),
         (revision, row) -> {
@@ -178,21 +195,18 @@ record LegacyArchive(ChangeArchive archive) {
     if (next.revision() <= before.revision()) {
       return new Reached(before.revision(), untilMs);
     }
-    if (untilMs - before.ms() > PointInTime.PRECISION_MS) {
-      throw PointInTime.unknownBetween(before.ms(), next.ms());
-    }
-    return before;
+    return new Reached(before.revision(), before.ms(), next.ms());
   }
 
   /** Passes on the changes after one revision up to another, each once. */
-  void forEachChange(List<LegacyFile> files, long after, long until, ChangeArchive.ChangeSink sink)
+  public void forEachChange(
+      List<LegacyFile> files, long after, long until, BiConsumer<Long, Row> sink)
       throws IOException {
     long reached = after;
     for (LegacyFile file : files) {
       long done = reached;
       if (done < Math.min(until, file.to())) {
-        archive.read(
-            directory(),
+        directory.read(
             file.name(),
             file.to(),
             (revision, row) -> {
@@ -210,14 +224,14 @@ record LegacyArchive(ChangeArchive archive) {
    *
    * @return whether more are left to delete
    */
-  boolean deleteBefore(long ms) throws IOException {
+  public boolean deleteBefore(long ms, int limit) throws IOException {
     int deleted = 0;
-    for (String name : archive.store().files().list(directory(), "", ChangeArchive.MAX_DELETED)) {
+    for (String name : directory.list("", limit)) {
       if (LegacyFile.parse(name).filter(file -> file.endMs() < ms).isPresent()) {
-        archive.store().files().delete(directory(), name);
+        directory.delete(name);
         deleted++;
       }
     }
-    return deleted == ChangeArchive.MAX_DELETED;
+    return deleted == limit;
   }
 }

@@ -1,9 +1,18 @@
-package io.quorate.storage.raft.log;
+package io.quorate.storage.raft.log.legacy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.storage.file.DurableFiles;
+import io.quorate.storage.raft.log.GroupLog;
+import io.quorate.storage.raft.log.LogChange;
+import io.quorate.storage.raft.log.LogReplay;
+import io.quorate.storage.raft.log.NodeLog;
+import io.quorate.storage.raft.log.SharedLog;
+import io.quorate.storage.raft.log.Vote;
+import io.quorate.storage.raft.log.WalFormat;
+import io.quorate.storage.raft.log.WalPool;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,17 +49,22 @@ import org.slf4j.LoggerFactory;
  *                              log (directory {@code wal}) that the database has
  * </pre>
  */
-record RocksDbImport(RocksDB db, NodeLog log) {
+public record RocksDbImport(RocksDB db, NodeLog log) {
   private static final Logger LOG = LoggerFactory.getLogger(RocksDbImport.class);
   private static final int WAL_VERSION = 1;
   private static final int BATCH_BYTES = 512 << 10;
 
-  /**
-   * @param old the database's directory, which usually does not exist
-   * @param segments the directory of the new log
-   * @throws IOException when the database can't be used for a reason other than damage
-   */
-  static void run(Path old, Path segments) throws IOException {
+  /** As {@link SharedLog#open}, after converting the database, which usually does not exist. */
+  public static SharedLog open(Path directory) {
+    try {
+      run(directory.resolve(SharedLog.OLD_LOG), directory.resolve(SharedLog.SEGMENTS));
+    } catch (IOException e) {
+      throw new UncheckedIOException("the shared log in " + directory + " does not open", e);
+    }
+    return SharedLog.open(directory);
+  }
+
+  private static void run(Path old, Path segments) throws IOException {
     if (!Files.exists(old)) {
       return;
     }

@@ -1,7 +1,10 @@
-package io.quorate.storage.admin;
+package io.quorate.storage.admin.legacy;
 
 import io.quorate.proto.audit.AuditLine;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.admin.AuditLog;
+import io.quorate.storage.admin.CatalogReader;
+import io.quorate.storage.admin.CatalogTransaction;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.List;
@@ -16,7 +19,7 @@ import java.util.Optional;
  * the original. Each step is planned from the current state. Pure.
  */
 public final class DigitMigration {
-  static final int STEP = 500;
+  public static final int STEP = 500;
 
   private final CatalogReader reader;
   private final CatalogTransaction catalog;
