@@ -3,13 +3,10 @@ package io.quorate.storage.apply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
-import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
-import io.quorate.proto.op.Txn;
-import io.quorate.proto.op.TxnStep;
 import io.quorate.storage.apply.RequestRow.AppliedRequest;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
@@ -193,7 +190,7 @@ final class Applier {
   }
 
   private Outcome apply(Operation operation) {
-    ErrorCode invalid = invalid(operation);
+    ErrorCode invalid = OperationValidation.invalid(operation);
     if (invalid != null) {
       return new Outcome.Refused(invalid);
     }
@@ -242,70 +239,6 @@ final class Applier {
       case REVISE -> revise((Operation.Revise) operation);
       case IDEMPOTENT -> idempotent((Operation.Idempotent) operation);
     };
-  }
-
-  /**
-   * Validates an operation again, although the leader did on arrival: the result of applying the
-   * log must not depend on the software version that accepted the operation.
-   */
-  private static @Nullable ErrorCode invalid(Operation operation) {
-    if (operation.tenantId() == StoreKeys.OWN_TENANT) {
-      return ErrorCode.INVALID_ARGUMENT;
-    }
-    return switch (operation.kind()) {
-      case PUT -> {
-        Operation.Put put = (Operation.Put) operation;
-        ErrorCode ofKey = invalid(put.key());
-        if (ofKey != null) {
-          yield ofKey;
-        } else if (put.value().length > Limits.MAX_VALUE_BYTES) {
-          yield ErrorCode.PAYLOAD_TOO_LARGE;
-        }
-        yield put.lifetime().hasValidTtl() ? null : ErrorCode.TTL_INVALID;
-      }
-      case DELETE -> invalid(((Operation.Delete) operation).key());
-      case DELETE_RANGE -> {
-        int limit = ((Operation.DeleteRange) operation).limit();
-        yield limit >= 1 && limit <= Limits.MAX_DELETE_STEP ? null : ErrorCode.INVALID_ARGUMENT;
-      }
-      case TRANSACT -> invalid(((Operation.Transact) operation).txn());
-      case INGEST ->
-          ((Operation.Ingest) operation).block().hasValidTtls() ? null : ErrorCode.TTL_INVALID;
-      case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> invalid((Operation.OfLease) operation);
-      case REVISE -> null;
-      case IDEMPOTENT -> invalid(((Operation.Idempotent) operation).operation());
-    };
-  }
-
-  private static @Nullable ErrorCode invalid(byte[] key) {
-    if (key.length == 0) {
-      return ErrorCode.INVALID_ARGUMENT;
-    }
-    return key.length > Limits.MAX_KEY_BYTES ? ErrorCode.KEY_TOO_LONG : null;
-  }
-
-  private static @Nullable ErrorCode invalid(Operation.OfLease operation) {
-    if (operation.leaseId() < 1 || !LeaseIds.takes(operation.leaseId(), operation.shard())) {
-      return ErrorCode.INVALID_ARGUMENT;
-    }
-    boolean isValid =
-        !(operation instanceof Operation.GrantLease grant) || Lifetime.isValidTtl(grant.ttlMs());
-    return isValid ? null : ErrorCode.TTL_INVALID;
-  }
-
-  private static @Nullable ErrorCode invalid(Txn txn) {
-    if (!hasKeys(txn)) {
-      return ErrorCode.INVALID_ARGUMENT;
-    }
-    boolean isValid = txn.steps().allMatch(step -> step.newLifetime().hasValidTtl());
-    return isValid ? null : ErrorCode.TTL_INVALID;
-  }
-
-  private static boolean hasKeys(Txn txn) {
-    return !(txn.compares().isEmpty() && txn.success().isEmpty() && txn.failure().isEmpty())
-        && txn.compares().stream().allMatch(compare -> compare.key().length > 0)
-        && txn.steps()
-            .allMatch(step -> !(step instanceof TxnStep.OnKey onKey) || onKey.key().length > 0);
   }
 
   private Outcome put(Operation.Put put) {

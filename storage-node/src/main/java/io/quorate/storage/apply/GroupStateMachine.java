@@ -20,9 +20,7 @@ import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,27 +54,12 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   // Used by the apply thread; other threads only create it, count leases and detect retries.
   private volatile Applier applier;
-  private volatile Published published;
+  private volatile PublishedState published;
 
   /** The commands and changed keys of the run that is being applied. For the apply thread. */
   private long operations;
 
   private record Leadership(long term, long stampMs) {}
-
-  /**
-   * The state visible to readers. Acquiring the handle keeps its store open.
-   *
-   * @param moving the usage of tenants with an unfinished move. The store's counts run ahead of the
-   *     publication, so they would include rows that are being staged.
-   */
-  private record Published(
-      StoreHandle handle,
-      Position position,
-      Ownership ownership,
-      Map<Integer, Usage> moving,
-      long nextExpiryMs,
-      @Nullable Checkpoint lastCheckpoint,
-      @Nullable TimeMark lastTimeMark) {}
 
   private GroupStateMachine(
       String groupId,
@@ -91,7 +74,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     this.loader = new StateLoader(groupId, owner, opener, files, saver);
     this.upkeep = new StoreUpkeep(groupId, owner, background);
     this.applier = new Applier(handle.store(), handle.usage(), this::changed);
-    this.published = publication(handle);
+    this.published = PublishedState.of(handle, applier);
   }
 
   /**
@@ -169,11 +152,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   /** As {@link #usage}, with the last handover that it includes. */
   public UsageShare share(int tenantId) {
-    Published now = published;
-    Usage moving = now.moving().get(tenantId);
-    return new UsageShare(
-        moving == null ? now.handle().usage().of(tenantId) : moving,
-        now.ownership().handoverEpoch(tenantId));
+    return published.share(tenantId);
   }
 
   /** The revision to which a tenant has last raised this replica since it was opened; 0 if none. */
@@ -212,23 +191,12 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   /** The {@link #usage} of every tenant that has keys in this group. */
   public SortedMap<Integer, Usage> usageByTenant() {
-    return usageByTenant(published);
+    return published.usageByTenant();
   }
 
   public UsageShares shares() {
-    Published now = published;
-    return new UsageShares(usageByTenant(now), now.ownership().handoverEpochs());
-  }
-
-  private static SortedMap<Integer, Usage> usageByTenant(Published now) {
-    SortedMap<Integer, Usage> stored = now.handle().usage().byTenant();
-    if (now.moving().isEmpty()) {
-      return stored;
-    }
-    SortedMap<Integer, Usage> counted = new TreeMap<>(stored);
-    counted.putAll(now.moving());
-    counted.values().removeIf(usage -> usage.keys() == 0);
-    return counted;
+    PublishedState now = published;
+    return new UsageShares(now.usageByTenant(), now.ownership().handoverEpochs());
   }
 
   /**
@@ -241,7 +209,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       if (failure != null) {
         throw ErrorCode.REPLICA_FAILED.error("this replica stopped serving");
       }
-      Published now = published;
+      PublishedState now = published;
       if (now.handle().acquire()) {
         return new StateView(now.handle(), now.position(), now.ownership());
       }
@@ -271,7 +239,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         entryBytes += run.entry().length;
       }
       publish();
-      saver.applied(entryBytes, applier.insertBlockBytes() - blockBytesBefore, operations);
+      saver
+          .unsaved()
+          .applied(entryBytes, applier.insertBlockBytes() - blockBytesBefore, operations);
     } catch (Throwable e) {
       fail(e);
       answers.forEach(answer -> answer.proposal().lost("the replica failed while applying"));
@@ -339,19 +309,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private void publish() {
     StoreHandle handle = published.handle();
     handle.store().publish(applier.position());
-    published = publication(handle);
+    published = PublishedState.of(handle, applier);
     listener.published(published.position());
-  }
-
-  private Published publication(StoreHandle handle) {
-    return new Published(
-        handle,
-        applier.position(),
-        applier.ownership(),
-        applier.ownership().usageOfMoving(handle.usage()),
-        applier.nextExpiryMs(),
-        applier.lastCheckpoint(),
-        applier.lastTimeMark());
   }
 
   @Override
@@ -407,7 +366,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     public void replaceBy(StoreHandle loaded) {
       StoreHandle old = published.handle();
       applier = new Applier(loaded.store(), loaded.usage(), GroupStateMachine.this::changed);
-      published = publication(loaded);
+      published = PublishedState.of(loaded, applier);
       old.retire(() -> opener.discard(old));
       listener.published(published.position());
     }

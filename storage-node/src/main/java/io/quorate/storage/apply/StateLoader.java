@@ -66,7 +66,7 @@ final class StateLoader {
     }
     handle.confirmByLog();
     if (position.revision() > increments.position().revision()) {
-      saver.addUnsaved(ASSUMED_BACKLOG_BYTES, 0);
+      saver.unsaved().add(ASSUMED_BACKLOG_BYTES, 0);
     }
   }
 

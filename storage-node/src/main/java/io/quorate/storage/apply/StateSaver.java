@@ -2,6 +2,7 @@ package io.quorate.storage.apply;
 
 import io.quorate.storage.apply.SavedRows.IncompleteChangesException;
 import io.quorate.storage.apply.SnapshotFiles.Increments;
+import io.quorate.storage.apply.UnsavedLog.LogBytes;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.Position;
@@ -43,16 +44,12 @@ import org.slf4j.LoggerFactory;
 public final class StateSaver {
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
 
-  /** An operation's bytes up to this many count in full towards {@link #unsavedBytes}. */
-  private static final int OPERATION_BYTES = 1 << 10;
-
-  private static final int LARGE_VALUE_DIVISOR = 16;
-
   private final String groupId;
   private final StoreOwner owner;
   private final SnapshotFiles files;
   private final Increments increments;
   private final Executor background;
+  private final UnsavedLog unsaved = new UnsavedLog();
 
   /** Held while the saved state changes, and while the store is replaced. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -72,12 +69,6 @@ public final class StateSaver {
   private volatile boolean isClosed;
   private volatile boolean needsFull;
 
-  // The size of the entries that were applied since the start, and of those that are saved.
-  private volatile LogBytes appliedBytes = new LogBytes(0, 0);
-  private volatile LogBytes savedBytes = new LogBytes(0, 0);
-
-  private record LogBytes(long all, long insertBlocks) {}
-
   StateSaver(String groupId, StoreOwner owner, SnapshotFiles files, Executor background) {
     this.groupId = groupId;
     this.owner = owner;
@@ -86,36 +77,8 @@ public final class StateSaver {
     this.background = background;
   }
 
-  /**
-   * Counts published entries.
-   *
-   * @param insertBlockBytes the part of them that is blocks which could only create keys
-   * @param operations the number of their commands, and of the keys that these have changed
-   */
-  void applied(long entryBytes, long insertBlockBytes, long operations) {
-    long others = entryBytes - insertBlockBytes;
-    long counted = Math.min(others, operations * OPERATION_BYTES + others / LARGE_VALUE_DIVISOR);
-    addUnsaved(insertBlockBytes + counted, insertBlockBytes);
-  }
-
-  synchronized void addUnsaved(long bytes, long insertBlockBytes) {
-    LogBytes sum = appliedBytes;
-    appliedBytes = new LogBytes(sum.all() + bytes, sum.insertBlocks() + insertBlockBytes);
-  }
-
-  /**
-   * The size of the entries that were applied since the start and are in no increment yet. It
-   * stands for the time of their replay, so large values count at about a sixteenth of their size.
-   */
-  public long unsavedBytes() {
-    return appliedBytes.all() - savedBytes.all();
-  }
-
-  /** As {@link #unsavedBytes}, without the blocks that could only create keys. */
-  public long unsavedBytesWithoutInsertBlocks() {
-    LogBytes saved = savedBytes;
-    LogBytes applied = appliedBytes;
-    return applied.all() - saved.all() - (applied.insertBlocks() - saved.insertBlocks());
+  public UnsavedLog unsaved() {
+    return unsaved;
   }
 
   /** The position of the newest increment or snapshot. */
@@ -135,7 +98,7 @@ public final class StateSaver {
 
   /** Records that the store was replaced by a snapshot, so that all of it is saved. */
   void snapshotLoaded() {
-    savedBytes = appliedBytes;
+    unsaved.savedUpTo(unsaved.mark());
     needsFull = false;
   }
 
@@ -173,7 +136,7 @@ public final class StateSaver {
     PendingSnapshot snapshot;
     try {
       handle.store().keepChangesAfter(increments.position().revision());
-      snapshot = new PendingSnapshot(handle, handle.store().pin(), appliedBytes);
+      snapshot = new PendingSnapshot(handle, handle.store().pin(), unsaved.mark());
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
       handle.release();
@@ -203,7 +166,7 @@ public final class StateSaver {
       lock.lock();
       try {
         write(snapshot, directory);
-        savedBytes = snapshot.appliedBytes();
+        unsaved.savedUpTo(snapshot.appliedBytes());
       } finally {
         // Also after a failure: a replica that needs a full snapshot must not hoard its history.
         keepChanges(snapshot.handle().store());
@@ -314,7 +277,7 @@ public final class StateSaver {
     // The order matters: what the store has dropped is compacted in this position, and a snapshot
     // that is not pending yet will pin this position or a later one.
     keepChanges(store);
-    LogBytes bytes = appliedBytes;
+    LogBytes bytes = unsaved.mark();
     Position position = store.position();
     if (pendingSnapshots.get() > 0) {
       return;
@@ -325,7 +288,7 @@ public final class StateSaver {
       stopKeepingChanges();
       throw e;
     }
-    savedBytes = bytes;
+    unsaved.savedUpTo(bytes);
     keepChanges(store);
   }
 

@@ -6,7 +6,6 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
@@ -83,9 +82,7 @@ final class ArchiveWriter {
 
   /** Writes the changes since the last segment, if there are any. */
   void archive(long nowMs) throws IOException {
-    // Only a leader knows which changes are committed.
-    var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
-    try (StateView view = group.machine().view()) {
+    try (StateView view = group.confirmedView()) {
       HistoryPoint last = archived;
       HistoryPoint to = Segment.pointAt(view, view.position().revision());
       if (!to.equals(last)) {

@@ -24,7 +24,6 @@ import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.backup.legacy.LegacyParts;
 import io.quorate.storage.catalog.CounterFloors;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.group.ShardCursor;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
@@ -283,11 +282,9 @@ public final class BackupReader {
 
   /** Fails unless the group's keys match the backup's in count and in the sum of their hashes. */
   private void compare() {
-    // A linearizable read ensures that all acknowledged writes are applied here.
-    var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     long keys = 0;
     long hashes = 0;
-    try (StateView view = group.machine().view()) {
+    try (StateView view = group.confirmedView()) {
       long revision = view.position().revision();
       group.historyHolds().keep(Holder.READ_BACK, revision);
       for (Target target : targets.values()) {

@@ -56,9 +56,7 @@ public record BackupWriter(
 
   /** Writes a group's part. The caller holds the history. */
   public BackupPart write(BackupWork work, Group group, CatalogView catalog) {
-    // A new leader may not yet have applied what the previous one acknowledged.
-    var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
-    try (StateView view = group.machine().view()) {
+    try (StateView view = group.confirmedView()) {
       long revision = revision(work, group.groupId(), view);
       requireShards(work.getTenant(), group.groupId(), view, catalog);
       BackupStore.throwIfCancelled(cancelled);

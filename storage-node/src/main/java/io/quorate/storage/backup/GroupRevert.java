@@ -20,7 +20,6 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.util.Arrays;
@@ -156,13 +155,11 @@ public final class GroupRevert {
   }
 
   private void forEachDifference(BiConsumer<StateView, KeyDifference> sink) {
-    // A linearizable read ensures that all acknowledged writes are applied here.
-    var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     ShardLayout earlier = current.at(scope.getTargetMap());
     ShardLayout requested = current.at(scope.getReplacedMap());
     Map<Integer, String> earlierOwners = owners(earlier);
     Map<Integer, String> requestedOwners = owners(requested);
-    try (StateView view = group.machine().view()) {
+    try (StateView view = group.confirmedView()) {
       RevertHistory history = RevertHistory.of(group, view, jobId);
       for (Map.Entry<Integer, String> shard : owners(current).entrySet()) {
         if (shard.getValue().equals(group.groupId())) {

@@ -6,7 +6,6 @@ import io.quorate.proto.op.Condition;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
-import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.Version;
@@ -68,9 +67,7 @@ final class InPlaceRestore {
    */
   void run(List<KeyRange> ranges, boolean replicasKeepDeletions) throws IOException {
     readChanges();
-    // A linearizable read ensures that all acknowledged writes are applied here.
-    var unused = reader.group.readOwn(OwnKeys::revision).toCompletableFuture().join();
-    try (StateView view = reader.group.machine().view();
+    try (StateView view = reader.group.confirmedView();
         MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
       for (BackupInfo.Part part : parts) {
         saved.open(part, ranges);

@@ -1,13 +1,11 @@
 package io.quorate.storage.group;
 
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
@@ -37,40 +35,33 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Serves one group on one replica: writes through the Raft log, reads from the state machine.
  *
- * <p>Thread-safe and non-blocking, except {@code readOwnLocally}, which reads the store, and {@link
- * #close}. Each request gets exactly one reply: on the caller's thread when it is available at
- * once, else on a thread of the Raft engine (which must not be blocked) or of the read executor.
- * There are no timeouts here: callers enforce their own, and may still get a reply afterwards.
+ * <p>Thread-safe and non-blocking, except {@code readOwnLocally}, which reads the store, {@link
+ * #confirmedView} and {@link #close}. Each request gets exactly one reply: on the caller's thread
+ * when it is available at once, else on a thread of the Raft engine (which must not be blocked) or
+ * of the read executor. There are no timeouts here: callers enforce their own, and may still get a
+ * reply afterwards.
  */
 public final class Group implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Group.class);
 
-  private static final String NO_MEMORY_FOR_LEASES =
-      "the node has no memory for more leases; retry after some have ended";
-
-  /** The heap that a lease takes in the lease table. */
-  private static final int LEASE_BYTES = 160;
-
   private final RaftReplica replica;
   private final GroupStateMachine machine;
-  private final BooleanSupplier diskFull;
   private final GroupClock clock;
   private final Proposer proposer;
   private final ReadExecutor reader;
   private final ReadService reads;
+  private final WriteService writes;
   private final Watches watches;
   private final ChangeReads changeReads;
   private final RevisionHold hold;
   private final HistoryHolds historyHolds;
   private final TenantOperations load;
-  private final MemoryAccount leaseMemory;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
   private final AtomicBoolean isMarking = new AtomicBoolean();
@@ -94,10 +85,8 @@ public final class Group implements AutoCloseable {
       BooleanSupplier diskFull) {
     this.replica = replica;
     this.machine = machine;
-    this.diskFull = diskFull;
     this.clock = clock;
     this.load = new TenantOperations(clock::nanoTime);
-    this.leaseMemory = memory.account(MemoryUse.LEASES, replica.groupId());
     this.proposer =
         new Proposer(
             replica,
@@ -109,6 +98,10 @@ public final class Group implements AutoCloseable {
     this.hold = new RevisionHold(machine);
     this.historyHolds = new HistoryHolds(machine);
     this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold);
+    MemoryAccount leases = memory.account(MemoryUse.LEASES, replica.groupId());
+    this.writes =
+        new WriteService(
+            replica.groupId(), machine, proposer, reads, clock, load, leases, diskFull);
     this.watches =
         new Watches(
             machine,
@@ -120,11 +113,7 @@ public final class Group implements AutoCloseable {
             reads::codeOf);
     this.changeReads = new ChangeReads(replica, machine, reads, watches);
     machine.listen(new Events());
-    countLeases();
-  }
-
-  private void countLeases() {
-    leaseMemory.resize((long) LEASE_BYTES * machine.leases());
+    writes.countLeases();
   }
 
   public String groupId() {
@@ -158,7 +147,7 @@ public final class Group implements AutoCloseable {
    * @param operations encoded by OperationCodec; the group takes ownership of the arrays
    */
   public void write(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
-    write(operations, admission, done);
+    writes.write(operations, admission, admission, replies(done));
   }
 
   /**
@@ -169,36 +158,7 @@ public final class Group implements AutoCloseable {
         operations.stream()
             .map(operation -> OperationCodec.write(operation, new ByteWriter(512)).toByteArray())
             .toList();
-    write(encoded, Admission.FREE, done);
-  }
-
-  private void write(List<byte[]> operations, Admission rules, Consumer<Reply<Outcome>> callback) {
-    Consumer<Reply<Outcome>> done = replies(callback);
-    if (operations.isEmpty()) {
-      done.accept(new Reply.Results<>(List.of()));
-      return;
-    }
-    ErrorCode refused = reads.refusal();
-    if (refused == null && operations.size() > Limits.MAX_FRAME_OPERATIONS) {
-      refused = ErrorCode.INVALID_ARGUMENT;
-    }
-    if (refused != null) {
-      done.accept(new Reply.Failed<>(refused, refused.title()));
-      return;
-    }
-    PendingWrite write;
-    try {
-      write = new PendingWrite(operations, refusals(rules), clock.nanoTime(), done);
-    } catch (MalformedException e) {
-      String detail = "malformed operation: " + e.getMessage();
-      done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, detail));
-      return;
-    }
-    if (write.operations() == 0) {
-      write.allRefused(diskFull.getAsBoolean() ? "disk full" : NO_MEMORY_FOR_LEASES);
-    } else {
-      proposer.submit(write);
-    }
+    writes.write(encoded, Admission.FREE, admission, replies(done));
   }
 
   /**
@@ -216,32 +176,6 @@ public final class Group implements AutoCloseable {
         LOG.error("group {}: a reply was not delivered", groupId(), e);
       }
     };
-  }
-
-  /** The admission check for the operations of one frame; it samples the disk state once. */
-  private Function<Operation, @Nullable ErrorCode> refusals(Admission rules) {
-    boolean isDiskFull = diskFull.getAsBoolean();
-    return operation -> {
-      load.count(operation.tenantId());
-      ErrorCode ofFormat = admission.refusalOfFormat(operation);
-      if (ofFormat != null) {
-        return ofFormat;
-      }
-      if (machine.hasApplied(operation)) {
-        // A retry only gets its first outcome, even if the first attempt used up a quota.
-        return rules.refusalOfRead(operation.tenantId());
-      }
-      return (isDiskFull && operation.adds())
-              || (grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false))
-          ? ErrorCode.OVERLOADED
-          : rules.refusalOfWrite(groupId(), operation, machine);
-    };
-  }
-
-  private static boolean grantsLease(Operation operation) {
-    return operation instanceof Operation.Idempotent idempotent
-        ? grantsLease(idempotent.operation())
-        : operation instanceof Operation.GrantLease;
   }
 
   /** Serves linearizable reads at the leader, and stale reads at any replica. */
@@ -376,12 +310,21 @@ public final class Group implements AutoCloseable {
     return reads.linearizable(read);
   }
 
+  /**
+   * Opens a view with all acknowledged writes, which a new leader may not have applied yet. Blocks,
+   * and fails as {@link #readOwn} does unless this replica leads.
+   */
+  public StateView confirmedView() {
+    var unused = reads.linearizable(StateView::position).toCompletableFuture().join();
+    return machine.view();
+  }
+
   public TenantOperations load() {
     return load;
   }
 
   public boolean isDiskFull() {
-    return diskFull.getAsBoolean();
+    return writes.diskFull().getAsBoolean();
   }
 
   /** As {@link #readOwn}, but reads this replica's applied state, on the caller's thread. */
@@ -438,7 +381,7 @@ public final class Group implements AutoCloseable {
     end(ErrorCode.UNAVAILABLE, "the node is shutting down");
     replica.close();
     machine.close();
-    leaseMemory.close();
+    writes.leaseMemory().close();
   }
 
   private void end(ErrorCode code, String detail) {
@@ -462,7 +405,7 @@ public final class Group implements AutoCloseable {
     @Override
     public void published(Position position) {
       watches.published(position);
-      countLeases();
+      writes.countLeases();
       for (Consumer<Position> listener : publishedListeners) {
         try {
           listener.accept(position);

@@ -39,7 +39,7 @@ public final class GroupMetrics implements AutoCloseable {
     gauge(
         "quorate_group_unsaved_bytes",
         "Bytes of applied log entries that are in no snapshot or increment yet. Large values count at about a sixteenth of their size",
-        g -> g.machine().saver().unsavedBytes());
+        g -> g.machine().saver().unsaved().bytes());
     gauge(
         "quorate_group_history_hold_seconds",
         "Age of the oldest hold that a job or the archive has on the history. The limit is a day",

@@ -83,8 +83,8 @@ public final class IncrementSchedule {
     long unsavedBytes = 0;
     for (Group group : groups) {
       Activity activity = activities.computeIfAbsent(group.machine(), any -> new Activity(nowMs));
-      long all = group.machine().saver().unsavedBytes();
-      long withoutBlocks = group.machine().saver().unsavedBytesWithoutInsertBlocks();
+      long all = group.machine().saver().unsaved().bytes();
+      long withoutBlocks = group.machine().saver().unsaved().bytesWithoutInsertBlocks();
       activity.withoutBlocksMs = withoutBlocks >= all ? nowMs : activity.withoutBlocksMs;
       boolean blocksWait = isRestoring && nowMs - activity.withoutBlocksMs < MAX_POSTPONED_MS;
       long bytes = blocksWait ? withoutBlocks : all;

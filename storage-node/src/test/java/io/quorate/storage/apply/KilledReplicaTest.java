@@ -56,7 +56,7 @@ final class KilledReplicaTest {
   @Test
   void anIncrementBecomesDue() {
     replica.start(30);
-    assertThat(replica.machine.saver().unsavedBytes()).isPositive();
+    assertThat(replica.machine.saver().unsaved().bytes()).isPositive();
   }
 
   @Test

@@ -171,9 +171,9 @@ final class StateSaverTest {
   void aCrashedReplicaStartsAtItsLastIncrementButNotAheadOfItsLog() {
     for (int entry = 0; entry < 3; entry++) {
       put(entry, 1);
-      assertThat(saver().unsavedBytes()).isGreaterThan(1_000);
+      assertThat(saver().unsaved().bytes()).isGreaterThan(1_000);
       saver().saveIncrement();
-      assertThat(saver().unsavedBytes()).isZero();
+      assertThat(saver().unsaved().bytes()).isZero();
     }
     put(3, 1);
 
