@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
@@ -21,8 +22,10 @@ import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.StoredHolds;
 import io.quorate.storage.apply.StoredHolds.HeldRevision;
 import io.quorate.storage.command.Command;
+import io.quorate.storage.move.MoveService;
 import io.quorate.storage.mvcc.RevisionException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +40,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class HistoryHoldsTest {
   private static final int OTHER_TENANT = 2;
   private static final byte[] KEY = {'k'};
+  private static final ShardMove MOVE =
+      ShardMove.newBuilder().setMoveId(7).setTenantId(TENANT).setLastShard(3).build();
 
   @TempDir Path directory;
   private GroupFixture fixture;
@@ -83,10 +88,8 @@ final class HistoryHoldsTest {
       case BACKUP -> holds.keepForJobs(Map.of(holder, held));
       case ROLLBACK -> store(StoredHolds.hold(7, new HeldRevision(held, 1, TENANT)));
       case MOVE -> {
-        ShardMove.Builder move =
-            ShardMove.newBuilder().setMoveId(7).setTenantId(TENANT).setLastShard(3);
         fixture.propose(
-            new Command.Move(MoveCommand.newBuilder().setMove(move).setBeginExport(true).build()));
+            new Command.Move(MoveCommand.newBuilder().setMove(MOVE).setBeginExport(true).build()));
         held = fixture.machine.position().revision();
       }
     }
@@ -202,6 +205,19 @@ final class HistoryHoldsTest {
     fixture.replica.leader = true;
     tickAfter(1);
     assertBroken(holder, "timed out after a day");
+  }
+
+  @Test
+  void theSourceOfAMoveStopsExportingWhenItsHoldIsBroken() {
+    MoveCall export =
+        MoveCall.newBuilder().setExport(MoveCall.Export.newBuilder().setMove(MOVE)).build();
+    take(Kind.MOVE);
+    assertThat(MoveService.call(fixture.group, export, 10)).succeedsWithin(Duration.ofSeconds(10));
+    tickAfter(MAX_AGE_MS + 1);
+    assertThat(MoveService.call(fixture.group, export, 10))
+        .failsWithin(Duration.ofSeconds(10))
+        .withThrowableThat()
+        .withMessageContaining("timed out after a day");
   }
 
   @Test

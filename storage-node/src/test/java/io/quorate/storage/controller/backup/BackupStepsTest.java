@@ -203,6 +203,26 @@ class BackupStepsTest {
     assertThat(steps.results("g1")).isEmpty();
   }
 
+  /** This cluster is below the format level at which holds are stored. */
+  @Test
+  void aRestoreInPlaceKeepsTheHistorySinceItsBackupUntilItEnds() {
+    long saved = write();
+    BackupWork.Builder backup = catalog.getJobsBuilder(0).getBackupBuilder().clearGroups();
+    backup.addPartsBuilder().setGroupId("g1").setRevision(saved);
+    catalog
+        .getJobsBuilder(0)
+        .getOverwriteBuilder()
+        .setRestore(true)
+        .addGroups("meta")
+        .addGroups("g1");
+    tick();
+    assertThat(isHistoryKept()).isTrue();
+    assertThat(group.machine().position().compactRevision()).isEqualTo(saved);
+    catalog.clearJobs();
+    tick();
+    assertThat(isHistoryKept()).isFalse();
+  }
+
   /** As when someone compacts the group by hand, again and again. */
   @Test
   void aBackupEndsWhenItsHistoryIsAlwaysCompacted() {
