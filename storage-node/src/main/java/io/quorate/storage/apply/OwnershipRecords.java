@@ -38,11 +38,6 @@ final class OwnershipRecords {
     return new ByteWriter(16).u8(1).u8(owned ? 1 : 0).i64(epoch).toByteArray();
   }
 
-  static byte[] removalKey(int tenantId) {
-    ByteWriter key = new ByteWriter(4).i32(tenantId);
-    return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.OWNERSHIP, key.toByteArray());
-  }
-
   static byte[] removalValue(boolean done) {
     return new ByteWriter(2).u8(1).u8(done ? 1 : 0).toByteArray();
   }

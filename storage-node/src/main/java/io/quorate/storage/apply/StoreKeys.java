@@ -1,5 +1,6 @@
 package io.quorate.storage.apply;
 
+import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
@@ -142,13 +143,18 @@ public final class StoreKeys {
     return new KeyRange(of(OWN_TENANT, OWNERSHIP, NO_END), endOf(OWN_TENANT, OWNERSHIP, NO_END));
   }
 
+  /** The key of the record that marks a tenant's removal from the group. */
+  static byte[] removalKey(int tenantId) {
+    return of(OWN_TENANT, OWNERSHIP, new ByteWriter(4).i32(tenantId).toByteArray());
+  }
+
   /** The tenant whose removal from the group a record marks; empty for any other store key. */
   public static OptionalInt removedTenantOf(byte[] storeKey) {
     if (storeKey.length != PREFIX_BYTES + Integer.BYTES) {
       return OptionalInt.empty();
     }
     int tenantId = (int) INT.get(storeKey, PREFIX_BYTES);
-    return Arrays.equals(storeKey, OwnershipRecords.removalKey(tenantId))
+    return Arrays.equals(storeKey, removalKey(tenantId))
         ? OptionalInt.of(tenantId)
         : OptionalInt.empty();
   }

@@ -20,8 +20,7 @@ record TenantRemoval(
    */
   Ownership step(int tenantId, int limit, Ownership ownership, long revision) {
     if (ownership.removal(tenantId) == Ownership.Removal.NONE) {
-      var unusedCount =
-          deleteAll(OwnershipRecords.removalKey(tenantId), Shards.MAX_SHARDS, revision);
+      var unusedCount = deleteAll(StoreKeys.removalKey(tenantId), Shards.MAX_SHARDS, revision);
     }
     // Keys first: deleting them also deletes their index rows, which leaves the leases empty.
     int left = limit - deleteAll(StoreKeys.of(tenantId), limit, revision);
@@ -30,8 +29,7 @@ record TenantRemoval(
     int imported = DeduplicationTable.importedOf(tenantId);
     left -= requests.removeTenant(imported, left, revision);
     boolean isDone = left > 0 && !requests.has(tenantId) && !requests.has(imported);
-    writer.put(
-        OwnershipRecords.removalKey(tenantId), OwnershipRecords.removalValue(isDone), revision);
+    writer.put(StoreKeys.removalKey(tenantId), OwnershipRecords.removalValue(isDone), revision);
     return ownership.without(tenantId, isDone);
   }
 
