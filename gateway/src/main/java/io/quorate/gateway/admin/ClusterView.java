@@ -28,7 +28,7 @@ import java.util.TreeSet;
  *
  * @param checkedAt RFC 3339
  */
-record ClusterView(
+public record ClusterView(
     String checkedAt,
     ClusterInfo cluster,
     Health health,
@@ -45,7 +45,7 @@ record ClusterView(
   /** The most groups that a merged finding lists by name. */
   private static final int MAX_NAMED = 6;
 
-  static ClusterView assess(ClusterObservation observation) {
+  public static ClusterView assess(ClusterObservation observation) {
     CatalogView catalog = observation.catalog();
     List<NodeInfo> nodes =
         catalog.getNodesList().stream()

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.RawHttp;
+import io.quorate.gateway.fake.TestCatalogs;
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.gateway.openapi.ContractClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CreateBackupRequest;
@@ -204,11 +207,12 @@ final class AdminRoutesTest {
 
   @Test
   void leadershipIsTransferredByTheLeadersNode() {
-    assertThat(json(post(TRANSFER, "operator", "{\"target\":\"n1\"}")))
-        .isEqualTo(new JsonObject().put("group_id", "g1").put("leader", "n1"));
-    assertThat(nodes.calls).contains("n2 TransferLeader");
     // To one that is up: JRaft might choose one that is not.
     assertThat(json(post(TRANSFER, "operator", "")).getString("leader")).isEqualTo("n1");
+    assertThat(nodes.calls).contains("n2 TransferLeader").doesNotContain("n1 TransferLeader");
+    assertThat(json(post(TRANSFER, "operator", "{\"target\":\"n3\"}")))
+        .isEqualTo(new JsonObject().put("group_id", "g1").put("leader", "n3"));
+    assertThat(nodes.calls).contains("n1 TransferLeader");
   }
 
   @Test
@@ -239,7 +243,7 @@ final class AdminRoutesTest {
     String scrubs = "/admin/v1/groups/g1/scrubs";
     HttpResponse<String> all = post(scrubs, "operator", "{}");
     assertThat(all.statusCode()).isEqualTo(202);
-    assertThat(all.body()).contains("n1", "n2", "n3", "queued");
+    assertThat(all.body()).contains("n1", "n2", "n3", "running");
     assertThat(post(scrubs, "operator", "{\"node\":\"n2\"}").body())
         .contains("n2")
         .doesNotContain("n1");

@@ -2,6 +2,7 @@ package io.quorate.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.DuplicateProcess;
 import java.util.List;
 import org.junit.jupiter.api.Test;

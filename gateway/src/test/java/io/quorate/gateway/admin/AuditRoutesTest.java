@@ -9,6 +9,7 @@ import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.fake.RoutedServer;
+import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.openapi.ContractClient;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.BackupList;

@@ -2,7 +2,10 @@ package io.quorate.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.MovableClock;
+import io.quorate.gateway.fake.TestCatalogs;
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.vertx.core.Vertx;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.client.admin.NodeInfo;
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.GroupChange;

@@ -2,6 +2,9 @@ package io.quorate.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.fake.FakeNodes;
+import io.quorate.gateway.fake.TestCatalogs;
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;

@@ -2,7 +2,10 @@ package io.quorate.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.RoutedServer;
+import io.quorate.gateway.fake.TestCatalogs;
+import io.quorate.gateway.fake.TestCluster;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;

@@ -2,6 +2,7 @@ package io.quorate.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.fake.TestCluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,6 +3,7 @@ package io.quorate.gateway.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.Finding;
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import java.util.List;
 import org.junit.jupiter.api.Test;

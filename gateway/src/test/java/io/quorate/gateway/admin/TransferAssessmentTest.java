@@ -3,6 +3,7 @@ package io.quorate.gateway.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.JobTransfer;
+import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.GroupChange;

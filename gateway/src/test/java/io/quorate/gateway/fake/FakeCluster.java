@@ -1,22 +1,17 @@
 package io.quorate.gateway.fake;
 
-import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.ClusterRecord;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /** Storage nodes with shared groups in memory: what the edge sees of a cluster, without Raft. */
 public final class FakeCluster implements AutoCloseable {
@@ -24,57 +19,57 @@ public final class FakeCluster implements AutoCloseable {
   public static final int TENANT = 2;
   public static final int OTHER_TENANT = 3;
 
-  public final List<AuditEvent> audited = new CopyOnWriteArrayList<>();
-  public volatile boolean auditFails;
-
   private final Vertx vertx;
+  private final FakeNodes services;
   private final List<FakeNode> nodes = new ArrayList<>();
   private final Map<String, FakeGroup> groups = new LinkedHashMap<>();
-  private final Map<String, String> leaders = new ConcurrentHashMap<>();
-  private volatile CatalogView view = CatalogView.getDefaultInstance();
+  private volatile CatalogView view;
 
-  private FakeCluster(Vertx vertx) {
+  /** Serves a cluster on ports, with a catalog that the caller completes. */
+  public FakeCluster(Vertx vertx, TestCluster state, Consumer<CatalogView.Builder> catalog) {
     this.vertx = vertx;
+    this.services = new FakeNodes(state);
+    CatalogView.Builder first = state.catalog().toBuilder().setRevision(1).clearRoutes();
+    for (NodeRecord.Builder record : first.getNodesBuilderList()) {
+      FakeNode node = new FakeNode(record.getNodeId(), this, vertx);
+      node.start(0);
+      nodes.add(node);
+      record.setAddress("127.0.0.1:" + node.port());
+    }
+    state.groups.stream().skip(1).forEach(id -> groups.put(id, new FakeGroup()));
+    catalog.accept(first);
+    view = first.build();
+    view.getRoutesList()
+        .forEach(
+            route ->
+                group(route.getGroupId())
+                    .own(route.getTenantId(), route.getFirstShard(), route.getEpoch()));
   }
 
   /** Groups g1..gN, led by the nodes in turn; each tenant's shards spread over the groups. */
   public static FakeCluster start(
       Vertx vertx, int nodeCount, int groupCount, int shards, SigningKeyRecord... keys) {
-    FakeCluster cluster = new FakeCluster(vertx);
-    CatalogView.Builder view =
-        CatalogView.newBuilder()
-            .setRevision(1)
-            .setEpoch(1)
-            .setCluster(ClusterRecord.newBuilder().setClusterId("7b7e0d6c-cluster").setName("test"))
-            .addAllSigningKeys(List.of(keys));
-    List<String> ids = new ArrayList<>();
-    for (int i = 1; i <= nodeCount; i++) {
-      FakeNode node = new FakeNode("n" + i, cluster, vertx);
-      node.start(0);
-      cluster.nodes.add(node);
-      ids.add(node.id());
-      view.addNodes(
-          NodeRecord.newBuilder().setNodeId(node.id()).setAddress("127.0.0.1:" + node.port()));
+    TestCluster state = new TestCluster(nodeCount, groupCount, nodeCount);
+    for (int i = 0; i < groupCount; i++) {
+      state.lead("g" + (1 + i), "n" + (1 + i % nodeCount));
     }
-    view.addGroups(GroupRecord.newBuilder().setGroupId("meta").addAllReplicas(ids));
-    cluster.leaders.put("meta", ids.get(0));
-    for (int i = 1; i <= groupCount; i++) {
-      String id = "g" + i;
-      cluster.groups.put(id, new FakeGroup());
-      cluster.leaders.put(id, ids.get((i - 1) % nodeCount));
-      view.addGroups(GroupRecord.newBuilder().setGroupId(id).addAllReplicas(ids));
-    }
-    for (int tenant : new int[] {TENANT, OTHER_TENANT}) {
-      view.addTenants(
-          TenantRecord.newBuilder().setTenantId(tenant).setName("t" + tenant).setShards(shards));
-      for (int shard = 0; shard < shards; shard++) {
-        String group = "g" + (1 + shard % groupCount);
-        cluster.groups.get(group).own(tenant, shard, 1);
-        view.addRoutes(route(tenant, shard, group, 1));
-      }
-    }
-    cluster.view = view.build();
-    return cluster;
+    return new FakeCluster(
+        vertx,
+        state,
+        view -> {
+          view.setEpoch(1).addAllSigningKeys(List.of(keys)).clearTenants();
+          for (int tenant : new int[] {TENANT, OTHER_TENANT}) {
+            view.addTenantsBuilder().setTenantId(tenant).setName("t" + tenant).setShards(shards);
+            for (int shard = 0; shard < shards; shard++) {
+              view.addRoutes(route(tenant, shard, "g" + (1 + shard % groupCount), 1));
+            }
+          }
+        });
+  }
+
+  /** What the nodes serve besides frames and the catalog's stream. */
+  public FakeNodes services() {
+    return services;
   }
 
   public CatalogView view() {
@@ -94,12 +89,12 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   public String leaderOf(String groupId) {
-    return leaders.getOrDefault(groupId, "");
+    return services.cluster.leaderOf(groupId);
   }
 
   /** An empty node id: nobody leads. */
   public void lead(String groupId, String nodeId) {
-    leaders.put(groupId, nodeId);
+    services.cluster.lead(groupId, nodeId);
   }
 
   /** Publishes a catalog in which all nodes have this level. */

@@ -1,10 +1,7 @@
 package io.quorate.gateway.fake;
 
-import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.ListCatalogRequest;
-import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
@@ -18,6 +15,7 @@ import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -38,8 +36,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One storage node's gRPC port: frames go to the fake groups when this node leads them. Its faults
- * are what the edge has to survive.
+ * One storage node's gRPC port: frames go to the fake groups when this node leads them, and unary
+ * calls go to {@link FakeNodes}. Its faults are what the edge has to survive.
  */
 public final class FakeNode {
   /** What happens to frames of writes or reads. */
@@ -94,8 +92,7 @@ public final class FakeNode {
     grpc.callHandler(Methods.DATA_READ.server(), request -> accept(request, this::read));
     grpc.callHandler(Methods.DATA_EXCHANGE.server(), this::exchange);
     grpc.callHandler(Methods.CATALOG_WATCH.server(), this::watch);
-    grpc.callHandler(Methods.CATALOG_LIST.server(), this::list);
-    grpc.callHandler(Methods.CATALOG_CHANGE.server(), this::change);
+    cluster.services().methods().forEach(method -> serve(grpc, method));
     server =
         vertx
             .createHttpServer(
@@ -113,26 +110,23 @@ public final class FakeNode {
     port = server.actualPort();
   }
 
-  /** Its catalog has no records: only whether it leads is of interest. */
-  private void list(GrpcServerRequest<ListCatalogRequest, ListCatalogResponse> request) {
-    if (cluster.leaderOf("meta").equals(nodeId)) {
-      request.response().end(ListCatalogResponse.getDefaultInstance());
-    } else {
-      request.response().status(GrpcStatus.UNAVAILABLE).end();
-    }
+  private <Q, R> void serve(GrpcServer grpc, Method<Q, R> method) {
+    grpc.callHandler(
+        method.server(),
+        call ->
+            call.handler(
+                request ->
+                    cluster
+                        .services()
+                        .call(nodeId, method, request, call.timeout())
+                        .onComplete(
+                            call.response()::end, failure -> fail(call.response(), failure))));
   }
 
-  /** The only changes of its catalog are audit lines. */
-  private void change(GrpcServerRequest<CatalogChange, CatalogChanged> request) {
-    request.handler(
-        change -> {
-          if (cluster.auditFails || !change.hasRecordEvents()) {
-            request.response().status(GrpcStatus.UNAVAILABLE).end();
-          } else {
-            cluster.audited.addAll(change.getRecordEvents().getEventsList());
-            request.response().end(CatalogChanged.getDefaultInstance());
-          }
-        });
+  private static void fail(GrpcServerResponse<?, ?> response, Throwable failure) {
+    ErrorCode code = Problems.codeOf(failure);
+    response.trailers().set("quorate-code", code.code());
+    response.status(GrpcStatus.valueOf(code.grpcStatus())).end();
   }
 
   /** Ends it at once, like a killed process. */
@@ -332,7 +326,8 @@ public final class FakeNode {
     request.handler(
         wanted -> {
           CatalogView view = cluster.view();
-          if (view.getRevision() > wanted.getKnownRevision()) {
+          if (view.getRevision() > wanted.getKnownRevision()
+              && !cluster.services().stalled.contains(nodeId)) {
             request.response().write(view);
           }
           watchers.add(request.response());

@@ -68,7 +68,7 @@ public final class FakeStorageMain {
             .put("sub", "bench")
             .put("exp", System.currentTimeMillis() / 1_000 + 86_400)
             .put("iat", System.currentTimeMillis() / 1_000)
-            .put("iss", "quorate:7b7e0d6c-cluster")
+            .put("iss", "quorate:" + TestCluster.ID)
             .put("aud", "quorate")
             .put("tenant", "t2")
             .put("tenant_id", FakeCluster.TENANT)

@@ -9,6 +9,8 @@ import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.rpc.Methods;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -300,21 +303,26 @@ final class CollectionRoutesTest {
   @Test
   void aDeletionByPrefixWorksWithoutTheCatalogAndIsAuditedLater() throws InterruptedException {
     put("/v1/kv/late", "goes");
-    edge.cluster().auditFails = true;
+    edge.cluster().services().failures.put(Methods.CATALOG_CHANGE, ErrorCode.UNAVAILABLE);
     try {
       assertThat(send("DELETE", "/v1/kv?prefix=late&confirm=late", null).status()).isEqualTo(200);
       assertThat(get("/v1/kv/late").status()).isEqualTo(404);
     } finally {
-      edge.cluster().auditFails = false;
+      edge.cluster().services().failures.clear();
     }
     assertThat(awaitAuditLine("prefix/late").getDetailsList())
         .contains(KeyEvents.detail("deleted", 1));
   }
 
   private static AuditEvent awaitAuditLine(String target) throws InterruptedException {
-    List<AuditEvent> lines = edge.cluster().audited;
-    Eventually.until(() -> lines.stream().anyMatch(line -> line.getTarget().equals(target)));
-    return lines.stream().filter(line -> line.getTarget().equals(target)).findFirst().orElseThrow();
+    Eventually.until(() -> auditLine(target).isPresent());
+    return auditLine(target).orElseThrow();
+  }
+
+  private static Optional<AuditEvent> auditLine(String target) {
+    return edge.cluster().services().audited().stream()
+        .filter(line -> line.getTarget().equals(target))
+        .findFirst();
   }
 
   @Test

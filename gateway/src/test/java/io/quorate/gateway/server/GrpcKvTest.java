@@ -83,7 +83,7 @@ final class GrpcKvTest {
 
     Eventually.until(
         () ->
-            edge.cluster().audited.stream()
+            edge.cluster().services().audited().stream()
                 .anyMatch(
                     line ->
                         line.getTarget().equals("prefix/{audited}/")

@@ -25,7 +25,7 @@ final class AdminUiIT {
   @BeforeAll
   static void start() {
     chromium = Chromium.start();
-    cluster = new FakeCluster();
+    cluster = new GatewayOnFakes();
   }
 
   @AfterAll

@@ -33,12 +33,12 @@ final class LargeClusterUiIT {
   private static final LongAdder RECEIVED = new LongAdder();
 
   private static Chromium chromium;
-  private static FakeCluster cluster;
+  private static GatewayOnFakes cluster;
 
   @BeforeAll
   static void start() {
     chromium = Chromium.start();
-    cluster = new FakeCluster(50, 1_000);
+    cluster = new GatewayOnFakes(50, 1_000);
   }
 
   @AfterAll
@@ -69,13 +69,13 @@ final class LargeClusterUiIT {
 
   @Test
   void openPagesCostAGatewayLittle() throws IOException, InterruptedException {
-    try (FakeCluster usual = new FakeCluster(3, 4)) {
+    try (GatewayOnFakes usual = new GatewayOnFakes(3, 4)) {
       assertThat(costOfOpenPages(usual)).isLessThan(MOST_CPU);
     }
     assertThat(costOfOpenPages(cluster)).isLessThan(MOST_CPU_LARGE);
   }
 
-  private static double costOfOpenPages(FakeCluster cluster)
+  private static double costOfOpenPages(GatewayOnFakes cluster)
       throws IOException, InterruptedException {
     HttpClient http = HttpClient.newHttpClient();
     HttpResponse<String> login =
@@ -130,7 +130,7 @@ final class LargeClusterUiIT {
   }
 
   /** Of a core, over some seconds. */
-  private static double cpu(FakeCluster cluster) throws InterruptedException {
+  private static double cpu(GatewayOnFakes cluster) throws InterruptedException {
     long before = cluster.gatewayCpu().toNanos();
     long start = System.nanoTime();
     TimeUnit.SECONDS.sleep(MEASURED_SECONDS);

@@ -1,5 +1,6 @@
 package io.quorate.system.acceptance.ui;
 
+import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ServerProcess;
@@ -13,38 +14,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A gateway as a process of its own, before three {@link FakeNode}s in this one. */
-final class FakeCluster implements ClusterUnderTest {
+/** A gateway as a process of its own, in front of fake storage nodes in this one. */
+final class GatewayOnFakes implements ClusterUnderTest {
   private final Vertx vertx = Vertx.vertx();
-  private final FakeStorage storage;
-  private final Map<String, FakeNode> nodes = new LinkedHashMap<>();
+  private final FakeCluster storage;
   private final int port = freePort();
   private final ServerProcess gateway;
 
   /** A small cluster whose gateway compiles with the first compiler only, which costs less CPU. */
-  FakeCluster() {
+  GatewayOnFakes() {
     this(3, 4, "-XX:TieredStopAtLevel=1");
   }
 
   /** For measurements: the gateway has its default flags. */
-  FakeCluster(int nodeCount, int groups) {
+  GatewayOnFakes(int nodeCount, int groups) {
     this(nodeCount, groups, "");
   }
 
-  private FakeCluster(int nodeCount, int groups, String gatewayOptions) {
-    storage = new FakeStorage(nodeCount, groups);
-    for (String nodeId : storage.nodes()) {
-      FakeNode node = new FakeNode(vertx, nodeId, storage);
-      node.start();
-      storage.setAddress(nodeId, "127.0.0.1:" + node.port());
-      nodes.put(nodeId, node);
-    }
+  private GatewayOnFakes(int nodeCount, int groups, String gatewayOptions) {
+    storage = FakeStorage.start(vertx, nodeCount, groups);
     try {
       Path directory = Files.createTempDirectory("quorate-ui");
       Files.writeString(directory.resolve("secret"), "not-a-secret-".repeat(4));
@@ -79,22 +72,22 @@ final class FakeCluster implements ClusterUnderTest {
 
   @Override
   public void killNode(String nodeId) {
-    nodes.get(nodeId).kill();
+    storage.node(nodeId).kill();
   }
 
   @Override
   public void startNode(String nodeId) {
-    nodes.get(nodeId).start();
+    storage.node(nodeId).restart();
   }
 
   @Override
   public void stallNode(String nodeId) {
-    nodes.get(nodeId).stall(true);
+    storage.services().stalled.add(nodeId);
   }
 
   @Override
   public void resumeNode(String nodeId) {
-    nodes.get(nodeId).stall(false);
+    storage.services().stalled.remove(nodeId);
   }
 
   /** The CPU time that the gateway has used. */
@@ -126,7 +119,7 @@ final class FakeCluster implements ClusterUnderTest {
   @Override
   public void close() {
     killGateway();
-    nodes.values().forEach(FakeNode::kill);
+    storage.close();
     vertx.close().toCompletionStage().toCompletableFuture().join();
   }
 
@@ -138,7 +131,7 @@ final class FakeCluster implements ClusterUnderTest {
   }
 
   private String config() {
-    List<String> seeds = nodes.values().stream().map(node -> "127.0.0.1:" + node.port()).toList();
+    List<String> seeds = storage.nodes().stream().map(node -> "127.0.0.1:" + node.port()).toList();
     return """
     cluster:
       name: dev

@@ -1,4 +1,4 @@
-package io.quorate.gateway.admin;
+package io.quorate.gateway.fake;
 
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Set;
 
 /** A catalog that stays as it is, led by n1; and callers. */
-record TestCatalogs(CatalogView current) implements CatalogSource {
+public record TestCatalogs(CatalogView current) implements CatalogSource {
 
-  static CatalogView view(TenantRecord... tenants) {
+  public static CatalogView view(TenantRecord... tenants) {
     return CatalogView.newBuilder()
         .addGroups(GroupRecord.newBuilder().setGroupId("meta").addReplicas("n1"))
         .addAllTenants(List.of(tenants))
         .build();
   }
 
-  static Principal principal(int tenantId, String tenant, Set<Role> roles) {
+  public static Principal principal(int tenantId, String tenant, Set<Role> roles) {
     return new Principal("u", tenantId, tenant, roles, Long.MAX_VALUE, "k", "s", 1);
   }
 
