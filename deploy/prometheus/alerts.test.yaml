@@ -255,6 +255,21 @@ tests:
               runbook: docs/ACCESS.md#renew-certificates
   - interval: 1m
     input_series:
+      - {series: 'quorate_job_stalled_seconds{instance="n1"}', values: '0+60x40'}
+      - {series: 'quorate_job_stalled_seconds{instance="n2"}', values: '0x40'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: QuorateJobStalled
+        exp_alerts: []
+      - eval_time: 35m
+        alertname: QuorateJobStalled
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'A job has made no progress for 35m 0s'
+              runbook: docs/OPERATIONS.md#a-job-does-not-end
+  - interval: 1m
+    input_series:
       - {series: 'quorate_backup_overdue_seconds{instance="n1"}', values: '4000x20'}
     alert_rule_test:
       - eval_time: 15m

@@ -128,6 +128,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} can''t use its new certificate, and goes on with the old one'
           runbook: docs/ACCESS.md#renew-certificates
+      - alert: QuorateJobStalled
+        expr: 'max by (cluster, namespace) (quorate_job_stalled_seconds) > 1800'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A job has made no progress for {{ $value | humanizeDuration }}'
+          runbook: docs/OPERATIONS.md#a-job-does-not-end
       - alert: QuorateBackupOverdue
         expr: 'max by (cluster, namespace) (quorate_backup_overdue_seconds) > 3600'
         for: 0m

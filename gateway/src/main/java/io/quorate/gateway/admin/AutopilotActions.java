@@ -17,6 +17,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -76,7 +77,8 @@ record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
                               reply.getState(),
                               own.descendingMap().values().stream()
                                   .limit(MAX_JOBS)
-                                  .map(JobAssessment::info)
+                                  .map(Job::of)
+                                  .map(Job::info)
                                   .toList(),
                               view.getCluster().getBalancingDisabled());
                         }));

@@ -16,7 +16,6 @@ import io.quorate.client.admin.BackupStoreInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.AdoptBackupStoreRequest;
 import io.quorate.internal.v1.BackupSchedule;
@@ -32,8 +31,10 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Job;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
@@ -297,6 +298,6 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {
-    return client.change(call.actor(), change).map(begun -> JobAssessment.info(begun.getJob()));
+    return client.change(call.actor(), change).map(begun -> Job.of(begun.getJob()).info());
   }
 }

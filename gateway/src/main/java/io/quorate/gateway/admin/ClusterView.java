@@ -12,6 +12,8 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,8 +63,9 @@ public record ClusterView(
                         reservations.getOrDefault(record.getGroupId(), List.of()),
                         observation))
             .toList();
-    JobAssessment assessment = new JobAssessment(observation, groups);
-    List<JobInfo> jobs = catalog.getJobsList().stream().map(assessment::running).toList();
+    ObservedJobs observed = new ObservedJobs(observation, groups);
+    List<JobInfo> jobs =
+        catalog.getJobsList().stream().map(job -> Job.of(job).info(observed)).toList();
     TreeSet<String> versions = new TreeSet<>(OLDEST_FIRST);
     nodes.stream().map(NodeInfo::version).filter(v -> !v.isEmpty()).forEach(versions::add);
     List<Finding> findings = findings(observation, nodes, groups, versions);

@@ -8,6 +8,9 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -70,8 +73,7 @@ final class GroupAssessment {
         members,
         found,
         dedicatedTo,
-        observation.catalog().getJobsList().stream()
-            .filter(job -> job.getMove().getRemovedGroup().equals(groupId))
+        Claims.of(observation.catalog()).holders(Claim.group(Use.GROUP_REMOVAL, groupId)).stream()
             .map(job -> Long.toUnsignedString(job.getJobId()))
             .findFirst()
             .orElse(null));

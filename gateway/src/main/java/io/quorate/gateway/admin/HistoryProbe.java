@@ -1,7 +1,6 @@
 package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.RetainedHistory;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MeasureHistoryRequest;
@@ -9,6 +8,7 @@ import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.HashMap;

@@ -17,9 +17,12 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +42,8 @@ record JobActions(CatalogClient client, Supplier<Future<ClusterView>> views) {
   static Future<JobInfo> begin(CatalogClient client, Call<?> call, CatalogChange.Builder change) {
     return call.submit(client, change)
         .map(CatalogChanged::getJob)
-        .map(job -> call.request().dryRun() ? JobAssessment.planned(job) : JobAssessment.info(job));
+        .map(job -> call.request().dryRun() ? job.toBuilder().clearJobId().build() : job)
+        .map(job -> Job.of(job).info());
   }
 
   private Future<List<JobInfo>> jobs() {
@@ -51,8 +55,16 @@ record JobActions(CatalogClient client, Supplier<Future<ClusterView>> views) {
                     .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
                     .map(
                         ended ->
-                            JobAssessment.newestFirst(
-                                view.jobs(), ended.stream().map(JobAssessment::info).toList())));
+                            newestFirst(
+                                view.jobs(), ended.stream().map(Job::of).map(Job::info).toList())));
+  }
+
+  /** Merges two listings. A job that ended between them is in both, and is shown as ended. */
+  static List<JobInfo> newestFirst(List<JobInfo> running, List<JobInfo> ended) {
+    Set<JobInfo> jobs = new TreeSet<>(JobInfo.NEWEST_FIRST);
+    jobs.addAll(ended);
+    jobs.addAll(running);
+    return List.copyOf(jobs);
   }
 
   /** Looks up a job among the running, then the ended ones: jobs move only in that direction. */
@@ -74,17 +86,12 @@ record JobActions(CatalogClient client, Supplier<Future<ClusterView>> views) {
             found -> {
               JobRecord job =
                   found
-                      .filter(
-                          any ->
-                              TenantActions.maySee(caller, any.getBackup().getTenant())
-                                  || (any.hasRevert()
-                                      && any.getRevert().getScope().getTenantId()
-                                          == caller.tenantId()))
+                      .filter(any -> caller.isStaff() || Job.of(any).isVisibleTo(caller.tenantId()))
                       .orElseThrow(JobActions::noJob);
               if (job.getEndedAtMs() > 0) {
-                return client.hasEnded(jobId).map(shown -> JobAssessment.info(job));
+                return client.hasEnded(jobId).map(shown -> Job.of(job).info());
               }
-              JobInfo info = JobAssessment.info(job);
+              JobInfo info = Job.of(job).info();
               return views
                   .get()
                   .map(
@@ -106,7 +113,7 @@ record JobActions(CatalogClient client, Supplier<Future<ClusterView>> views) {
   private Future<JobInfo> cancel(Call<CancelJob> call) {
     var cancel = CancelJobRequest.newBuilder().setJobId(number(call.request().job()));
     return call.submit(client, CatalogChange.newBuilder().setCancelJob(cancel))
-        .map(changed -> JobAssessment.info(changed.getJob()));
+        .map(changed -> Job.of(changed.getJob()).info());
   }
 
   private static long number(String jobId) {

@@ -23,7 +23,6 @@ import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
@@ -43,9 +42,11 @@ import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.job.Job;
 import io.quorate.proto.plan.MembershipPlanner;
 import io.quorate.proto.plan.MembershipPlanner.Result;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.List;
@@ -200,7 +201,7 @@ record MemberActions(
     if (!call.request().dryRun()) {
       return client
           .change(call.actor(), change)
-          .map(begun -> Optional.of(JobAssessment.info(begun.getJob())));
+          .map(begun -> Optional.of(Job.of(begun.getJob()).info()));
     }
     return client
         .dryRun(call.actor(), change)

@@ -2,7 +2,6 @@ package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.ClusterRequests.GetMetrics;
 import io.quorate.client.admin.MetricsInfo;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.MetricsReply;
@@ -11,6 +10,7 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.math.BigDecimal;
 import java.math.MathContext;

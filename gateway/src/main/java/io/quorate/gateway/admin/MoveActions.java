@@ -8,7 +8,6 @@ import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.MoveTenantRequest;
@@ -19,12 +18,15 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.placement.GroupChoice;
 import io.quorate.proto.plan.MovePlanner;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.List;
@@ -122,7 +124,10 @@ record MoveActions(
             call,
             CatalogChange.newBuilder().setRemoveGroup(request),
             work ->
-                new GroupChoice(catalogs.tenants(), catalogs.current().getGroupsList(), List.of())
+                new GroupChoice(
+                        catalogs.tenants(),
+                        catalogs.current().getGroupsList(),
+                        new Claims(List.of()))
                     .evacuation(work.getRemovedGroup(), work.getTarget(), Integer.MAX_VALUE))
         .onFailure(call.auditRejection(trail, "group.remove", "group/" + wanted.group()))
         .compose(
@@ -170,7 +175,7 @@ record MoveActions(
                         plan.totalMoves(),
                         plan.copyBytes(),
                         plan.warnings(),
-                        JobAssessment.info(begun.getJob()),
+                        Job.of(begun.getJob()).info(),
                         plan.planId()));
   }
 }

@@ -2,13 +2,13 @@ package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.NodeInfo;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.time.Timestamps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

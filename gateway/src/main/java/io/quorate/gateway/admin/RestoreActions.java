@@ -19,10 +19,11 @@ import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.proto.admin.RestoreChecks;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.BackupJob;
+import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
@@ -183,7 +184,7 @@ record RestoreActions(
         .compose(
             running ->
                 restores(isListed, CatalogKeys.ENDED_JOBS)
-                    .map(ended -> JobAssessment.newestFirst(running, ended)));
+                    .map(ended -> JobActions.newestFirst(running, ended)));
   }
 
   private Future<List<JobInfo>> withTransfers(List<JobInfo> jobs) {
@@ -195,12 +196,12 @@ record RestoreActions(
   private Future<List<JobInfo>> restores(Predicate<JobRecord> isListed, String prefix) {
     return client
         .all(prefix, JobRecord.parser())
-        .map(jobs -> jobs.stream().filter(isListed).map(JobAssessment::info).toList());
+        .map(jobs -> jobs.stream().filter(isListed).map(Job::of).map(Job::info).toList());
   }
 
   private static boolean isRestore(JobRecord job, Principal caller) {
-    return BackupWorks.last(job).getRestore()
-        && TenantActions.maySee(caller, BackupWorks.last(job).getTenant());
+    return BackupJob.isRestore(job)
+        && (caller.isStaff() || Job.of(job).isVisibleTo(caller.tenantId()));
   }
 
   /**
@@ -208,8 +209,7 @@ record RestoreActions(
    * was created. The backup itself may be older.
    */
   private boolean isTestOf(JobRecord job, Principal caller) {
-    return job.getBackup().getTrial()
-        && job.getBackup().getSource().equals(caller.tenant())
+    return BackupJob.isTrialOf(job, caller.tenant())
         && job.getStartedAtMs() >= backups.catalogs().tenantOf(caller, null).getCreatedAtMs();
   }
 

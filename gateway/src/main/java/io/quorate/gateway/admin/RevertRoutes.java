@@ -16,7 +16,6 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.KeyedRateLimiter;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.scan.RevertScans;
 import io.quorate.internal.v1.CatalogChange;
@@ -30,9 +29,12 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.RevertJob;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.TimeText;
+import io.quorate.proto.time.Timestamps;
 import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -175,15 +177,14 @@ public record RevertRoutes(
 
   private static boolean maySee(Principal caller, JobRecord job) {
     RevertScope scope = job.getRevert().getScope();
-    return job.hasRevert()
-        && scope.getTenantId() == caller.tenantId()
+    return RevertJob.reverts(job, caller.tenantId())
         && caller.data().write().covers(RevertWorks.start(scope), RevertWorks.end(scope));
   }
 
   private static RevertInfo info(JobRecord job) {
     RevertScope scope = job.getRevert().getScope();
     RevertCounts done = job.getRevert().getDone();
-    JobInfo info = JobAssessment.info(job);
+    JobInfo info = Job.of(job).info();
     return new RevertInfo(
         info,
         done.getRestored(),

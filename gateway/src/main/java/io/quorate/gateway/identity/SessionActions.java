@@ -7,12 +7,12 @@ import io.quorate.client.admin.UserRequests.ListSessions;
 import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.proto.auth.Revocations;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 
 /** Actions on the sessions that began with a password or by single sign-on. */

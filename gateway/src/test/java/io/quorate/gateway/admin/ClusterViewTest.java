@@ -19,6 +19,8 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.ObservedJobs;
 import io.quorate.proto.op.RevisionLimits;
 import java.util.List;
 import java.util.Map;
@@ -469,7 +471,7 @@ final class ClusterViewTest {
   private static @Nullable String toRestart(ClusterObservation seen) {
     JobRecord job =
         JobRecord.newBuilder().setJobId(1).addRestarts("n3").setNodeStartedAtMs(7).build();
-    return new JobAssessment(seen, ClusterView.assess(seen).groups()).running(job).restart();
+    return Job.of(job).info(new ObservedJobs(seen, ClusterView.assess(seen).groups())).restart();
   }
 
   /** After a recovery, the catalog is on one node. */

@@ -9,6 +9,7 @@ import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,6 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.BackupWorkOrBuilder;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 
@@ -55,18 +54,6 @@ public final class BackupWorks {
             "job %s uses backup %s: wait for it, or cancel it".formatted(job.getJobId(), backupId));
       }
     }
-  }
-
-  /** Whether any of the running jobs is a restore. */
-  public static boolean hasRestore(List<JobRecord> jobs) {
-    return jobs.stream().anyMatch(job -> last(job).getRestore());
-  }
-
-  /** Whether a job backs up or restores the tenant, alone or with the whole cluster. */
-  public static boolean copies(JobRecord job, TenantRecord tenant) {
-    TenantRecord copied = last(job).getTenant();
-    return job.hasBackup()
-        && (copied.getShards() == 0 || copied.getTenantId() == tenant.getTenantId());
   }
 
   /** Whether a job reads or writes the backup. */

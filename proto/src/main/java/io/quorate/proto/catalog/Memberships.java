@@ -90,14 +90,6 @@ public final class Memberships {
         : "quorate cluster recover " + groupId;
   }
 
-  /** Whether no job is changing the group's members, or is going to. */
-  public static boolean isIdle(GroupRecord group, CatalogView view) {
-    return !group.hasChange()
-        && view.getJobsList().stream()
-            .flatMap(job -> job.getStepsList().stream())
-            .noneMatch(step -> step.getGroupId().equals(group.getGroupId()));
-  }
-
   /** The highest revision floor that a group was given, including that of a running recovery. */
   public static long revisionFloor(GroupRecord group) {
     return Math.max(group.getRevisionFloor(), group.getChange().getRevisionFloor());

@@ -2,11 +2,9 @@ package io.quorate.proto.catalog;
 
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveWorkOrBuilder;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
@@ -17,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 /** Queries on the jobs that move shards, and the effect of a move on routes. Pure. */
 public final class MoveWorks {
@@ -27,18 +24,6 @@ public final class MoveWorks {
   private static final int PLAN_ID_BYTES = 16;
 
   private MoveWorks() {}
-
-  /** A running backup, restore or revert, until whose end a tenant's routes must not change. */
-  public static Optional<JobRecord> blocker(List<JobRecord> running, int tenantId) {
-    TenantRecord tenant = TenantRecord.newBuilder().setTenantId(tenantId).build();
-    return running.stream()
-        .filter(
-            job ->
-                BackupWorks.copies(job, tenant)
-                    || (job.getRevert().getScope().getTenantId() == tenantId
-                        && !job.getRevert().getYields()))
-        .findFirst();
-  }
 
   /**
    * The moves, without ids, that bring the shards of a job to its target. The tenant's routes are

@@ -2,12 +2,10 @@ package io.quorate.proto.catalog;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Handover;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertScopeOrBuilder;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.RevertWorkOrBuilder;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.key.KeyPrefix;
 import java.util.Arrays;
@@ -40,13 +38,6 @@ public final class RevertWorks {
   /** The target of the job and of its audit lines, such as {@code prefix/users/}. */
   public static String target(RevertScopeOrBuilder scope) {
     return scope.getOneKey() ? KeyEvents.key(start(scope)) : KeyEvents.prefix(start(scope));
-  }
-
-  /** Whether a job reverts keys of a tenant. The tenant {@code system} stands for all. */
-  public static boolean reverts(JobRecord job, TenantRecord tenant) {
-    return job.hasRevert()
-        && (tenant.getShards() == 0
-            || job.getRevert().getScope().getTenantId() == tenant.getTenantId());
   }
 
   /** The groups that have the keys now, and write them. */

@@ -89,6 +89,7 @@ public record ClusterObservation(
                             .setDiskFreeBytes(status.getDiskFreeBytes())
                             .setDiskTotalBytes(status.getDiskTotalBytes())
                             .setStartedAtMs(status.getStartedAtMs())
+                            .putAllJobWork(jobWork(status))
                             .build());
                 if (isOfAnotherCluster(status)
                     || status.getFindingsList().stream()
@@ -107,5 +108,14 @@ public record ClusterObservation(
 
   public boolean isOfAnotherCluster(NodeStatus status) {
     return !status.getClusterId().equals(catalog.getCluster().getClusterId());
+  }
+
+  private static Map<Long, Long> jobWork(NodeStatus status) {
+    Map<Long, Long> work = new HashMap<>();
+    status
+        .getCopiesList()
+        .forEach(
+            copy -> work.merge(copy.getJobId(), copy.getKeys() + copy.getBytesDone(), Long::sum));
+    return work;
   }
 }

@@ -5,6 +5,9 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.MembershipJob;
+import io.quorate.proto.job.Use;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -81,9 +84,7 @@ public final class LeaderBalance {
     view.getNodesList().stream()
         .filter(NodeRecord::getMaintenance)
         .forEach(node -> nodeIds.add(node.getNodeId()));
-    view.getJobsList().stream()
-        .filter(job -> job.getRestartsCount() > 0 && job.getNodeStartedAtMs() != 0)
-        .forEach(job -> nodeIds.add(job.getRestarts(0)));
+    nodeIds.addAll(Claims.of(view).names(Use.LEADER_DRAIN));
     return nodeIds;
   }
 
@@ -100,7 +101,7 @@ public final class LeaderBalance {
         wanted.add(change.getWanted());
       }
     }
-    view.getJobsList().forEach(job -> wanted.addAll(job.getStepsList()));
+    MembershipJob.pendingSteps(view.getJobsList()).forEach(wanted::add);
     Set<String> nodeIds = new HashSet<>();
     for (WantedMembers members : wanted) {
       Set<String> added = new HashSet<>(members.getVotersList());

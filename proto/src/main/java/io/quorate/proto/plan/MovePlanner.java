@@ -13,6 +13,9 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -88,7 +91,8 @@ public record MovePlanner(TenantDirectory tenants, ObservedCluster observed, Usa
           "all tenants of %s will get revisions of more than 14 digits, as in %s; some clients of etcd round them"
               .formatted(move.getTarget(), move.getSource()));
     }
-    MoveWorks.blocker(tenants.view().getJobsList(), tenant.getTenantId())
+    Claims.of(tenants.view()).blockers(Claim.tenant(Use.HANDOVER, tenant)).stream()
+        .findFirst()
         .ifPresent(job -> warnings.add("the handover waits for the end of job " + job.getJobId()));
   }
 

@@ -21,4 +21,9 @@ final class AdminErrors {
       throw QuorateException.invalid(otherwise);
     }
   }
+
+  static QuorateException unknownChange() {
+    return QuorateException.invalid(
+        "unknown change: the storage node runs an older version; upgrade it and retry");
+  }
 }

@@ -1,12 +1,9 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.proto.error.QuorateException.invalid;
-
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
@@ -101,32 +98,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
               SigningKeyRotation.apply(change.getRotateSigningKey(), catalog, masterKeys.keys()));
       case PUT_ROLE -> answer.setRole(RoleChanges.put(change.getPutRole(), catalog));
       case DELETE_ROLE -> answer.setRole(RoleChanges.delete(change.getDeleteRole(), catalog));
-      case CHANGE_MEMBERS -> answer.setJob(MemberChanges.begin(change.getChangeMembers(), catalog));
       case CREATE_GROUP -> answer.setGroup(GroupCreation.apply(change.getCreateGroup(), catalog));
-      case RESTART_NODES -> answer.setJob(NodeRestarts.begin(change.getRestartNodes(), catalog));
-      case CREATE_BACKUP -> answer.setJob(Backups.create(change.getCreateBackup(), catalog));
       case SCHEDULE_BACKUPS -> answer.setTenant(BackupSchedules.schedule(change, catalog));
-      case RESTORE_BACKUP -> {
-        LostHistory.beforeRestore(change.getRestoreBackup(), catalog);
-        answer.setJob(Backups.restore(change.getRestoreBackup(), catalog, this));
-      }
-      case RESTORE_IN_PLACE -> {
-        answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
-        LostHistory.dataGoesBack(
-            answer.getJob().getOverwrite().getSource(), answer.getJob().getJobId(), catalog);
-      }
-      case ADOPT_BACKUP_STORE ->
-          answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
-      case RECORD_ARCHIVE_GAP ->
-          answer.setBackupStore(BackupStores.recordGap(change.getRecordArchiveGap(), catalog));
-      case RESTORE_CATALOG ->
-          answer.setJob(CatalogRestore.apply(change.getRestoreCatalog(), catalog));
-      case ADVANCE_JOB -> {
-        JobRecord job = Jobs.advance(change.getAdvanceJob(), catalog);
-        answer.setJob(BackupSchedules.tryScheduled(job, catalog, this));
-      }
-      case UPDATE_JOB -> answer.setJob(Jobs.update(change.getUpdateJob(), catalog));
-      case CANCEL_JOB -> answer.setJob(Jobs.cancel(change.getCancelJob().getJobId(), catalog));
       case CREATE_JOIN_TOKEN ->
           answer.setJoinToken(NodeChanges.token(change.getCreateJoinToken(), catalog));
       case JOIN -> answer.setNode(NodeChanges.join(change.getJoin(), catalog));
@@ -135,27 +108,17 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setNode(NodeChanges.remove(change.getRemoveNode().getNodeId(), catalog));
       case RAISE_FORMAT_LEVEL ->
           FormatLevels.raise(change.getRaiseFormatLevel().getLevel(), catalog);
-      case RAISE_REVISIONS ->
-          answer.setJob(LostHistory.raiseRevisions(change.getRaiseRevisions(), catalog));
-      case REVERT -> answer.setJob(Reverts.begin(change.getRevert(), catalog));
       case APPLY_TENANT -> answer.setApplied(new TenantReconciliation(change, catalog, this).run());
-      case MOVE_TENANT -> answer.setJob(TenantMoves.begin(change.getMoveTenant(), catalog));
-      case REMOVE_GROUP -> answer.setJob(GroupRemoval.begin(change.getRemoveGroup(), catalog));
-      case CLAIM_SHARDS -> Rerouting.claim(change.getClaimShards(), catalog);
-      case FORGET_GROUP -> GroupRemoval.forget(change.getForgetGroup(), catalog);
-      case ACCEPT_LOSS -> answer.setTenant(Rerouting.acceptLoss(change.getAcceptLoss(), catalog));
+      case ACCEPT_LOSS ->
+          answer.setTenant(TenantLifecycle.acceptLoss(change.getAcceptLoss(), catalog));
       case SHARE_GROUPS ->
-          answer.setTenant(Rerouting.shareGroups(change.getShareGroups(), catalog));
+          answer.setTenant(TenantLifecycle.shareGroups(change.getShareGroups(), catalog));
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);
       case SET_BALANCING -> AutopilotRules.setBalancing(change.getSetBalancing(), catalog);
       case SAVE_AUTOPILOT -> AutopilotRules.save(change.getSaveAutopilot(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
-      case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();
+      default -> Jobs.apply(change, answer, catalog, new TenantLimits(historyMs, ownerRestores));
     }
     return answer.build();
-  }
-
-  static QuorateException unknownChange() {
-    return invalid("unknown change: the storage node runs an older version; upgrade it and retry");
   }
 }

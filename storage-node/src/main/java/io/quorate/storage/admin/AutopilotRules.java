@@ -2,14 +2,12 @@ package io.quorate.storage.admin;
 
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.ClusterRecord;
-import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.JobRecordOrBuilder;
-import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.SaveAutopilotRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.MembershipJob;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,32 +48,8 @@ final class AutopilotRules {
         .forEach((nodeId, outages) -> update(nodeId, node -> node.setOutages(outages), catalog));
   }
 
-  /**
-   * Marks the tenant that an operator has moved or whose move has failed, and the targets of a
-   * cancelled job of the autopilot. The records of ended jobs would not do: a busy cluster deletes
-   * them within minutes.
-   */
-  static void remember(JobRecordOrBuilder job, CatalogTransaction catalog) {
-    boolean isOwn = !job.getAutopilotReason().isEmpty();
-    MoveWork move = job.getMove();
-    if (move.hasCurrent() && (!job.getResult().isEmpty() || (!isOwn && move.hasDecision()))) {
-      Rerouting.tenant(move.getCurrent().getTenantId(), catalog)
-          .ifPresent(
-              tenant -> catalog.put(tenant.toBuilder().setHeldAtMs(catalog.nowMs()).build()));
-    }
-    if (isOwn && job.getCancelledAtMs() > 0) {
-      for (String groupId : job.getChangingList()) {
-        GroupRecord group =
-            catalog.require(CatalogKeys.group(groupId), GroupRecord.parser(), "group");
-        List<String> before = Memberships.all(group.getChange().getBefore());
-        group.getReplicasList().stream()
-            .filter(nodeId -> !before.contains(nodeId))
-            .forEach(target -> avoid(target, catalog));
-      }
-    }
-  }
-
-  private static void avoid(String nodeId, CatalogTransaction catalog) {
+  /** Keeps the autopilot from choosing a node for a while. */
+  static void avoid(String nodeId, CatalogTransaction catalog) {
     update(nodeId, node -> node.setAvoidedAtMs(catalog.nowMs()), catalog);
   }
 
@@ -93,7 +67,8 @@ final class AutopilotRules {
    */
   static void beforeMembersChange(ChangeMembersRequest request, CatalogTransaction catalog) {
     if (!request.getAutopilotReason().isEmpty()) {
-      requireOn(request.getAutopilotReason(), !request.getKind().equals("node.drain"), catalog);
+      requireOn(
+          request.getAutopilotReason(), !request.getKind().equals(MembershipJob.DRAIN), catalog);
       if (!request.getFailedNode().isEmpty()) {
         avoid(request.getFailedNode(), catalog);
       }
@@ -109,8 +84,7 @@ final class AutopilotRules {
                     group.hasChange()
                         ? Memberships.all(group.getChange().getWanted())
                         : group.getReplicasList()));
-    Jobs.running(catalog).stream()
-        .flatMap(job -> job.getStepsList().stream())
+    MembershipJob.pendingSteps(catalog.claims().running())
         .forEach(step -> members.put(step.getGroupId(), Memberships.all(step)));
     Set<String> before = hosts(members);
     request.getStepsList().forEach(step -> members.put(step.getGroupId(), Memberships.all(step)));

@@ -4,16 +4,11 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import com.cronutils.model.time.ExecutionTime;
 import io.quorate.internal.v1.BackupSchedule;
-import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.JobPriorities;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -94,29 +89,6 @@ final class BackupSchedules {
     return backups == 0 ? "" : Integer.toString(backups);
   }
 
-  /** Records the outcome of a scheduled backup, for alerts. */
-  static void ended(JobRecord job, CatalogTransaction catalog) {
-    BackupWork work = job.getBackup();
-    if (work.getKeep() > 0) {
-      note(work.getTenant().getName(), !job.getResult().equals("ok"), catalog);
-    } else if (work.getTrial() && !job.getError().isEmpty()) {
-      note(work.getSource(), true, catalog);
-    }
-  }
-
-  private static void note(String name, boolean failed, CatalogTransaction catalog) {
-    catalog
-        .findTenant(name)
-        .filter(tenant -> tenant.hasBackupSchedule())
-        .filter(tenant -> tenant.getBackupSchedule().getFailed() != failed)
-        .map(TenantRecord::toBuilder)
-        .ifPresent(
-            tenant -> {
-              tenant.getBackupScheduleBuilder().setFailed(failed);
-              catalog.put(tenant.build());
-            });
-  }
-
   /** Sets the next run to the first one after now, so that missed runs coalesce into one. */
   static BackupSchedule next(BackupSchedule schedule, CatalogTransaction catalog) {
     try {
@@ -150,40 +122,5 @@ final class BackupSchedules {
 
   private static ZonedDateTime next(ExecutionTime times, ZonedDateTime after) {
     return times.nextExecution(after).orElseThrow(() -> invalid("the schedule has no next run"));
-  }
-
-  /**
-   * Starts a trial restore of a completed backup, if its schedule requests one. If the trial can't
-   * start, the backup still completes, and its job records the reason.
-   */
-  static JobRecord tryScheduled(JobRecord ended, CatalogTransaction catalog, Administration rules) {
-    BackupWork work = ended.getBackup();
-    TenantRecord tenant = work.getTenant();
-    if (!ended.getResult().equals("ok")
-        || work.getKeep() == 0
-        || tenant.getShards() == 0
-        || !tenant.getBackupSchedule().getTrial()) {
-      return ended;
-    }
-    RestoreBackupRequest.Builder trial =
-        RestoreBackupRequest.newBuilder()
-            .setBackupId(work.getBackupId())
-            .setSource(tenant.getName())
-            .setPriorityValue(ended.getPriorityValue())
-            .setTrial(true);
-    trial
-        .getTenantBuilder()
-        .setShards(tenant.getShards())
-        .addAllAllowedGroups(tenant.getAllowedGroupsList());
-    Optional<QuorateException> rejected =
-        catalog.attempt(ended.getActor(), () -> Backups.restore(trial.build(), catalog, rules));
-    if (rejected.isEmpty()) {
-      return ended;
-    }
-    note(tenant.getName(), true, catalog);
-    JobRecord untried =
-        ended.toBuilder().setError("the backup was not tried: " + rejected.get().detail()).build();
-    catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);
-    return untried;
   }
 }

@@ -4,7 +4,6 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import io.quorate.internal.v1.BackupSchedule;
-import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
@@ -22,22 +21,23 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Use;
 import io.quorate.storage.backup.BackupId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Backups and restores of tenants, as jobs: the leader of each group copies what it holds of the
- * tenant. A tenant that is being restored is suspended, and deleted if that fails. The tenant
- * {@code system} stands for the whole cluster. Pure.
+ * Checks the requests for backups and restores, and begins their jobs. The tenant {@code system}
+ * stands for the whole cluster. Pure.
  */
 final class Backups {
   private Backups() {}
 
   static JobRecord create(CreateBackupRequest request, CatalogTransaction catalog) {
     TenantRecord tenant =
-        idleTenant("backup.create", request.getTenant(), request.getGroup(), catalog);
+        idleTenant("backup.create", Use.BACKUP, request.getTenant(), request.getGroup(), catalog);
     requireWhole(tenant, request.getGroup(), catalog);
     if (request.getScheduled()) {
       BackupSchedule.Builder next =
@@ -83,13 +83,15 @@ final class Backups {
     }
   }
 
-  /** Returns the job's tenant ({@code system} for a group); fails if another job is copying it. */
+  /**
+   * Returns the job's tenant ({@code system} for a group); fails if another job excludes the use.
+   */
   private static TenantRecord idleTenant(
-      String action, String name, String group, CatalogTransaction catalog) {
+      String action, Use use, String name, String group, CatalogTransaction catalog) {
     catalog.describe(action, group.isEmpty() ? "tenant/" + name : "group/" + group);
     TenantRecord tenant = catalog.tenant(group.isEmpty() ? name : Principal.SYSTEM_TENANT);
     ofTenant(tenant, catalog);
-    requireNoJob(tenant, false, catalog);
+    catalog.claims().require(Claim.tenant(use, tenant));
     return tenant;
   }
 
@@ -124,8 +126,8 @@ final class Backups {
   static JobRecord restoreInPlace(RestoreInPlaceRequest request, CatalogTransaction catalog) {
     String group = request.getGroup();
     TenantRecord tenant =
-        idleTenant("backup.restore_in_place", request.getTenant(), group, catalog);
-    Reverts.requireNone(tenant, catalog);
+        idleTenant(
+            "backup.restore_in_place", Use.RESTORE_IN_PLACE, request.getTenant(), group, catalog);
     JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     Optional<Cut> cut = request.hasCut() ? Optional.of(request.getCut()) : Optional.empty();
     job.setBackup(backup(tenant, group, job.getJobId(), cut, catalog).addGroups(BackupWorks.NEWER))
@@ -139,6 +141,7 @@ final class Backups {
                 .setUntilMs(request.getUntilMs())
                 .setPrefix(request.getPrefix()));
     catalog.detail("saved", job.getBackup().getBackupId());
+    LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
     return begin(job, catalog);
   }
 
@@ -167,7 +170,8 @@ final class Backups {
   }
 
   static JobRecord restore(
-      RestoreBackupRequest request, CatalogTransaction catalog, Administration rules) {
+      RestoreBackupRequest request, CatalogTransaction catalog, TenantLimits limits) {
+    LostHistory.beforeRestore(request, catalog);
     TenantRecord tenant;
     JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     if (request.hasTenant()) {
@@ -185,11 +189,11 @@ final class Backups {
         create.getSettingsBuilder().setEtcd(false);
       }
       TenantRecord.Builder made =
-          TenantCreation.apply(create.build(), catalog, rules.historyMs()).toBuilder()
+          TenantCreation.apply(create.build(), catalog, limits.historyMs()).toBuilder()
               .setSuspended(true);
       if (request.getByOwner()) {
         TenantRecord source = catalog.tenant(request.getSource());
-        RestoredCopies.limit(source, made, catalog, rules.ownerRestores());
+        RestoredCopies.limit(source, made, catalog, limits.ownerRestores());
         if (!request.getTrial()) {
           RestoredCopies.admitOwner(source, made, catalog);
         }
@@ -224,7 +228,7 @@ final class Backups {
    */
   private static void requireNew(CatalogTransaction catalog) {
     int tenants = catalog.names(CatalogKeys.TENANTS, 3).size();
-    if (tenants > 2 || !Jobs.running(catalog).isEmpty()) {
+    if (tenants > 2 || !catalog.claims().running().isEmpty()) {
       throw conflict(
           "this cluster has tenants or running jobs: restore the backup into a new cluster, or one of"
               + " its tenants into a new tenant");
@@ -252,9 +256,7 @@ final class Backups {
     Stream<String> groups =
         tenant.getShards() == 0
             ? catalog.dataGroupIds().stream()
-            : catalog
-                .listWritten(CatalogKeys.routes(tenant.getTenantId()), ShardRangeRecord.parser())
-                .stream()
+            : catalog.routes(tenant.getTenantId()).stream()
                 .map(ShardRangeRecord::getGroupId)
                 .distinct();
     List<String> wanted = groups.filter(id -> group.isEmpty() || id.equals(group)).toList();
@@ -262,124 +264,5 @@ final class Backups {
       throw notFound("there is no such group, or it has no keys of tenants");
     }
     return BackupWork.newBuilder().setTenant(tenant).setGroup(group).addAllGroups(wanted);
-  }
-
-  /**
-   * Fails while a job copies the tenant's keys; for {@code system}, also while any tenant is being
-   * restored.
-   *
-   * @param restore whether only restore jobs count
-   */
-  static void requireNoJob(TenantRecord tenant, boolean restore, CatalogTransaction catalog) {
-    for (JobRecord job : Jobs.running(catalog)) {
-      BackupWork work = BackupWorks.last(job);
-      boolean isBusy =
-          BackupWorks.copies(job, tenant) || (work.getRestore() && tenant.getShards() == 0);
-      if (isBusy && (work.getRestore() || !restore)) {
-        throw ErrorCode.CHANGE_IN_PROGRESS.error(
-            "job %s is a %s of tenant %s: wait for it, or cancel it"
-                .formatted(
-                    job.getJobId(),
-                    work.getRestore() ? "restore" : "backup",
-                    work.getTenant().getName()));
-      }
-    }
-  }
-
-  /** Records that a group has completed its step, or has failed. */
-  static void advance(BackupStep step, JobRecord.Builder job, CatalogTransaction catalog) {
-    BackupWork.Builder work =
-        BackupWorks.groups(job.getBackup()).isEmpty()
-            ? job.getOverwriteBuilder()
-            : job.getBackupBuilder();
-    if (!work.getGroupsList().contains(step.getGroupId()) || !BackupWorks.isOf(step, work)) {
-      throw conflict("the group has done its part");
-    }
-    if (!step.getError().isEmpty()) {
-      boolean hasReplaced =
-          work.getOverwrite() && !work.getGroupsList().contains(CatalogKeys.GROUP);
-      job.setResult(step.getError())
-          .setError(
-              step.getGroupId()
-                  + ": "
-                  + step.getDetail()
-                  + (hasReplaced
-                      ? "; some keys may be replaced already: restore again, or undo it by restoring"
-                          + " backup %s in place".formatted(job.getBackup().getBackupId())
-                      : ""));
-      abandon(job, catalog);
-      return;
-    }
-    List<String> others =
-        work.getGroupsList().stream().filter(id -> !id.equals(step.getGroupId())).toList();
-    boolean isOver = others.equals(List.of(BackupWorks.NEWER)) && !job.hasOverwrite();
-    work.clearGroups().addAllGroups(isOver ? List.of() : others);
-    if (step.hasPart()) {
-      work.addParts(step.getPart());
-    }
-    work.setBytesDone(work.getBytesDone() + step.getBytes());
-    if (step.hasSize()) {
-      work.setSize(step.getSize());
-    }
-    work.putAllRevisions(step.getRevisionsMap());
-    if (step.hasCut()) {
-      work.setCut(step.getCut()).setByClocks(step.getByClocks());
-    }
-    if (!work.getRestore() && step.getGroupId().equals(CatalogKeys.GROUP)) {
-      BackupStores.completed(work, job.getStartedAtMs(), step.getDeletedBackupsList(), catalog);
-    }
-    if (work.getTrial() && others.isEmpty()) {
-      remove(work, catalog);
-    } else if (work.getOverwrite() && work.getPrefix().isEmpty() && others.isEmpty()) {
-      // A later loss would have failed this job.
-      Rerouting.tenant(work.getTenant().getTenantId(), catalog)
-          .filter(LostShards::isDamaged)
-          .ifPresent(whole -> catalog.put(whole.toBuilder().clearLostShards().build()));
-    } else if (work.getRestore() && !work.getOverwrite() && others.isEmpty()) {
-      restored(work, catalog)
-          .filter(tenant -> !work.getSuspendedList().contains(tenant.getName()))
-          .filter(tenant -> !isOfSuspended(tenant, work, catalog))
-          .map(tenant -> tenant.toBuilder().clearSuspended().build())
-          .forEach(catalog::put);
-    }
-  }
-
-  /** Whether the restored copy's source tenant was suspended in the meantime. */
-  private static boolean isOfSuspended(
-      TenantRecord copy, BackupWork.Builder work, CatalogTransaction catalog) {
-    return work.getTenant().getShards() > 0
-        && catalog.tenants().stream()
-            .filter(TenantRecord::getSuspended)
-            .anyMatch(tenant -> tenant.getTenantId() == copy.getRestoredBy());
-  }
-
-  /** The tenants that a restore creates. */
-  private static Stream<TenantRecord> restored(
-      BackupWork.Builder work, CatalogTransaction catalog) {
-    return work.getTenant().getShards() > 0
-        ? Stream.of(catalog.tenant(work.getTenant().getName()))
-        : catalog.tenants().stream().filter(tenant -> tenant.getShards() > 0);
-  }
-
-  /**
-   * Cancels all remaining steps, and deletes a partially restored tenant. After a cluster restore
-   * the tenants stay suspended instead: once deleted, their ids could never be used here again.
-   */
-  static void abandon(JobRecord.Builder job, CatalogTransaction catalog) {
-    if (job.hasBackup()) {
-      BackupWork.Builder work = job.getBackupBuilder().clearGroups();
-      if (job.hasOverwrite()) {
-        job.getOverwriteBuilder().clearGroups();
-      }
-      if (work.getRestore() && work.getTenant().getShards() > 0) {
-        remove(work, catalog);
-      }
-    }
-  }
-
-  private static void remove(BackupWork.Builder work, CatalogTransaction catalog) {
-    restored(work, catalog)
-        .map(tenant -> tenant.toBuilder().setRemoveAtMs(catalog.nowMs()).build())
-        .forEach(catalog::put);
   }
 }

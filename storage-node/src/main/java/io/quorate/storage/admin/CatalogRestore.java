@@ -55,7 +55,8 @@ final class CatalogRestore {
         .setCatalogAtMs(first.getCatalogAtMs())
         .clearAbsentUsers()
         .addAllAbsentUsers(first.getAbsentUsersList());
-    Rerouting.tenant(first.getAbsentTenantId(), catalog)
+    catalog
+        .findTenant(first.getAbsentTenantId())
         .ifPresent(absent -> TenantPurge.discard(absent, catalog));
   }
 

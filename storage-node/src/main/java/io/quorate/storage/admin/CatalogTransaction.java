@@ -10,13 +10,15 @@ import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.placement.GroupChoice;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Guard;
@@ -39,6 +41,9 @@ import java.util.TreeMap;
  * renewals, depend only on records read by name. Not thread-safe.
  */
 public final class CatalogTransaction {
+  /** Never reached: reverts are limited, and each other job has groups or nodes of its own. */
+  private static final int MAX_RUNNING_JOBS = 10_000;
+
   private final CatalogReader reader;
   private final long nowMs;
   private final AuditRecord.Builder audit;
@@ -116,6 +121,13 @@ public final class CatalogTransaction {
     return get(CatalogKeys.tenant(name), TenantRecord.parser());
   }
 
+  Optional<TenantRecord> findTenant(int tenantId) {
+    return placement()
+        .find(tenantId)
+        .flatMap(known -> findTenant(known.getName()))
+        .filter(tenant -> tenant.getTenantId() == tenantId);
+  }
+
   TenantRecord tenant(String name) {
     return require(CatalogKeys.tenant(name), TenantRecord.parser(), "tenant");
   }
@@ -163,7 +175,25 @@ public final class CatalogTransaction {
   }
 
   GroupChoice groupChoice(TenantDirectory placement) {
-    return new GroupChoice(placement, groups(), Jobs.running(this));
+    return new GroupChoice(placement, groups(), claims());
+  }
+
+  /** What the running jobs held before this transaction. */
+  Claims claims() {
+    return new Claims(list(CatalogKeys.RUNNING_JOBS, MAX_RUNNING_JOBS, JobRecord.parser()));
+  }
+
+  /** The running jobs, with what this transaction has done to them. */
+  List<JobRecord> writtenJobs() {
+    return listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser());
+  }
+
+  GroupRecord group(String groupId) {
+    return require(CatalogKeys.group(groupId), GroupRecord.parser(), "group");
+  }
+
+  List<ShardRangeRecord> routes(int tenantId) {
+    return listWritten(CatalogKeys.routes(tenantId), ShardRangeRecord.parser());
   }
 
   /** All groups but {@code meta}. */

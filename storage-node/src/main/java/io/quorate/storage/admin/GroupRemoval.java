@@ -3,10 +3,13 @@ package io.quorate.storage.admin;
 import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.MoveWorkOrBuilder;
+import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.PlannedTarget;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.ShardMove;
@@ -16,22 +19,34 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveWorks;
-import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.catalog.TenantDirectory;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
+import io.quorate.storage.health.NodeStates;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Removes a data group, as a job that first moves its shards away. The catalog keeps its id, which
  * names archives and occurs in tokens. Pure.
  */
-public final class GroupRemoval {
+final class GroupRemoval {
+  /**
+   * How long an emptied group stays, for the watches and scans that still read its history. Each
+   * watch gets a new token within 15 seconds.
+   */
+  private static final long EMPTY_GROUP_MS = 30_000;
+
+  /** How long the removal of an emptied group waits for its archive, and for other jobs. */
+  static final long DEADLINE_MS = TimeUnit.HOURS.toMillis(1);
+
   private static final int MAX_REMOVED = 10_000;
 
   private GroupRemoval() {}
@@ -52,7 +67,7 @@ public final class GroupRemoval {
       throw conflict("the cluster has reached its limit of " + MAX_REMOVED + " removed groups");
     }
     checkArgument(!request.getTarget().equals(groupId), "the shards must move to another group");
-    TenantMoves.requireNoMove(any -> true, catalog);
+    TenantMoves.requireRoom(Claim.allTenants(Use.GROUP_REMOVAL), catalog);
     TenantDirectory tenants = catalog.placement();
     List<ShardMove> moves =
         catalog.groupChoice(tenants).evacuation(groupId, request.getTarget(), Integer.MAX_VALUE);
@@ -113,14 +128,6 @@ public final class GroupRemoval {
     return work.getTarget();
   }
 
-  /** Fails a removal that has waited too long. The group stays, without shards. */
-  static void giveUp(String reason, JobRecord.Builder job) {
-    job.setResult(ErrorCode.UNAVAILABLE.code())
-        .setError(reason)
-        .getMoveBuilder()
-        .clearEmptiedAtMs();
-  }
-
   /** Begins the next move, or the wait before the removal. */
   static void proceed(JobRecord.Builder job, CatalogTransaction catalog) {
     MoveWork.Builder work = job.getMoveBuilder();
@@ -138,22 +145,50 @@ public final class GroupRemoval {
     }
   }
 
-  /** Whether another running job still needs a group. */
-  public static boolean isInUse(String groupId, List<JobRecord> running) {
-    return running.stream()
-        .anyMatch(
-            job ->
-                job.getChangingList().contains(groupId)
-                    || job.getStepsList().stream()
-                        .anyMatch(step -> step.getGroupId().equals(groupId))
-                    || job.getBackup().getGroupsList().contains(groupId)
-                    || job.getOverwrite().getGroupsList().contains(groupId)
-                    || RevertWorks.oldestRead(job.getRevert(), groupId).isPresent());
+  /**
+   * Other moves wait for a removal, so it fails in the end. The group then stays, without shards.
+   */
+  static Deadline deadline(MoveWork work) {
+    return new Deadline.At(
+        work.getEmptiedAtMs() + DEADLINE_MS,
+        "the group has no shards, but has waited an hour for its archive, another job or the recovery of a group; check quorate cluster health, and remove it again");
+  }
+
+  /** Deletes an emptied group, once its readers have had their time and its archive is complete. */
+  static Optional<MoveEvent.Builder> lastEvent(MoveWork work, JobContext context) {
+    String groupId = work.getRemovedGroup();
+    // The absolute value ends the wait when the clock is set back.
+    if (work.getEmptiedAtMs() == 0
+        || Math.abs(context.nowMs() - work.getEmptiedAtMs())
+            < Math.min(context.historyMs(), EMPTY_GROUP_MS)
+        || !Claims.of(context.view()).allows(Claim.group(Use.GROUP_DELETION, groupId))
+        || context.isRepairPending().getAsBoolean()) {
+      return Optional.empty();
+    }
+    NodeStates states = context.states();
+    Optional<LedGroup> report = states.recentReport(groupId, context.monotonicMs());
+    // A group without a leader can be removed too, unless restores need its archive to be whole.
+    if (report.isPresent()
+        ? report.get().getArchiveBehind()
+        : !states.hasHadTimeForReports(context.monotonicMs())
+            || hasHandedOver(groupId, context.view())) {
+      return Optional.empty();
+    }
+    LedGroup led = report.orElse(LedGroup.getDefaultInstance());
+    HistoryPoint end = MoveCodec.point(led.getArchivedRevision(), led.getArchivedHistoryId());
+    return Optional.of(MoveEvent.newBuilder().setRemoveGroup(MoveCodec.encodeArchiveEnd(end)));
+  }
+
+  private static boolean hasHandedOver(String groupId, CatalogView view) {
+    return view.getRoutesList().stream()
+        .flatMap(route -> route.getHandoversList().stream())
+        .anyMatch(handover -> handover.getSource().equals(groupId));
   }
 
   static void finish(HistoryPoint archiveEnd, JobRecord.Builder job, CatalogTransaction catalog) {
     String groupId = job.getMove().getRemovedGroup();
-    if (job.getMove().getEmptiedAtMs() == 0 || isInUse(groupId, Jobs.running(catalog))) {
+    if (job.getMove().getEmptiedAtMs() == 0
+        || !catalog.claims().allows(Claim.group(Use.GROUP_DELETION, groupId))) {
       throw conflict("the group is still in use");
     }
     job.getMoveBuilder().clearEmptiedAtMs();
@@ -168,14 +203,14 @@ public final class GroupRemoval {
   /** Repeats a removal that a recovery of the catalog has lost. */
   static void forget(String groupId, CatalogTransaction catalog) {
     catalog.describe("group.recover_removal", "group/" + groupId);
-    if (Rerouting.group(groupId, catalog).getKnownEpoch() == 0
+    if (catalog.group(groupId).getKnownEpoch() == 0
         || catalog.placement().shardsByGroup().getOrDefault(groupId, 0) > 0) {
       throw conflict("the group is in use again");
     }
     MemberChanges.giveUp(groupId, catalog);
-    Rerouting.failJobs(
-        job -> isInUse(groupId, List.of(job)), "group " + groupId + " was removed", catalog);
-    TenantMoves.groupIsGone(groupId, catalog);
+    Jobs.failBlockers(
+        Claim.group(Use.GROUP_DELETION, groupId), "group " + groupId + " was removed", catalog);
+    MoveJobs.groupIsGone(groupId, catalog);
     delete(groupId, HistoryPoint.getDefaultInstance(), catalog);
   }
 

@@ -31,7 +31,7 @@ final class IdentityChanges {
       case CREATE_API_KEY -> answer.setApiKey(ApiKeys.create(identity, change.getCreateApiKey()));
       case DELETE_API_KEY -> answer.setApiKey(ApiKeys.delete(identity, change.getDeleteApiKey()));
       case USE_API_KEY -> answer.setApiKey(ApiKeys.use(identity, change.getUseApiKey()));
-      case CHANGE_NOT_SET -> throw Administration.unknownChange();
+      case CHANGE_NOT_SET -> throw AdminErrors.unknownChange();
     }
   }
 }

@@ -4,30 +4,63 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.CancelJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Job;
 import java.util.List;
+import java.util.ServiceLoader;
 
 /**
- * Long-running operations. The catalog has the remaining work of each; nodes do it, and the leader
- * of {@code meta} records their progress, so any leader can continue. Running jobs are pushed to
- * all nodes and gateways. Pure.
+ * The life of a job in the catalog, whatever its {@link JobKind}: its creation, its events, its
+ * cancellation and its end. Pure.
  */
 final class Jobs {
+  /** The result of a job that has missed its deadline. */
+  static final String OVERDUE = ErrorCode.DEADLINE_EXCEEDED.code();
+
   private static final int KEPT_JOBS = 1_000;
 
-  /** By then, a client has stopped retrying a cancellation whose response was lost. */
-  private static final long LONG_CANCELLATION_MS = 10_000;
-
-  /** Never reached: reverts are limited, and each other job has groups or nodes of its own. */
-  private static final int MAX_RUNNING = 10_000;
+  /** The kinds depend on this class, so it finds them as services. */
+  private static final List<JobKind> KINDS =
+      ServiceLoader.load(JobKind.class, Jobs.class.getClassLoader()).stream()
+          .map(ServiceLoader.Provider::get)
+          .toList();
 
   private Jobs() {}
+
+  static JobKind kindOf(JobRecord job) {
+    return KINDS.stream()
+        .filter(kind -> kind.owns(job))
+        .findFirst()
+        .orElseThrow(AdminErrors::unknownChange);
+  }
+
+  /** Applies a change that starts a job, or that concerns a running one. */
+  static void apply(
+      CatalogChange change,
+      CatalogChanged.Builder answer,
+      CatalogTransaction catalog,
+      TenantLimits limits) {
+    if (change.hasAdvanceJob()) {
+      answer.setJob(advance(change.getAdvanceJob(), catalog, limits));
+    } else if (change.hasUpdateJob()) {
+      answer.setJob(update(change.getUpdateJob(), catalog));
+    } else if (change.hasCancelJob()) {
+      answer.setJob(cancel(change.getCancelJob(), catalog));
+    } else if (KINDS.stream().noneMatch(kind -> kind.apply(change, answer, catalog, limits))) {
+      throw AdminErrors.unknownChange();
+    }
+  }
 
   /** Builds a job, not yet stored, with the kind and target of the audit line. */
   static JobRecord.Builder create(CatalogTransaction catalog) {
@@ -65,10 +98,6 @@ final class Jobs {
     }
   }
 
-  static List<JobRecord> running(CatalogTransaction catalog) {
-    return catalog.list(CatalogKeys.RUNNING_JOBS, MAX_RUNNING, JobRecord.parser());
-  }
-
   static JobRecord requireRunning(long jobId, CatalogTransaction catalog) {
     return catalog
         .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
@@ -77,49 +106,41 @@ final class Jobs {
 
   /** Stores a job, and ends it if no work remains. */
   static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
-    AutopilotRules.remember(job, catalog);
-    String running = CatalogKeys.runningJob(job.getJobId());
-    int left =
-        job.getChangingCount()
-            + job.getStepsCount()
-            + job.getRestartsCount()
-            + job.getRevert().getGroupsCount();
-    if (job.getRaising()
-        || job.getMove().hasCurrent()
-        || job.getMove().getEmptiedAtMs() != 0
-        || left + BackupWorks.current(job).getGroupsCount() > 0) {
-      JobRecord next = job.build();
-      catalog.put(running, next);
-      return next;
+    JobRecord next = job.build();
+    JobKind kind = kindOf(next);
+    if (kind.hasWork(next)) {
+      catalog.put(CatalogKeys.runningJob(next.getJobId()), next);
+    } else {
+      next =
+          job.setEndedAtMs(catalog.nowMs())
+              .setResult(job.getResult().isEmpty() ? "ok" : job.getResult())
+              .build();
+      catalog.delete(CatalogKeys.runningJob(next.getJobId()));
+      catalog.put(CatalogKeys.endedJob(next.getJobId()), next);
     }
-    JobRecord ended =
-        job.setEndedAtMs(catalog.nowMs())
-            .setResult(job.getResult().isEmpty() ? "ok" : job.getResult())
-            .build();
-    catalog.delete(running);
-    catalog.put(CatalogKeys.endedJob(ended.getJobId()), ended);
-    BackupSchedules.ended(ended, catalog);
-    CatalogRestore.ended(ended, catalog);
-    return ended;
+    kind.saved(next, catalog);
+    return next;
   }
 
-  static JobRecord advance(AdvanceJobRequest request, CatalogTransaction catalog) {
-    catalog.describe("job.advance", "job/" + request.getJobId());
-    JobRecord.Builder job = requireRunning(request.getJobId(), catalog).toBuilder();
-    switch (request.getEventCase()) {
-      case CHANGED -> MemberChanges.changed(request.getChanged(), job, catalog);
-      case RESTARTED -> NodeRestarts.restarted(request.getRestarted(), job);
-      case BACKUP -> Backups.advance(request.getBackup(), job, catalog);
-      case REVERT -> Reverts.advance(request.getRevert(), job, catalog);
-      case MOVE -> TenantMoves.advance(request.getMove(), job, catalog);
-      case RAISED -> job.clearRaising();
-      case EVENT_NOT_SET -> throw Administration.unknownChange();
+  private static JobRecord advance(
+      AdvanceJobRequest event, CatalogTransaction catalog, TenantLimits limits) {
+    catalog.describe("job.advance", "job/" + event.getJobId());
+    JobRecord present = requireRunning(event.getJobId(), catalog);
+    if (event.getEventCase() == AdvanceJobRequest.EventCase.EVENT_NOT_SET) {
+      throw AdminErrors.unknownChange();
     }
+    JobKind kind = kindOf(present);
+    JobRecord.Builder job = present.toBuilder();
+    kind.advance(event, job, catalog);
     JobRecord next = save(job, catalog);
-    if (next.getEndedAtMs() > 0 && !next.hasRevert()) {
+    if (next.getEndedAtMs() == 0) {
+      return next;
+    }
+    // A kind may have audited the end under its own name.
+    if (!catalog.audit().getAction().equals(next.getKind())) {
       catalog.audit().setAction("job.end").setResult(next.getResult());
     }
-    return next;
+    return kind.followUp(next, catalog, limits);
   }
 
   private static JobRecord find(long jobId, CatalogTransaction catalog) {
@@ -130,48 +151,56 @@ final class Jobs {
   }
 
   /** Changes the priority of a running job. */
-  static JobRecord update(UpdateJobRequest request, CatalogTransaction catalog) {
+  private static JobRecord update(UpdateJobRequest request, CatalogTransaction catalog) {
     catalog.describe("job.update", "job/" + request.getJobId());
     catalog.detail("priority", JobPriorities.name(request.getPriority()));
     JobRecord job = find(request.getJobId(), catalog);
     if (job.getEndedAtMs() > 0) {
       throw conflict("the job has ended");
-    } else if (job.getRaising() || job.getRestartsCount() > 0) {
+    } else if (!Job.of(job).copiesData()) {
       throw conflict("the job copies no data, so it has no priority to change");
     }
     return save(job.toBuilder().setPriorityValue(request.getPriorityValue()), catalog);
   }
 
-  /**
-   * Cancels a job. Does nothing if it has ended or is already being cancelled, unless that
-   * cancellation is stuck because its groups can't reach the membership that it targets.
-   */
-  static JobRecord cancel(long jobId, CatalogTransaction catalog) {
-    catalog.describe("job.cancel", "job/" + jobId);
+  /** Cancels a job. Does nothing if it has ended, or if it is too late or too early for that. */
+  private static JobRecord cancel(CancelJobRequest request, CatalogTransaction catalog) {
+    catalog.describe("job.cancel", "job/" + request.getJobId());
     if (!catalog.actor().getTenant().equals(Principal.SYSTEM_TENANT)) {
       catalog.audit().setTenant(catalog.actor().getTenant());
     }
-    JobRecord present = find(jobId, catalog);
-    // The absolute value ends the wait when the clock is set back.
-    boolean isStuck =
-        present.getChangingCount() > 0
-            && Math.abs(catalog.nowMs() - present.getCancelledAtMs()) > LONG_CANCELLATION_MS;
+    JobRecord present = find(request.getJobId(), catalog);
+    JobKind kind = kindOf(present);
+    boolean isOverdue = !request.getOverdue().isEmpty();
     if (present.getEndedAtMs() > 0
-        || TenantMoves.hasMovedAll(present)
-        || (!present.getResult().isEmpty() && !isStuck && !present.hasRevert())) {
+        || !(isOverdue
+            ? kind.deadline(present).isPresent()
+            : kind.mayCancel(present, catalog.nowMs()))) {
       return present;
     }
     JobRecord.Builder job =
-        present.toBuilder()
-            .setResult("cancelled")
-            .setCancelledAtMs(catalog.nowMs())
-            .clearSteps()
-            .clearRaising()
-            .clearRestarts();
-    MemberChanges.turnBack(job, catalog);
-    Backups.abandon(job, catalog);
-    Reverts.abandon(job, catalog);
-    TenantMoves.abandon(job);
+        present.toBuilder().setResult("cancelled").setCancelledAtMs(catalog.nowMs());
+    if (isOverdue) {
+      catalog.detail("reason", request.getOverdue());
+      job.setResult(OVERDUE).setError(request.getOverdue());
+    }
+    kind.cancel(job, catalog);
     return save(job, catalog);
+  }
+
+  /** Fails the jobs that a claim would wait for, because a recovery has made it happen anyway. */
+  static void failBlockers(Claim claim, String reason, CatalogTransaction catalog) {
+    for (JobRecord running : new Claims(catalog.writtenJobs()).blockers(claim)) {
+      JobRecord.Builder job =
+          running.toBuilder()
+              .setResult(ErrorCode.CONFLICT.code())
+              .setError(reason + "; start the job again");
+      kindOf(running).cancel(job, catalog);
+      var unused = save(job, catalog);
+    }
+  }
+
+  static void catalogWentBack(CatalogTransaction catalog) {
+    KINDS.forEach(kind -> kind.catalogWentBack(catalog));
   }
 }

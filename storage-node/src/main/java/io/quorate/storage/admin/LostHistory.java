@@ -6,7 +6,6 @@ import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.WantedMembers;
@@ -74,16 +73,6 @@ final class LostHistory {
     return CounterFloors.revision(Memberships.revisionFloor(group), catalog.nowMs());
   }
 
-  /** Begins the job that follows a rollback of all disks. */
-  static JobRecord raiseRevisions(RaiseRevisionsRequest request, CatalogTransaction catalog) {
-    catalog.describe("cluster.raise_revisions", "cluster");
-    requireLevel(catalog);
-    catalogWentBack(catalog);
-    JobRecord.Builder job = Jobs.create(catalog).setRaising(true);
-    raiseAllGroups(request.getHighestRevision(), job, catalog);
-    return Jobs.save(job, catalog);
-  }
-
   /** Records that a tenant's data goes back, so that its interrupted imports don't resume. */
   static void dataGoesBack(String name, long jobId, CatalogTransaction catalog) {
     TenantRecord tenant = catalog.tenant(name);
@@ -122,7 +111,7 @@ final class LostHistory {
    * Skips what a later state of this catalog may have issued. Groups keep the last known epoch,
    * since the new one would make nodes delete the replicas that they got in the lost epochs.
    */
-  private static void catalogWentBack(CatalogTransaction catalog) {
+  static void catalogWentBack(CatalogTransaction catalog) {
     long knownEpoch = CatalogNumbers.epoch(catalog);
     CatalogNumbers.skipLost(catalog);
     // The lost catalog may have purged tenants, so no cluster can be restored into this one.
@@ -139,8 +128,7 @@ final class LostHistory {
       }
       put(next, catalog);
     }
-    MemberChanges.cancelRecoveries(catalog);
-    TenantMoves.catalogWentBack(catalog);
+    Jobs.catalogWentBack(catalog);
     ExternalRevocations.catalogWentBack(catalog);
     ClusterRecord cluster = catalog.cluster();
     long nowMs = Math.max(catalog.nowMs(), cluster.getRecoveredAtMs() + 1);
@@ -151,7 +139,7 @@ final class LostHistory {
     return FormatLevels.isActive(FormatLevel.RECOVERY, catalog);
   }
 
-  private static void requireLevel(CatalogTransaction catalog) {
+  static void requireLevel(CatalogTransaction catalog) {
     if (!hasLevel(catalog)) {
       throw conflict(
           "revisions can't be raised before all nodes are upgraded: upgrade or remove the nodes that"

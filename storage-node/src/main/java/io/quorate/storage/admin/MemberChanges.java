@@ -4,22 +4,30 @@ import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
+import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.MembershipJob;
+import io.quorate.proto.job.Use;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,12 +37,30 @@ import java.util.stream.Stream;
  * applies them through Raft. A group is changed by one job at a time, and a job changes a few
  * groups at a time, since each change copies the group's state. Pure.
  */
-final class MemberChanges {
+public final class MemberChanges implements JobKind {
   private static final int GROUPS_AT_A_TIME = 3;
 
-  private MemberChanges() {}
+  /** By then, a client has stopped retrying a cancellation whose response was lost. */
+  private static final long LONG_CANCELLATION_MS = 10_000;
 
-  static JobRecord begin(ChangeMembersRequest request, CatalogTransaction catalog) {
+  @Override
+  public boolean owns(JobRecord job) {
+    return Job.of(job) instanceof MembershipJob;
+  }
+
+  @Override
+  public boolean apply(
+      CatalogChange change,
+      CatalogChanged.Builder answer,
+      CatalogTransaction catalog,
+      TenantLimits limits) {
+    if (change.hasChangeMembers()) {
+      answer.setJob(begin(change.getChangeMembers(), catalog));
+    }
+    return change.hasChangeMembers();
+  }
+
+  private static JobRecord begin(ChangeMembersRequest request, CatalogTransaction catalog) {
     catalog.describe(request.getKind(), request.getTarget());
     for (WantedMembers step : request.getStepsList()) {
       catalog.detail(step.getGroupId() + ".voters", String.join(",", step.getVotersList()));
@@ -43,7 +69,7 @@ final class MemberChanges {
       }
       requireValid(step, catalog);
       if (!step.getSurvivor().isEmpty()) {
-        NodeChanges.markLost(group(step.getGroupId(), catalog), step.getSurvivor(), catalog);
+        NodeChanges.markLost(catalog.group(step.getGroupId()), step.getSurvivor(), catalog);
       }
     }
     AutopilotRules.beforeMembersChange(request, catalog);
@@ -57,18 +83,18 @@ final class MemberChanges {
       JobRecord replaced = Jobs.requireRunning(request.getReplacesJobId(), catalog);
       lost.addAll(replaced.getChangingList());
     }
-    List<JobRecord> running = runningJobs(catalog);
+    List<JobRecord> running = catalog.writtenJobs();
     running.forEach(other -> takeOver(lost, other, catalog));
     request.getPlannedForList().stream()
         .filter(planned -> !lost.contains(planned.getGroupId()))
-        .forEach(planned -> requireUnchanged(planned, running, catalog));
+        .forEach(planned -> requireUnchanged(planned, new Claims(running), catalog));
     JobRecord.Builder job =
         Jobs.create(request.getPriority(), catalog)
             .setCopyBytes(request.getCopyBytes())
             .setAutopilotReason(request.getAutopilotReason())
             .setDescription(
                 MemberChangeText.of(
-                    request.getStepsList(), groupId -> group(groupId, catalog).getReplicasList()))
+                    request.getStepsList(), groupId -> catalog.group(groupId).getReplicasList()))
             .addAllSteps(request.getStepsList());
     beginSteps(job, catalog);
     return Jobs.save(job, catalog);
@@ -78,12 +104,13 @@ final class MemberChanges {
    * Cancels the recoveries of data groups, in a catalog that went back. They may have ended in the
    * lost epochs, and a survivor that reset its group again would split it.
    */
-  static void cancelRecoveries(CatalogTransaction catalog) {
-    List<JobRecord> running = runningJobs(catalog);
+  @Override
+  public void catalogWentBack(CatalogTransaction catalog) {
+    List<JobRecord> running = catalog.writtenJobs();
     Set<String> recovering =
         Stream.concat(
                 catalog.groups().stream().map(group -> group.getChange().getWanted()),
-                running.stream().flatMap(job -> job.getStepsList().stream()))
+                MembershipJob.pendingSteps(running))
             .filter(step -> !step.getSurvivor().isEmpty())
             .map(WantedMembers::getGroupId)
             .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
@@ -91,18 +118,13 @@ final class MemberChanges {
     running.forEach(job -> takeOver(recovering, job, catalog));
     for (String groupId : recovering) {
       catalog.put(
-          CatalogKeys.group(groupId), group(groupId, catalog).toBuilder().clearChange().build());
+          CatalogKeys.group(groupId), catalog.group(groupId).toBuilder().clearChange().build());
     }
   }
 
   /** Takes a group that no longer exists out of the jobs that change its members. */
   static void giveUp(String groupId, CatalogTransaction catalog) {
-    runningJobs(catalog).forEach(job -> takeOver(Set.of(groupId), job, catalog));
-  }
-
-  /** Unlike {@link Jobs#running}, this sees what the transaction has done to them. */
-  private static List<JobRecord> runningJobs(CatalogTransaction catalog) {
-    return catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser());
+    catalog.writtenJobs().forEach(job -> takeOver(Set.of(groupId), job, catalog));
   }
 
   /** Removes groups from a job that can't make progress on them, such as those without a quorum. */
@@ -132,17 +154,10 @@ final class MemberChanges {
   }
 
   private static void requireUnchanged(
-      GroupRecord planned, List<JobRecord> running, CatalogTransaction catalog) {
+      GroupRecord planned, Claims running, CatalogTransaction catalog) {
     String groupId = planned.getGroupId();
-    for (JobRecord other : running) {
-      if (other.getChangingList().contains(groupId)
-          || other.getStepsList().stream().anyMatch(step -> step.getGroupId().equals(groupId))) {
-        throw ErrorCode.CHANGE_IN_PROGRESS.error(
-            "job %s is changing the members of group %s: wait for it, or cancel it: quorate job cancel %s"
-                .formatted(other.getJobId(), groupId, other.getJobId()));
-      }
-    }
-    GroupRecord group = group(groupId, catalog);
+    running.require(Claim.group(Use.MEMBER_CHANGE, groupId));
+    GroupRecord group = catalog.group(groupId);
     if (!Set.copyOf(planned.getReplicasList()).equals(Set.copyOf(group.getReplicasList()))
         || !Set.copyOf(planned.getLearnersList()).equals(Set.copyOf(group.getLearnersList()))) {
       throw conflict(
@@ -169,7 +184,7 @@ final class MemberChanges {
 
   private static void begin(
       WantedMembers wanted, JobRecordOrBuilder job, CatalogTransaction catalog) {
-    GroupRecord group = group(wanted.getGroupId(), catalog);
+    GroupRecord group = catalog.group(wanted.getGroupId());
     long epoch = CatalogNumbers.nextEpoch(catalog);
     GroupChange.Builder change =
         GroupChange.newBuilder()
@@ -180,7 +195,7 @@ final class MemberChanges {
     if (!wanted.getSurvivor().isEmpty()) {
       change.setRevisionFloor(LostHistory.recoveryFloor(group, catalog));
     }
-    if (job.getKind().equals("member.repair")
+    if (job.getKind().equals(MembershipJob.REPAIR)
         && wanted.getVotersCount() + wanted.getLearnersCount() > group.getReplicasCount()) {
       // The old replica is deleted, so a rollback would leave the group one member short.
       change.setOther(wanted);
@@ -204,9 +219,11 @@ final class MemberChanges {
    * Rolls the groups of a cancelled job back to their former members, unless those are lost. The
    * next cancellation reverses the direction, since a former member may be down.
    */
-  static void turnBack(JobRecord.Builder job, CatalogTransaction catalog) {
+  @Override
+  public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
+    job.clearSteps();
     for (String groupId : job.getChangingList()) {
-      GroupRecord.Builder group = group(groupId, catalog).toBuilder();
+      GroupRecord.Builder group = catalog.group(groupId).toBuilder();
       GroupChange.Builder change = group.getChangeBuilder();
       if (!change.getWanted().getSurvivor().isEmpty()) {
         continue;
@@ -221,10 +238,68 @@ final class MemberChanges {
     }
   }
 
+  /** A cancellation can be repeated if it is stuck, because its members can't be reached. */
+  @Override
+  public boolean mayCancel(JobRecord job, long nowMs) {
+    // The absolute value ends the wait when the clock is set back.
+    return job.getResult().isEmpty()
+        || (job.getChangingCount() > 0
+            && Math.abs(nowMs - job.getCancelledAtMs()) > LONG_CANCELLATION_MS);
+  }
+
+  /** A recovery has no former members to return to. */
+  @Override
+  public Optional<Deadline> deadline(JobRecord job) {
+    return JobKind.super.deadline(job).filter(any -> !job.getKind().equals(MembershipJob.RECOVERY));
+  }
+
+  @Override
+  public long workDone(JobRecord job, JobContext context) {
+    return job.getChangingList().stream()
+        .map(id -> context.observed().getGroupsOrDefault(id, ObservedGroup.getDefaultInstance()))
+        .mapToLong(ObservedGroup::getCopyProgress)
+        .sum();
+  }
+
+  /** Marks the nodes to which a cancelled job of the autopilot was adding replicas. */
+  @Override
+  public void saved(JobRecord job, CatalogTransaction catalog) {
+    if (!job.getAutopilotReason().isEmpty() && job.getCancelledAtMs() > 0) {
+      for (String groupId : job.getChangingList()) {
+        GroupRecord group = catalog.group(groupId);
+        List<String> before = Memberships.all(group.getChange().getBefore());
+        group.getReplicasList().stream()
+            .filter(nodeId -> !before.contains(nodeId))
+            .forEach(target -> AutopilotRules.avoid(target, catalog));
+      }
+    }
+  }
+
+  @Override
+  public boolean hasWork(JobRecord job) {
+    return job.getChangingCount() + job.getStepsCount() > 0;
+  }
+
+  @Override
+  public Optional<AdvanceJobRequest.Builder> nextEvent(JobRecord job, JobContext context) {
+    for (GroupRecord group : context.view().getGroupsList()) {
+      GroupChange change = group.getChange();
+      if (change.getJobId() == job.getJobId()
+          && context.states().isDone(group.getGroupId(), change)) {
+        AdvanceJobRequest.Builder event = AdvanceJobRequest.newBuilder();
+        event.getChangedBuilder().setGroupId(group.getGroupId()).setEpoch(change.getEpoch());
+        return Optional.of(event);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Records that a group has reached its desired membership. */
-  static void changed(
-      AdvanceJobRequest.GroupChanged event, JobRecord.Builder job, CatalogTransaction catalog) {
-    GroupRecord group = group(event.getGroupId(), catalog);
+  @Override
+  public void advance(
+      AdvanceJobRequest request, JobRecord.Builder job, CatalogTransaction catalog) {
+    AdvanceJobRequest.GroupChanged event = request.getChanged();
+    GroupRecord group = catalog.group(event.getGroupId());
     if (group.getChange().getEpoch() != event.getEpoch()
         || group.getChange().getJobId() != job.getJobId()) {
       throw conflict("the change was cancelled meanwhile");
@@ -252,9 +327,5 @@ final class MemberChanges {
         .setRecoveredEpoch(group.getRecoveredEpoch())
         .setHotTenantId(group.getHotTenantId())
         .build();
-  }
-
-  private static GroupRecord group(String groupId, CatalogTransaction catalog) {
-    return catalog.require(CatalogKeys.group(groupId), GroupRecord.parser(), "group");
   }
 }

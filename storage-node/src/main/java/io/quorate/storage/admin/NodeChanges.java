@@ -7,18 +7,18 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JoinRequest;
 import io.quorate.internal.v1.JoinToken;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Use;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -193,20 +193,8 @@ final class NodeChanges {
           "%s has replicas of %s: run quorate cluster drain %s first"
               .formatted(nodeId, String.join(", ", groups), nodeId));
     }
-    for (JobRecord job : Jobs.running(catalog)) {
-      if (needs(nodeId, job)) {
-        throw ErrorCode.CHANGE_IN_PROGRESS.error(
-            "job %s needs %s: wait for it, or cancel it: quorate job cancel %s"
-                .formatted(job.getJobId(), nodeId, job.getJobId()));
-      }
-    }
+    catalog.claims().require(Claim.node(Use.NODE_REMOVAL, nodeId));
     catalog.delete(CatalogKeys.node(nodeId));
     return node;
-  }
-
-  /** Whether the job has yet to restart the node, or to add a replica to it. */
-  private static boolean needs(String nodeId, JobRecord job) {
-    return job.getRestartsList().contains(nodeId)
-        || job.getStepsList().stream().anyMatch(step -> Memberships.all(step).contains(nodeId));
   }
 }

@@ -2,17 +2,16 @@ package io.quorate.storage.admin;
 
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
-import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Use;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -20,18 +19,6 @@ import java.util.function.Predicate;
 /** Changes the routes of a tenant in the catalog, with the records that depend on them. Pure. */
 final class Rerouting {
   private Rerouting() {}
-
-  static Optional<TenantRecord> tenant(int tenantId, CatalogTransaction catalog) {
-    return catalog
-        .placement()
-        .find(tenantId)
-        .flatMap(known -> catalog.findTenant(known.getName()))
-        .filter(tenant -> tenant.getTenantId() == tenantId);
-  }
-
-  static List<ShardRangeRecord> routes(int tenantId, CatalogTransaction catalog) {
-    return catalog.listWritten(CatalogKeys.routes(tenantId), ShardRangeRecord.parser());
-  }
 
   /**
    * Writes the new routes. A tenant with dedicated groups gains the target, and gives up the groups
@@ -44,7 +31,7 @@ final class Rerouting {
       Handover handover,
       CatalogTransaction catalog) {
     int tenantId = tenant.getTenantId();
-    List<ShardRangeRecord> before = routes(tenantId, catalog);
+    List<ShardRangeRecord> before = catalog.routes(tenantId);
     List<ShardRangeRecord> after = MoveWorks.rerouted(before, firstShard, lastShard, handover);
     before.stream()
         .filter(Predicate.not(Set.copyOf(after)::contains))
@@ -75,23 +62,19 @@ final class Rerouting {
     return routes.stream()
         .map(ShardRangeRecord::getGroupId)
         .distinct()
-        .mapToLong(groupId -> Memberships.revisionFloor(group(groupId, catalog)))
+        .mapToLong(groupId -> Memberships.revisionFloor(catalog.group(groupId)))
         .summaryStatistics();
   }
 
   /** Records that shards have brought long revisions to a group, so that later plans know it. */
   static void carryLongFloor(String from, String to, CatalogTransaction catalog) {
-    GroupRecord source = group(from, catalog);
-    GroupRecord target = group(to, catalog);
+    GroupRecord source = catalog.group(from);
+    GroupRecord target = catalog.group(to);
     if (MoveWorks.lengthensRevisions(source, target)) {
       catalog.put(
           CatalogKeys.group(to),
           target.toBuilder().setRevisionFloor(source.getRevisionFloor()).build());
     }
-  }
-
-  static GroupRecord group(String groupId, CatalogTransaction catalog) {
-    return catalog.require(CatalogKeys.group(groupId), GroupRecord.parser(), "group");
   }
 
   /** Replaces a wrong route after a recovery, and fails the jobs that rely on it. */
@@ -109,25 +92,10 @@ final class Rerouting {
         lastShard,
         handover,
         catalog);
-    failJobs(
-        job -> MoveWorks.blocker(List.of(job), tenant.getTenantId()).isPresent(),
+    Jobs.failBlockers(
+        Claim.tenant(Use.HANDOVER, tenant.getTenantId()),
         "a recovery has changed the groups of tenant " + tenant.getName(),
         catalog);
-  }
-
-  /** Fails some of the running backups, restores and reverts. */
-  static void failJobs(Predicate<JobRecord> chosen, String reason, CatalogTransaction catalog) {
-    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
-      if (chosen.test(running)) {
-        JobRecord.Builder job =
-            running.toBuilder()
-                .setResult(ErrorCode.CONFLICT.code())
-                .setError(reason + "; start the job again");
-        Backups.abandon(job, catalog);
-        Reverts.abandon(job, catalog);
-        var unused = Jobs.save(job, catalog);
-      }
-    }
   }
 
   /** Records a route that the repair after a recovery has found. Newer routes stay. */
@@ -143,11 +111,12 @@ final class Rerouting {
     long epoch = CatalogNumbers.nextEpoch(catalog);
     // A node that knows the epoch of a lost route then also knows of the loss.
     Handover handover = found.getLost() ? found.toBuilder().setEpoch(epoch).build() : found;
-    for (ShardRangeRecord route : routes(claim.getTenantId(), catalog)) {
+    for (ShardRangeRecord route : catalog.routes(claim.getTenantId())) {
       int first = Math.max(route.getFirstShard(), claim.getFirstShard());
       int last = Math.min(route.getLastShard(), claim.getLastShard());
       if (first <= last && route.getEpoch() < claim.getEpoch()) {
-        tenant(claim.getTenantId(), catalog)
+        catalog
+            .findTenant(claim.getTenantId())
             .ifPresent(
                 tenant -> {
                   catalog.audit().setTenant(tenant.getName());
@@ -156,25 +125,5 @@ final class Rerouting {
                 });
       }
     }
-  }
-
-  /** Lets a tenant's lost shards serve, with the keys that they have. */
-  static TenantRecord acceptLoss(String name, CatalogTransaction catalog) {
-    catalog.describe("tenant.accept_loss", "tenant/" + name).setTenant(name);
-    TenantRecord tenant = catalog.tenant(name);
-    if (!LostShards.isDamaged(tenant)) {
-      throw ErrorCode.CONFLICT.error("tenant " + name + " has no lost shards");
-    }
-    Backups.requireNoJob(tenant, true, catalog);
-    catalog.detail("shards", LostShards.text(tenant));
-    return catalog.update(tenant, tenant.toBuilder().clearLostShards().build());
-  }
-
-  /** Lifts a tenant's reservations, so that other tenants can get shards in its groups. */
-  static TenantRecord shareGroups(String name, CatalogTransaction catalog) {
-    catalog.describe("tenant.share_groups", "tenant/" + name).setTenant(name);
-    TenantRecord tenant = catalog.tenant(name);
-    catalog.detail("groups", String.join(",", tenant.getAllowedGroupsList()));
-    return catalog.update(tenant, tenant.toBuilder().clearAllowedGroups().build());
   }
 }

@@ -88,7 +88,8 @@ final class RestoredCopies {
   static Optional<Identity> source(Identity copy, String username) {
     TenantRecord tenant = copy.catalog().tenant(copy.tenant());
     return tenant.getRestoredFor().equals(username)
-        ? Rerouting.tenant(tenant.getRestoredBy(), copy.catalog())
+        ? copy.catalog()
+            .findTenant(tenant.getRestoredBy())
             .filter(source -> source.getRemoveAtMs() == 0)
             .map(source -> identity(source, copy.catalog()))
         : Optional.empty();

@@ -2,6 +2,9 @@ package io.quorate.storage.admin;
 
 import static io.quorate.storage.admin.AdminErrors.conflict;
 
+import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
@@ -11,17 +14,22 @@ import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.RevertJob;
+import io.quorate.proto.job.Use;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.watch.Positions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and
@@ -32,7 +40,7 @@ import java.util.Objects;
  * that phase again with the new owners. Any further move waits for it. So neither overlapping
  * reverts nor a series of moves can postpone the other for ever. Pure.
  */
-final class Reverts {
+public final class Reverts implements JobKind {
   static final int MAX_PER_TENANT = 8;
 
   /** Running jobs are part of every view of the catalog. */
@@ -41,9 +49,30 @@ final class Reverts {
   /** Writes can overshoot a quota, and a tenant must be able to return to such a state. */
   private static final int QUOTA_MARGIN_PERCENT = 10;
 
-  private Reverts() {}
+  /** How long the groups hold their history while one of them has not finished the first phase. */
+  static final long MAX_PREPARATION_MS = TimeUnit.HOURS.toMillis(1);
 
-  static JobRecord begin(RevertScope scope, CatalogTransaction catalog) {
+  /** How long a revert waits for a handover, which in turn may wait for earlier reverts. */
+  private static final long MAX_YIELD_MS = 600_000;
+
+  @Override
+  public boolean owns(JobRecord job) {
+    return Job.of(job) instanceof RevertJob;
+  }
+
+  @Override
+  public boolean apply(
+      CatalogChange change,
+      CatalogChanged.Builder answer,
+      CatalogTransaction catalog,
+      TenantLimits limits) {
+    if (change.hasRevert()) {
+      answer.setJob(begin(change.getRevert(), catalog));
+    }
+    return change.hasRevert();
+  }
+
+  private static JobRecord begin(RevertScope scope, CatalogTransaction catalog) {
     String name = catalog.actor().getTenant();
     catalog.describe(RevertWorks.KIND, RevertWorks.target(scope)).setTenant(name);
     TenantRecord tenant = catalog.tenant(name);
@@ -53,24 +82,23 @@ final class Reverts {
       throw ErrorCode.TENANT_SUSPENDED.error(
           "the keys of a suspended or deleted tenant can't be reverted");
     }
-    Backups.requireNoJob(tenant, true, catalog);
-    List<JobRecord> own = running(tenant, catalog);
+    Claims claims = catalog.claims();
+    List<JobRecord> own =
+        claims.running().stream()
+            .filter(job -> RevertJob.reverts(job, tenant.getTenantId()))
+            .toList();
     for (JobRecord job : own) {
-      RevertScope other = job.getRevert().getScope();
-      if (request(other).equals(request(scope))) {
+      if (request(job.getRevert().getScope()).equals(request(scope))) {
         // The client has lost the response, or its connection.
         catalog.audit().setAction(AuditLog.NO_LINE);
         return job;
-      } else if (RevertWorks.contains(other, scope.getKeys())
-          || RevertWorks.contains(scope, other.getKeys())) {
-        throw inProgress(job);
       }
     }
+    claims.require(Claim.keys(Use.REVERT, scope));
     // The quota check of one revert does not see the writes of another.
     boolean hasQuota =
         tenant.getStorageQuota().getMaxKeys() != 0 || tenant.getStorageQuota().getMaxBytes() != 0;
-    if (own.size() >= (hasQuota ? 1 : MAX_PER_TENANT)
-        || Jobs.running(catalog).size() >= MAX_RUNNING) {
+    if (own.size() >= (hasQuota ? 1 : MAX_PER_TENANT) || claims.running().size() >= MAX_RUNNING) {
       throw ErrorCode.TOO_MANY_REQUESTS.error(
           "too many reverts are running; retry when one has ended");
     }
@@ -112,15 +140,15 @@ final class Reverts {
         CatalogView.newBuilder()
             .addAllGroups(catalog.groups())
             .addTenants(tenant)
-            .addAllRoutes(Rerouting.routes(tenant.getTenantId(), catalog));
+            .addAllRoutes(catalog.routes(tenant.getTenantId()));
     return Objects.requireNonNull(RoutingTable.of(view.build()).find(tenant.getTenantId()))
         .layout(RevertWorks.start(scope), RevertWorks.end(scope));
   }
 
   /** Starts the reverts that have yielded to a handover again, once its routes are written. */
   static void handedOver(TenantRecord tenant, Handover handover, CatalogTransaction catalog) {
-    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
-      if (RevertWorks.reverts(running, tenant) && running.getRevert().getYields()) {
+    for (JobRecord running : catalog.writtenJobs()) {
+      if (RevertJob.reverts(running, tenant.getTenantId()) && running.getRevert().getYields()) {
         RevertScope scope = running.getRevert().getScope();
         List<String> owners = layout(scope, tenant, catalog).groupIds();
         RevertWork.Builder work =
@@ -138,29 +166,35 @@ final class Reverts {
     return scope.toBuilder().clearReplaced().clearAsOfMs().build();
   }
 
-  private static List<JobRecord> running(TenantRecord tenant, CatalogTransaction catalog) {
-    return Jobs.running(catalog).stream().filter(job -> RevertWorks.reverts(job, tenant)).toList();
+  /** A revert that yields makes no progress, because its writes would postpone the handover. */
+  @Override
+  public Optional<AdvanceJobRequest.Builder> nextEvent(JobRecord job, JobContext context) {
+    return RevertWorks.owners(job.getRevert()).stream()
+        .flatMap(groupId -> context.states().lastReport(groupId).getRevertStepsList().stream())
+        .filter(
+            step -> step.getJobId() == job.getJobId() && RevertWorks.awaits(job.getRevert(), step))
+        .findFirst()
+        .filter(step -> !step.getError().isEmpty() || !waitsForHandover(job, context))
+        .map(AdvanceJobRequest.newBuilder()::setRevert);
   }
 
-  /**
-   * Fails while a tenant's keys are reverted: another job would take the writes for those of
-   * clients.
-   */
-  static void requireNone(TenantRecord tenant, CatalogTransaction catalog) {
-    List<JobRecord> jobs = running(tenant, catalog);
-    if (!jobs.isEmpty()) {
-      throw inProgress(jobs.get(0));
-    }
-  }
-
-  private static QuorateException inProgress(JobRecord job) {
-    return ErrorCode.CHANGE_IN_PROGRESS.error(
-        "job %s is reverting some of these keys; retry when it has ended"
-            .formatted(job.getJobId()));
+  /** A revert is urgent, so it waits for a move only while nothing but reverts hold that up. */
+  private static boolean waitsForHandover(JobRecord job, JobContext context) {
+    // The absolute value ends the wait when the clock is set back.
+    return job.getRevert().getYields()
+        && Math.abs(context.nowMs() - job.getStartedAtMs()) < MAX_YIELD_MS
+        && context
+            .handoversBefore(Claim.keys(Use.YIELDING_REVERT, job.getRevert().getScope()))
+            .map(
+                tenantId ->
+                    Claims.of(context.view()).blockers(Claim.tenant(Use.HANDOVER, tenantId)))
+            .anyMatch(blockers -> blockers.stream().allMatch(JobRecord::hasRevert));
   }
 
   /** Records that a group has finished a phase, or has failed. Only the job's end is audited. */
-  static void advance(RevertStep step, JobRecord.Builder job, CatalogTransaction catalog) {
+  @Override
+  public void advance(AdvanceJobRequest event, JobRecord.Builder job, CatalogTransaction catalog) {
+    RevertStep step = event.getRevert();
     catalog.audit().setAction(AuditLog.NO_LINE);
     RevertWork.Builder work = job.getRevertBuilder();
     if (!RevertWorks.awaits(work, step)) {
@@ -237,11 +271,41 @@ final class Reverts {
     }
   }
 
-  /** Ends a revert that staff have cancelled. Its audit line is that of the cancellation. */
-  static void abandon(JobRecord.Builder job, CatalogTransaction catalog) {
-    if (job.hasRevert()) {
-      job.getRevertBuilder().clearGroups();
-      catalog.audit().setTenant(job.getActor().getTenant());
+  @Override
+  public boolean hasWork(JobRecord job) {
+    return job.getRevert().getGroupsCount() > 0;
+  }
+
+  @Override
+  public boolean isStartedByTenants() {
+    return true;
+  }
+
+  @Override
+  public Optional<Deadline> deadline(JobRecord job) {
+    String groupIds = String.join(", ", job.getRevert().getGroupsList());
+    return Optional.of(
+        job.getRevert().getWriting()
+            ? Deadline.WITHOUT_PROGRESS
+            : new Deadline.At(
+                job.getStartedAtMs() + MAX_PREPARATION_MS,
+                "it waited an hour for the groups " + groupIds));
+  }
+
+  /** The other groups continue to write after one has failed, and can still be stopped. */
+  @Override
+  public boolean mayCancel(JobRecord job, long nowMs) {
+    return true;
+  }
+
+  /** A cancellation by staff has an audit line of its own. */
+  @Override
+  public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
+    job.getRevertBuilder().clearGroups();
+    catalog.audit().setTenant(job.getActor().getTenant());
+    if (job.getResult().equals(Jobs.OVERDUE)) {
+      fail(job, Jobs.OVERDUE, job.getError());
+      auditEnd(job, catalog);
     }
   }
 

@@ -114,7 +114,8 @@ final class SessionSwitches {
       if (session.getTenantId() == distrusted.getTenantId()) {
         Sessions.end(identity, session);
       } else {
-        Rerouting.tenant(session.getTenantId(), catalog)
+        catalog
+            .findTenant(session.getTenantId())
             .ifPresent(
                 tenant -> Identity.change(tenant, catalog, there -> Sessions.end(there, session)));
       }

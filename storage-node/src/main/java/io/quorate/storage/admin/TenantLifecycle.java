@@ -7,9 +7,12 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UndeleteTenantRequest;
-import java.util.Set;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * Suspends, resumes, soft-deletes and undeletes tenants. A deleted tenant keeps its name and data
@@ -23,14 +26,12 @@ final class TenantLifecycle {
   static TenantRecord suspend(SuspendTenantRequest request, CatalogTransaction catalog) {
     String action = request.getSuspended() ? "tenant.suspend" : "tenant.resume";
     TenantRecord present = present(action, request.getName(), catalog);
-    Set<Integer> restoring =
-        Jobs.running(catalog).stream()
-            .map(job -> job.getBackup().getTenant().getTenantId())
-            .collect(Collectors.toSet());
-    // Also applies to the copies that its owners restored from its backups.
+    Claims claims = catalog.claims();
+    // Also applies to the copies that its owners restored from its backups. A running restore
+    // looks at the source when it ends.
     catalog.tenants().stream()
         .filter(copy -> copy.getRestoredBy() == present.getTenantId())
-        .filter(copy -> !restoring.contains(copy.getTenantId()))
+        .filter(copy -> !claims.isHeld(Claim.tenant(Use.RESTORE, copy)))
         .forEach(copy -> suspend(copy, request.getSuspended(), catalog));
     return suspend(present, request.getSuspended(), catalog);
   }
@@ -62,7 +63,27 @@ final class TenantLifecycle {
     checkArgument(
         present.getShards() > 0,
         "tenant " + name + " is for the cluster's staff and can't be suspended or deleted");
-    Backups.requireNoJob(present, true, catalog);
+    catalog.claims().require(Claim.tenant(Use.TENANT_CHANGE, present));
     return present;
+  }
+
+  /** Lets a tenant's lost shards serve, with the keys that they have. */
+  static TenantRecord acceptLoss(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.accept_loss", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    if (!LostShards.isDamaged(tenant)) {
+      throw ErrorCode.CONFLICT.error("tenant " + name + " has no lost shards");
+    }
+    catalog.claims().require(Claim.tenant(Use.TENANT_CHANGE, tenant));
+    catalog.detail("shards", LostShards.text(tenant));
+    return catalog.update(tenant, tenant.toBuilder().clearLostShards().build());
+  }
+
+  /** Lifts a tenant's reservations, so that other tenants can get shards in its groups. */
+  static TenantRecord shareGroups(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.share_groups", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    catalog.detail("groups", String.join(",", tenant.getAllowedGroupsList()));
+    return catalog.update(tenant, tenant.toBuilder().clearAllowedGroups().build());
   }
 }

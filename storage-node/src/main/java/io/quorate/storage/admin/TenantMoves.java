@@ -2,9 +2,7 @@ package io.quorate.storage.admin;
 
 import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
-import static io.quorate.storage.admin.Rerouting.routes;
 
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveEvent;
@@ -23,9 +21,11 @@ import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The catalog's side of the jobs that move shards. It decides each move once, in the transaction
@@ -57,12 +57,8 @@ final class TenantMoves {
             + (tenant.getShards() - 1));
     catalog.detail("shards", first + "-" + last);
     requireTarget(List.of(tenant), request.getTarget(), catalog);
-    requireNoMove(
-        other ->
-            other.getCurrent().getTenantId() == tenant.getTenantId()
-                || !other.getRemovedGroup().isEmpty(),
-        catalog);
-    List<ShardRangeRecord> routes = routes(tenant.getTenantId(), catalog);
+    requireRoom(Claim.tenant(Use.MOVE, tenant), catalog);
+    List<ShardRangeRecord> routes = catalog.routes(tenant.getTenantId());
     if (routes.size() >= MAX_ROUTES && last - first + 1 < tenant.getShards()) {
       throw conflict(
           "the tenant has reached its limit of "
@@ -75,10 +71,9 @@ final class TenantMoves {
             .setAutopilotReason(request.getAutopilotReason())
             .setCopyBytes(request.getCopyBytes());
     if (request.getIsolates()) {
-      String key = CatalogKeys.group(request.getTarget());
       catalog.put(
-          key,
-          catalog.require(key, GroupRecord.parser(), "group").toBuilder()
+          CatalogKeys.group(request.getTarget()),
+          catalog.group(request.getTarget()).toBuilder()
               .setHotTenantId(tenant.getTenantId())
               .build());
     }
@@ -118,26 +113,17 @@ final class TenantMoves {
     }
   }
 
-  static void requireNoMove(Predicate<MoveWork> conflicts, CatalogTransaction catalog) {
-    List<JobRecord> moving = Jobs.running(catalog).stream().filter(JobRecord::hasMove).toList();
-    for (JobRecord job : moving) {
-      if (conflicts.test(job.getMove())) {
-        throw ErrorCode.CHANGE_IN_PROGRESS.error(
-            "job "
-                + job.getJobId()
-                + " is moving the shards of "
-                + job.getTarget().replace('/', ' ')
-                + "; wait for it, or cancel it");
-      }
-    }
-    if (moving.size() >= MAX_RUNNING) {
+  static void requireRoom(Claim wanted, CatalogTransaction catalog) {
+    Claims claims = catalog.claims();
+    claims.require(wanted);
+    if (claims.holders(Use.MOVE).size() >= MAX_RUNNING) {
       throw ErrorCode.CHANGE_IN_PROGRESS.error(
           MAX_RUNNING + " jobs are moving shards; retry when one has ended");
     }
   }
 
   private static void beginNext(int tenantId, MoveWork.Builder work, CatalogTransaction catalog) {
-    MoveWorks.remaining(work, routes(tenantId, catalog)).stream()
+    MoveWorks.remaining(work, catalog.routes(tenantId)).stream()
         .findFirst()
         .ifPresent(move -> start(move, work, catalog));
   }
@@ -157,13 +143,7 @@ final class TenantMoves {
     }
     switch (event.getEventCase()) {
       case COMMIT -> commit(MoveCodec.copy(event.getCommit()), job, catalog);
-      case ABORT -> {
-        if (job.getMove().hasCurrent()) {
-          abort(event.getAbort(), job, catalog);
-        } else {
-          GroupRemoval.giveUp(event.getAbort(), job);
-        }
-      }
+      case ABORT -> abort(event.getAbort(), job, catalog);
       case TAKE_BACK -> takeBack(committedCopy(job.getMove()).orElseThrow(), job, catalog);
       case LOSE_COPY -> loseCopy(committedCopy(job.getMove()).orElseThrow(), job, catalog);
       case CLEANED -> {
@@ -180,12 +160,13 @@ final class TenantMoves {
       }
       case REMOVE_GROUP ->
           GroupRemoval.finish(MoveCodec.archiveEnd(event.getRemoveGroup()), job, catalog);
-      case EVENT_NOT_SET -> throw Administration.unknownChange();
+      case EVENT_NOT_SET -> throw AdminErrors.unknownChange();
     }
   }
 
   private static boolean isExpected(MoveEvent event, MoveWork work) {
     return event.getMoveId() == work.getCurrent().getMoveId()
+        && work.hasCurrent() != event.hasRemoveGroup()
         && ((event.hasTakeBack() || event.hasLoseCopy())
             ? committedCopy(work).isPresent()
             : event.hasCleaned() == work.hasDecision());
@@ -208,7 +189,8 @@ final class TenantMoves {
             "the recovery of group " + move.getTarget() + " has lost keys that had moved there");
     Handover.Builder lost =
         Handover.newBuilder().setEpoch(epoch).setTarget(move.getTarget()).setLost(true);
-    tenantOf(move, catalog)
+    catalog
+        .findTenant(move.getTenantId())
         .ifPresent(
             tenant -> {
               catalog.audit().setTenant(tenant.getName());
@@ -221,7 +203,7 @@ final class TenantMoves {
 
   /** Aborts a tenant's undecided move, whose source may no longer have the shards. */
   static void routesChanged(int tenantId, CatalogTransaction catalog) {
-    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
+    for (JobRecord running : catalog.writtenJobs()) {
       MoveWork work = running.getMove();
       if (work.hasCurrent() && work.getCurrent().getTenantId() == tenantId && !work.hasDecision()) {
         JobRecord.Builder job = running.toBuilder();
@@ -244,7 +226,8 @@ final class TenantMoves {
             .setAtMs(catalog.nowMs())
             .build();
     Rerouting.carryLongFloor(move.getTarget(), move.getSource(), catalog);
-    tenantOf(move, catalog)
+    catalog
+        .findTenant(move.getTenantId())
         .ifPresent(
             tenant ->
                 Rerouting.correct(
@@ -253,7 +236,7 @@ final class TenantMoves {
         .setMovedKeys(work.getMovedKeys() - undone.keys())
         .setMovedBytes(work.getMovedBytes() - undone.bytes());
     abort("the recovery of group " + move.getTarget() + " has lost the copy", job, catalog);
-    long floor = Memberships.revisionFloor(Rerouting.group(move.getTarget(), catalog));
+    long floor = Memberships.revisionFloor(catalog.group(move.getTarget()));
     work.setDecision(MoveCodec.encode(new MoveOutcome.Aborted(floor)));
   }
 
@@ -261,8 +244,10 @@ final class TenantMoves {
       VerifiedCopy sealed, JobRecord.Builder job, CatalogTransaction catalog) {
     MoveWork.Builder work = job.getMoveBuilder();
     ShardMove move = work.getCurrent();
-    Optional<TenantRecord> tenant = tenantOf(move, catalog);
-    Optional<JobRecord> blocker = MoveWorks.blocker(Jobs.running(catalog), move.getTenantId());
+    Optional<TenantRecord> tenant = catalog.findTenant(move.getTenantId());
+    Optional<JobRecord> blocker =
+        catalog.claims().blockers(Claim.tenant(Use.HANDOVER, move.getTenantId())).stream()
+            .findFirst();
     if (tenant.isEmpty() || blocker.isPresent()) {
       abort(
           blocker
@@ -295,7 +280,7 @@ final class TenantMoves {
         .clearAborted()
         .clearAbortReason();
     boolean emptiesSource =
-        routes(move.getTenantId(), catalog).stream()
+        catalog.routes(move.getTenantId()).stream()
             .noneMatch(route -> route.getGroupId().equals(move.getSource()));
     catalog.put(
         CatalogKeys.LAST_MOVE,
@@ -312,80 +297,20 @@ final class TenantMoves {
                 move.getTarget()));
   }
 
-  private static Optional<TenantRecord> tenantOf(ShardMove move, CatalogTransaction catalog) {
-    return Rerouting.tenant(move.getTenantId(), catalog);
-  }
-
   private static void abort(String reason, JobRecord.Builder job, CatalogTransaction catalog) {
     MoveWork.Builder work = job.getMoveBuilder();
     work.setDecision(MoveCodec.encode(MoveOutcome.ABORTED))
         .setAborted(work.getAborted() + 1)
         .setAbortReason(reason);
     catalog.detail("aborted", reason);
-    if (work.getRemovedGroup().isEmpty() && tenantOf(work.getCurrent(), catalog).isEmpty()) {
+    if (work.getRemovedGroup().isEmpty()
+        && catalog.findTenant(work.getCurrent().getTenantId()).isEmpty()) {
       job.setResult(ErrorCode.NOT_FOUND.code()).setError("the tenant was deleted");
     } else if (work.getAborted() >= MAX_ATTEMPTS) {
       job.setResult(ErrorCode.UNAVAILABLE.code())
           .setError(
               "the move failed %s times, and the shards stay in group %s: %s"
                   .formatted(MAX_ATTEMPTS, work.getCurrent().getSource(), reason));
-    }
-  }
-
-  /**
-   * Aborts the move of a cancelled job, unless it is committed. The job ends after the clean-up.
-   */
-  static void abandon(JobRecord.Builder job) {
-    if (job.hasMove()) {
-      job.getMoveBuilder().clearEmptiedAtMs();
-    }
-    if (job.getMove().hasCurrent() && !job.getMove().hasDecision()) {
-      job.getMoveBuilder().setDecision(MoveCodec.encode(MoveOutcome.ABORTED));
-    }
-  }
-
-  /** Whether only the clean-up is left, so that a cancellation comes too late. */
-  static boolean hasMovedAll(JobRecord job) {
-    MoveWork work = job.getMove();
-    return job.hasMove()
-        && work.getRemovedGroup().isEmpty()
-        && work.getMovedShards() == work.getTotalShards();
-  }
-
-  /**
-   * Ends the jobs that wait for a group which no longer exists. The repair finishes their moves.
-   */
-  static void groupIsGone(String groupId, CatalogTransaction catalog) {
-    for (JobRecord running : catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser())) {
-      MoveWork work = running.getMove();
-      JobRecord.Builder job = running.toBuilder();
-      if (List.of(work.getCurrent().getSource(), work.getCurrent().getTarget()).contains(groupId)
-          && !work.getRemovedGroup().equals(groupId)) {
-        end(
-            job.setResult(ErrorCode.CONFLICT.code()).setError("group " + groupId + " was removed"),
-            catalog);
-      } else if (work.getRemovedGroup().equals(groupId)) {
-        end(job, catalog);
-      }
-    }
-  }
-
-  private static void end(JobRecord.Builder job, CatalogTransaction catalog) {
-    job.getMoveBuilder().clearCurrent().clearDecision().clearEmptiedAtMs();
-    var unused = Jobs.save(job, catalog);
-  }
-
-  /** Ends all moves of a catalog that has gone back, since it may have lost their decisions. */
-  static void catalogWentBack(CatalogTransaction catalog) {
-    for (JobRecord running : Jobs.running(catalog)) {
-      if (running.hasMove()) {
-        JobRecord.Builder job =
-            running.toBuilder()
-                .setResult(ErrorCode.OUTCOME_UNKNOWN.code())
-                .setError(
-                    "the catalog was recovered; check where the shards are, and start the job again");
-        end(job, catalog);
-      }
     }
   }
 }

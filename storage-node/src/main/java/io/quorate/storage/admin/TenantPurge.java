@@ -7,6 +7,8 @@ import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Use;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,7 +60,7 @@ final class TenantPurge {
             .filter(present -> present.getRemoveAtMs() > 0)
             .filter(present -> present.getRemoveAtMs() <= catalog.nowMs())
             .orElseThrow(() -> conflict("the tenant's grace period has not ended"));
-    Backups.requireNoJob(tenant, false, catalog);
+    catalog.claims().require(Claim.tenant(Use.TENANT_PURGE, tenant));
     release(tenant, catalog);
   }
 

@@ -152,6 +152,7 @@ public record NodeConfig(
   /** The settings that apply while this node leads {@code meta}. */
   public record Controller(
       int parallelBackups,
+      long jobDeadlineMs,
       long replaceAfterMs,
       long balanceAfterMs,
       long groupBytes,

@@ -85,6 +85,8 @@ public final class NodeConfigFile {
               .means("Rate limit of a node's scrubs; 0: no limit"),
           Setting.number("repair.max_per_day", 3, 0, 10_000)
               .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none"),
+          Setting.number("jobs.deadline_ms", 86_400_000, 10_000, 2_592_000_000L)
+              .means("How long a job can make no progress before it fails"),
           Setting.number("autopilot.replace_after_ms", 900_000, 10_000, 604_800_000)
               .means("How long a replica must be down before the autopilot replaces it"),
           Setting.number("autopilot.balance_after_ms", 300_000, 1_000, 604_800_000)
@@ -205,6 +207,7 @@ public final class NodeConfigFile {
             settings.integer("repair.max_per_day")),
         new NodeConfig.Controller(
             settings.integer("backup.parallel_jobs"),
+            settings.number("jobs.deadline_ms"),
             settings.number("autopilot.replace_after_ms"),
             settings.number("autopilot.balance_after_ms"),
             settings.number("autopilot.group_bytes"),

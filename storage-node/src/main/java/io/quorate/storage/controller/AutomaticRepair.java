@@ -5,12 +5,12 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.storage.health.NodeStates;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +21,6 @@ import java.util.Optional;
  * have caught up with a leader. Pure.
  */
 final class AutomaticRepair {
-  private static final String KIND = "member.repair";
-
   private AutomaticRepair() {}
 
   static Optional<CatalogChange.Builder> next(
@@ -47,7 +45,7 @@ final class AutomaticRepair {
       NodeStates states,
       ObservedCluster observed,
       long nowMs) {
-    boolean isIdle = Memberships.isIdle(group, view);
+    boolean isIdle = MembershipJob.isIdle(group, view);
     if (!isIdle && !isCopyOfRepair(nodeId, group.getChange(), view)) {
       return Optional.empty();
     }
@@ -75,7 +73,7 @@ final class AutomaticRepair {
     }
     return Optional.of(
         ChangeMembersRequest.newBuilder()
-            .setKind(KIND)
+            .setKind(MembershipJob.REPAIR)
             .setTarget("group/" + group.getGroupId())
             .setReplacesJobId(group.getChange().getJobId())
             .addPlannedFor(group)
@@ -87,10 +85,9 @@ final class AutomaticRepair {
   private static boolean isCopyOfRepair(String nodeId, GroupChange change, CatalogView view) {
     return Memberships.all(change.getWanted()).contains(nodeId)
         && !Memberships.all(change.getBefore()).contains(nodeId)
-        && view.getJobsList().stream()
-            .filter(job -> job.getJobId() == change.getJobId() && job.getResult().isEmpty())
-            .map(JobRecord::getKind)
-            .anyMatch(KIND::equals);
+        && MembershipJob.repairOf(change, view)
+            .filter(job -> job.getResult().isEmpty())
+            .isPresent();
   }
 
   private static List<String> without(List<String> nodeIds, String nodeId) {

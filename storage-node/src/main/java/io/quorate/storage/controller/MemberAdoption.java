@@ -7,6 +7,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.storage.health.NodeStates;
 import java.util.Optional;
 
@@ -24,7 +25,7 @@ final class MemberAdoption {
       return Optional.empty(); // The catalog may reject members of an earlier version.
     }
     return view.getGroupsList().stream()
-        .filter(group -> group.getKnownEpoch() != 0 && Memberships.isIdle(group, view))
+        .filter(group -> group.getKnownEpoch() != 0 && MembershipJob.isIdle(group, view))
         .flatMap(
             group ->
                 states

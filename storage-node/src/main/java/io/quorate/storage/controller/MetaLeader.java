@@ -7,6 +7,9 @@ import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
 import io.quorate.storage.admin.FormatLevels;
+import io.quorate.storage.admin.JobContext;
+import io.quorate.storage.admin.JobRunner;
+import io.quorate.storage.admin.ScheduledBackups;
 import io.quorate.storage.admin.legacy.DigitMigration;
 import io.quorate.storage.catalog.BootstrapPlan;
 import io.quorate.storage.catalog.CatalogContent;
@@ -18,7 +21,7 @@ import io.quorate.storage.controller.autopilot.Autopilot;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.identity.PeerIdentities;
-import io.quorate.storage.move.MoveJobs;
+import io.quorate.storage.move.MoveDrivers;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.rpc.internal.StoredCatalog;
@@ -48,12 +51,13 @@ public final class MetaLeader {
   private final CatalogService catalogService;
   private final NodeStates states;
   private final ClusterObserver observer;
-  private final MoveJobs moves;
+  private final MoveDrivers moves;
+  private final JobRunner jobs;
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
   private final PendingStep step = new PendingStep();
-  // Any writer can start reverts, so their steps must not delay repairs and backups.
-  private final PendingStep revertStep = new PendingStep();
+  // The steps of jobs that any writer can start must not delay repairs and backups.
+  private final PendingStep tenantStep = new PendingStep();
   private long migratedRevision = -1;
   private long nextTenantCheckMs = Long.MIN_VALUE;
   private int checkedJobs;
@@ -67,7 +71,8 @@ public final class MetaLeader {
       MetaRecovery recovery,
       NodeStates states,
       ClusterObserver observer,
-      MoveJobs moves,
+      MoveDrivers moves,
+      JobRunner jobs,
       PeerIdentities peers,
       Replicas replicas,
       CatalogService catalogService) {
@@ -75,6 +80,7 @@ public final class MetaLeader {
     this.states = states;
     this.observer = observer;
     this.moves = moves;
+    this.jobs = jobs;
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
@@ -84,9 +90,11 @@ public final class MetaLeader {
 
   void tick(LocalCatalog localCatalog) {
     replicas.serving(CatalogKeys.GROUP).ifPresent(recovery::tick);
-    replicas
-        .led(CatalogKeys.GROUP)
-        .filter(meta -> !meta.hold().isActive() && step.isDone())
+    Optional<Group> led = replicas.led(CatalogKeys.GROUP);
+    if (led.isEmpty()) {
+      jobs.reset();
+    }
+    led.filter(meta -> !meta.hold().isActive() && step.isDone())
         .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
   }
 
@@ -105,38 +113,46 @@ public final class MetaLeader {
       states.forgetLost(catalog.view());
       NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
           .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
+      hasNewObservation |= observer.tick(catalog.view(), meta.replica().status().term());
+      JobContext context = jobContext(catalog.view(), nowMs);
+      jobs.observe(context);
       if (step.isDone()) {
-        long monotonicMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        hasNewObservation |= observer.tick(catalog.view(), meta.replica().status().term());
-        ObservedCluster observed = observer.current().orElse(ObservedCluster.getDefaultInstance());
-        FormatLevels.next(catalog.view(), states.nodes())
-            .or(() -> JobSteps.next(catalog.view(), states, observed))
-            .or(
-                () ->
-                    JobSteps.nextRemoval(
-                            catalog.view(), states, config.raft().historyMs(), nowMs, monotonicMs)
-                        .filter(removal -> !moves.isRepairPending(catalog.view())))
-            .or(() -> JobSteps.overdueRemoval(catalog.view(), nowMs))
-            .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
-            .or(() -> AutomaticRepair.next(catalog.view(), states, observed, monotonicMs))
-            .or(() -> nextOfAutopilot(catalog.view()))
-            .or(() -> nextOfTenants(catalog, nowMs, monotonicMs))
-            .ifPresent(
-                change ->
-                    step.begin(
-                        catalogService.change(meta, change),
-                        change.getChangeCase().name().toLowerCase(Locale.ROOT)));
+        nextChange(catalog, context).ifPresent(change -> submit(meta, change, step));
       }
-      if (revertStep.isDone()) {
-        JobSteps.nextOfReverts(catalog.view(), states, moves.readyToHandOver(), nowMs)
-            .map(event -> CatalogChange.newBuilder().setAdvanceJob(event))
-            .ifPresent(
-                change ->
-                    revertStep.begin(catalogService.change(meta, change), "advancing a revert"));
+      if (tenantStep.isDone()) {
+        jobs.next(context, true).ifPresent(change -> submit(meta, change, tenantStep));
       }
       signingKeys.tick(meta, catalog, nowMs);
       moves.tick(meta);
     }
+  }
+
+  private JobContext jobContext(CatalogView view, long nowMs) {
+    return new JobContext(
+        view,
+        states,
+        observer.current().orElse(ObservedCluster.getDefaultInstance()),
+        moves.readyToHandOver(),
+        () -> moves.isRepairPending(view),
+        config.raft().historyMs(),
+        nowMs,
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+  }
+
+  private Optional<CatalogChange.Builder> nextChange(CatalogContent catalog, JobContext context) {
+    CatalogView view = catalog.view();
+    return FormatLevels.next(view, states.nodes())
+        .or(() -> jobs.next(context, false))
+        .or(() -> MemberAdoption.next(view, states, context.monotonicMs()))
+        .or(() -> AutomaticRepair.next(view, states, context.observed(), context.monotonicMs()))
+        .or(() -> nextOfAutopilot(view))
+        .or(() -> nextOfTenants(catalog, context));
+  }
+
+  private void submit(Group meta, CatalogChange.Builder change, PendingStep lane) {
+    lane.begin(
+        catalogService.change(meta, change),
+        change.getChangeCase().name().toLowerCase(Locale.ROOT));
   }
 
   /** Decides once for each observation. Outages are saved even while the autopilot is off. */
@@ -162,21 +178,17 @@ public final class MetaLeader {
    * The next purge or scheduled backup. This visits all tenants, so it pauses when nothing is due.
    */
   private Optional<CatalogChange.Builder> nextOfTenants(
-      CatalogContent catalog, long nowMs, long monotonicMs) {
+      CatalogContent catalog, JobContext context) {
+    long monotonicMs = context.monotonicMs();
     if (monotonicMs < nextTenantCheckMs && catalog.view().getJobsCount() == checkedJobs) {
       return Optional.empty();
     }
     Optional<CatalogChange.Builder> next =
-        TenantPurger.next(catalog.view(), states, nowMs)
+        TenantPurger.next(catalog.view(), states, context.nowMs())
             .or(
                 () ->
-                    JobSteps.nextBackup(
-                        catalog.tenants(),
-                        states,
-                        moves.readyToHandOver(),
-                        config.controller().parallelBackups(),
-                        nowMs,
-                        monotonicMs));
+                    ScheduledBackups.next(
+                        catalog.tenants(), context, config.controller().parallelBackups()));
     checkedJobs = catalog.view().getJobsCount();
     nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
     return next;

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.raft.RaftReplica;
@@ -97,7 +98,7 @@ public final class MetaRecovery {
     String self = directory.identity().nodeId();
     ChangeMembersRequest.Builder change =
         ChangeMembersRequest.newBuilder()
-            .setKind("group.recover")
+            .setKind(MembershipJob.RECOVERY)
             .setTarget("group/" + CatalogKeys.GROUP)
             .addSteps(
                 WantedMembers.newBuilder()

@@ -6,8 +6,9 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.PurgeTenantRequest;
 import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.BackupWorks;
-import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import io.quorate.storage.health.NodeStates;
 import java.util.Optional;
 
@@ -26,15 +27,14 @@ final class TenantPurger {
       }
     }
     // A running restore may be writing keys of a tenant that is due for purging.
-    if (view.getJobsList().stream().anyMatch(job -> BackupWorks.last(job).getRestore())) {
+    Claims claims = Claims.of(view);
+    if (claims.isHeld(Use.RESTORE, Use.RESTORE_IN_PLACE)) {
       return Optional.empty();
     }
     for (TenantRecord tenant : view.getTenantsList()) {
       if (tenant.getRemoveAtMs() > 0
           && tenant.getRemoveAtMs() <= nowMs
-          && view.getJobsList().stream()
-              .noneMatch(
-                  job -> BackupWorks.copies(job, tenant) || RevertWorks.reverts(job, tenant))) {
+          && claims.allows(Claim.tenant(Use.TENANT_PURGE, tenant))) {
         return Optional.of(request(tenant.getName(), tenant.getTenantId(), false));
       }
       if (tenant.getExpiresAtMs() > 0

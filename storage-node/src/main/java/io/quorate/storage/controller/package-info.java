@@ -13,7 +13,7 @@
  *       {@code LeaderSpreader}, {@code TenantDataPurger}, {@code RevisionFloors}, and the package
  *       {@code controller.backup}).
  *   <li>The leader of {@code meta} turns the reports into catalog changes ({@code MetaLeader}, with
- *       {@code JobSteps}, {@code TenantPurger} and {@code MemberAdoption}).
+ *       {@code JobRunner}, {@code TenantPurger} and {@code MemberAdoption}).
  * </ul>
  *
  * <h2>Where new code goes</h2>
@@ -23,11 +23,7 @@
  *       LeaderBalance} for leaders, and {@code Placement} for replicas and shards.
  *   <li>An <b>operator's command</b> that must be broken down into steps, such as draining a node,
  *       gets a planner in {@code proto.plan}, which the gateway calls.
- *   <li>A <b>job step</b> has three parts. The package {@code admin} stores the remaining work in
- *       the catalog, and {@code Jobs.advance} removes what is done. A class like {@code
- *       MembershipSteps}, which {@code Reconciler} calls, does the work and adds the result to the
- *       node's report. {@code JobSteps} recognizes the result and submits the event that advances
- *       the job.
+ *   <li>A <b>long task</b> is a {@code JobKind}.
  * </ul>
  *
  * <h2>Example: a membership change</h2>
@@ -58,7 +54,7 @@
  *   <li>When n4 has caught up, n1 removes it as a learner and changes the voters by joint
  *       consensus.
  *   <li>n1 finds that g1 has the wanted members, and reports the change of epoch 8 as complete.
- *   <li>{@code JobSteps} sees the report. One transaction removes the change and ends the job.
+ *   <li>{@code MemberChanges} sees the report. One transaction removes the change and ends the job.
  *   <li>n3 is no longer among the replicas, so it deletes its replica.
  * </ol>
  *

@@ -1,12 +1,12 @@
 package io.quorate.storage.cut;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogPoint;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.job.BackupJob;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.storage.apply.TimeMark;
@@ -34,9 +34,8 @@ record CatalogAtCut(CatalogPoint point, List<String> dataGroups, boolean hasChan
         .setRevision(meta.revision())
         .setHistoryId(TimeMark.historyIdAt(meta.view(), meta.revision()));
     list(meta, CatalogKeys.RUNNING_JOBS)
-        .map(job -> parse(job).getBackup())
-        .filter(BackupWork::getRestore)
-        .forEach(work -> point.addRestoringTenants(work.getTenant().getTenantId()));
+        .flatMap(job -> BackupJob.filledTenant(parse(job)).stream())
+        .forEach(tenant -> point.addRestoringTenants(tenant.getTenantId()));
     List<String> dataGroups =
         list(meta, CatalogKeys.GROUPS)
             .map(group -> new String(group.key(), StandardCharsets.UTF_8))

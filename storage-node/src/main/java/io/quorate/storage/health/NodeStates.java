@@ -1,19 +1,14 @@
 package io.quorate.storage.health;
 
-import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
-import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.catalog.RevertWorks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,23 +105,9 @@ public final class NodeStates {
         .isPresent();
   }
 
-  /** The result of a group's backup or restore step, once its leader has reported it. */
-  public synchronized Optional<BackupStep> backupStep(String groupId, JobRecord job) {
-    return led(groupId).stream()
-        .flatMap(led -> led.group().getBackupStepsList().stream())
-        .filter(step -> step.getJobId() == job.getJobId())
-        .filter(step -> BackupWorks.isOf(step, BackupWorks.current(job)))
-        .findFirst();
-  }
-
-  /** A reported result of one of a revert's groups that the job has not recorded yet. */
-  public synchronized Optional<RevertStep> revertStep(JobRecord job) {
-    return RevertWorks.owners(job.getRevert()).stream()
-        .flatMap(groupId -> led(groupId).stream())
-        .flatMap(led -> led.group().getRevertStepsList().stream())
-        .filter(
-            step -> step.getJobId() == job.getJobId() && RevertWorks.awaits(job.getRevert(), step))
-        .findFirst();
+  /** The last report of a group's leader, however old; the default instance if there is none. */
+  public synchronized LedGroup lastReport(String groupId) {
+    return led(groupId).map(Led::group).orElse(LedGroup.getDefaultInstance());
   }
 
   /** A node's configured backup store; empty if it has none or has not reported. */

@@ -77,6 +77,13 @@ public final class NodeMetrics implements AutoCloseable {
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
   }
 
+  public void bindJobs(Supplier<Number> stalledSeconds) {
+    gauge(
+        "quorate_job_stalled_seconds",
+        "Longest time for which a running job has made no progress; 0 unless the node leads meta",
+        stalledSeconds);
+  }
+
   public void bindTenants(Supplier<Optional<CatalogView>> catalog) {
     gauge(
         "quorate_damaged_tenants",

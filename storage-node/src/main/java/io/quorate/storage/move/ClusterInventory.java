@@ -6,13 +6,14 @@ import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.placement.GroupChoice;
 import io.quorate.storage.health.NodeStates.LostRemoval;
 import io.quorate.storage.move.ShardCopies.Listing;
 import java.util.ArrayList;
@@ -193,7 +194,7 @@ final class ClusterInventory {
     return Stream.of(
             List.of(route.getGroupId()),
             tenants.groups(route.getTenantId()),
-            new GroupChoice(tenants, view.getGroupsList(), view.getJobsList()).shared(),
+            new GroupChoice(tenants, view.getGroupsList(), Claims.of(view)).shared(),
             groups.keySet())
         .flatMap(Collection::stream)
         .filter(groupId -> !gone.contains(groupId))

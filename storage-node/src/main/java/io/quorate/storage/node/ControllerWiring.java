@@ -5,6 +5,7 @@ import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.admin.Administration;
+import io.quorate.storage.admin.JobRunner;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.NodeConfig;
@@ -27,7 +28,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.identity.NodeIdentity;
 import io.quorate.storage.move.MoveCalls;
-import io.quorate.storage.move.MoveJobs;
+import io.quorate.storage.move.MoveDrivers;
 import io.quorate.storage.move.MoveService;
 import io.quorate.storage.quota.ClusterUsage;
 import io.quorate.storage.raft.RaftReplica;
@@ -53,7 +54,8 @@ final class ControllerWiring {
   final CutService cuts;
   final ClusterUsage usage = new ClusterUsage();
   final MoveService moves;
-  final MoveJobs moveJobs;
+  final MoveDrivers moveDrivers;
+  final JobRunner jobs;
   final AutopilotService autopilot;
   final NodeBackups backups;
   final RangeDeletionJournal deletions;
@@ -100,8 +102,8 @@ final class ControllerWiring {
     this.backups = backups(local, coordinator, peerCalls, moveCalls);
 
     this.moves = new MoveService(replicas, feed);
-    this.moveJobs =
-        new MoveJobs(
+    this.moveDrivers =
+        new MoveDrivers(
             new MoveCalls(process.nodeId, moves, moveCalls, feed),
             feed,
             catalog,
@@ -114,6 +116,7 @@ final class ControllerWiring {
         new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
     ClusterObserver observer = new ClusterObserver(peerCalls, SharedSettings.ofAutopilot(config));
     this.autopilot = new AutopilotService(feed, replicas, observer::current);
+    this.jobs = new JobRunner(config.controller().jobDeadlineMs());
     this.reconciler =
         new Reconciler(
             process.directory,
@@ -121,7 +124,15 @@ final class ControllerWiring {
             replicas,
             feed,
             new MetaLeader(
-                config, recovery, states, observer, moveJobs, network.peers, replicas, catalog),
+                config,
+                recovery,
+                states,
+                observer,
+                moveDrivers,
+                jobs,
+                network.peers,
+                replicas,
+                catalog),
             floors,
             members,
             spreader,
@@ -253,6 +264,6 @@ final class ControllerWiring {
     follower.stop();
     reconciler.stop();
     backups.stop();
-    moveJobs.stop();
+    moveDrivers.stop();
   }
 }

@@ -1,8 +1,9 @@
 package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.config.NodeConfig;
@@ -248,7 +249,7 @@ final class ReplicaWiring implements ReplicaFactory {
     return process
         .feed
         .current()
-        .filter(view -> BackupWorks.hasRestore(view.getJobsList()))
+        .filter(view -> Claims.of(view).isHeld(Use.RESTORE, Use.RESTORE_IN_PLACE))
         .isPresent();
   }
 

@@ -10,7 +10,6 @@ import io.quorate.storage.health.ReadProbes;
 import io.quorate.storage.metrics.MetricsServer;
 import io.quorate.storage.metrics.NodeHistory;
 import io.quorate.storage.metrics.NodeMetrics;
-import io.quorate.storage.move.MoveJobs;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.status.NodeReadiness;
 import io.quorate.storage.status.PlacementText;
@@ -25,7 +24,8 @@ final class StatusWiring {
   final MetricsServer metricsServer;
   final StatusService service;
 
-  StatusWiring(ProcessWiring process, ReplicaWiring local, NodeBackups backups, MoveJobs moves) {
+  StatusWiring(ProcessWiring process, ReplicaWiring local, ControllerWiring controller) {
+    NodeBackups backups = controller.backups;
     NodeConfig config = process.config;
     Replicas replicas = local.replicas;
     this.readiness =
@@ -49,6 +49,7 @@ final class StatusWiring {
     process.tls.ifPresent(metrics::bindCertificate);
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
+    metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindTenants(process.feed::current);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
@@ -77,7 +78,8 @@ final class StatusWiring {
             findings,
             probes,
             backups,
-            moves,
+            controller.moveDrivers,
+            controller.jobs,
             history,
             local.raft.transport()::duplicates);
   }

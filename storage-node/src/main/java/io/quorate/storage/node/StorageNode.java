@@ -65,7 +65,7 @@ public final class StorageNode {
     NetworkWiring network = new NetworkWiring(process);
     this.local = new ReplicaWiring(process, network, log, this::opened);
     this.controller = new ControllerWiring(process, network, local);
-    this.status = new StatusWiring(process, local, controller.backups, controller.moveJobs);
+    this.status = new StatusWiring(process, local, controller);
     this.server =
         new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
     process.everySecond(

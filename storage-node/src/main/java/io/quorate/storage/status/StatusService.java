@@ -7,13 +7,14 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.admin.JobRunner;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.health.NodeFindings;
 import io.quorate.storage.health.ReadProbes;
 import io.quorate.storage.identity.SoftwareVersion;
-import io.quorate.storage.move.MoveJobs;
+import io.quorate.storage.move.MoveDrivers;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.ReplicaState;
 import io.quorate.storage.replica.Replicas;
@@ -33,7 +34,8 @@ public final class StatusService implements Service {
   private final NodeFindings findings;
   private final ReadProbes probes;
   private final NodeBackups backups;
-  private final MoveJobs moves;
+  private final MoveDrivers moves;
+  private final JobRunner jobs;
   private final MetricsHistory history;
   private final Supplier<List<DuplicateProcess>> duplicates;
 
@@ -44,7 +46,8 @@ public final class StatusService implements Service {
       NodeFindings findings,
       ReadProbes probes,
       NodeBackups backups,
-      MoveJobs moves,
+      MoveDrivers moves,
+      JobRunner jobs,
       MetricsHistory history,
       Supplier<List<DuplicateProcess>> duplicates) {
     this.config = config;
@@ -54,6 +57,7 @@ public final class StatusService implements Service {
     this.probes = probes;
     this.backups = backups;
     this.moves = moves;
+    this.jobs = jobs;
     this.history = history;
     this.duplicates = duplicates;
   }
@@ -93,7 +97,7 @@ public final class StatusService implements Service {
     }
     findings.addTo(status);
     backups.addTo(status, request);
-    status.addAllCopies(moves.progress());
+    status.addAllCopies(moves.progress()).addAllFindings(jobs.findings());
     return status.build();
   }
 }

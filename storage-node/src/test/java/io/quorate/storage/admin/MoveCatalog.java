@@ -23,6 +23,7 @@ public final class MoveCatalog {
 
   private final Administration rules = new Administration(600_000, MasterKeySource.NONE, 1);
   final MapCatalog records = new MapCatalog();
+  long nowMs = MapCatalog.NOW_MS;
 
   public MoveCatalog() {
     this(FormatLevel.SUPPORTED);
@@ -52,7 +53,7 @@ public final class MoveCatalog {
 
   public JobRecord change(CatalogChange.Builder change) {
     change.getActorBuilder().setTenant(change.hasRevert() ? "acme" : "system").setSubject("admin");
-    return records.change(rules, change.build()).getJob();
+    return records.change(rules, change.build(), nowMs).getJob();
   }
 
   public JobRecord begin(String target, int firstShard, int lastShard) {
@@ -103,9 +104,9 @@ public final class MoveCatalog {
         .setCluster(now.cluster())
         .setEpoch(CatalogNumbers.epoch(now))
         .addAllTenants(now.tenants())
-        .addAllRoutes(Rerouting.routes(TENANT, now))
+        .addAllRoutes(now.routes(TENANT))
         .addAllGroups(now.listWritten(CatalogKeys.GROUPS, GroupRecord.parser()))
-        .addAllJobs(Jobs.running(now))
+        .addAllJobs(now.claims().running())
         .build();
   }
 }

@@ -109,7 +109,8 @@ final class SignOnFixture {
   }
 
   private String tenantOf(SessionRecord session) {
-    return Rerouting.tenant(session.getTenantId(), new CatalogTransaction(catalog, nowMs))
+    return new CatalogTransaction(catalog, nowMs)
+        .findTenant(session.getTenantId())
         .orElseThrow()
         .getName();
   }

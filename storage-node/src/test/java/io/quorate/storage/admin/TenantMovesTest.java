@@ -3,6 +3,7 @@ package io.quorate.storage.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
@@ -153,7 +154,13 @@ final class TenantMovesTest {
 
   @Test
   void aRemovalThatWaitsForTooLongFails() {
-    JobRecord job = catalog.advance(remove("g3"), MoveEvent.newBuilder().setAbort("too long"));
+    JobRecord job =
+        catalog.change(
+            CatalogChange.newBuilder()
+                .setCancelJob(
+                    CancelJobRequest.newBuilder()
+                        .setJobId(remove("g3").getJobId())
+                        .setOverdue("too long")));
     assertThat(job.getEndedAtMs()).isPositive();
     assertThat(job.getError()).isEqualTo("too long");
     assertThat(Memberships.group(catalog.view(), "g3")).isPresent();

@@ -6,9 +6,11 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.storage.admin.JobContexts;
 import io.quorate.storage.health.NodeStates;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +31,7 @@ final class GroupRemovalStepTest {
   }
 
   private Optional<MoveDecision> removalAt(long monotonicMs) {
-    return JobSteps.nextRemoval(view.build(), states, MINUTE_MS, MINUTE_MS, monotonicMs)
+    return JobContexts.next(JobContexts.of(view.build(), states, Set.of(), MINUTE_MS, monotonicMs))
         .map(change -> change.getAdvanceJob().getMove().getRemoveGroup());
   }
 
@@ -67,5 +69,15 @@ final class GroupRemovalStepTest {
   void oldReportsProveNothing() {
     reportAt(0, LedGroup.newBuilder().setGroupId("g3").setArchivedRevision(7).build());
     assertThat(removalAt(MINUTE_MS)).isEmpty();
+  }
+
+  @Test
+  void itFailsAfterAnHourAlsoUnderANewLeader() {
+    assertThat(JobContexts.next(JobContexts.of(view.build(), states, Set.of(), 60 * MINUTE_MS, 0)))
+        .isEmpty();
+    assertThat(
+            JobContexts.next(JobContexts.of(view.build(), states, Set.of(), 60 * MINUTE_MS + 2, 0)))
+        .hasValueSatisfying(
+            change -> assertThat(change.getCancelJob().getOverdue()).contains("an hour"));
   }
 }

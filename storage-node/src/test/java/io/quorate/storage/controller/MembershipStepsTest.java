@@ -7,8 +7,8 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
-import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.storage.admin.JobContexts;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.RaftReplica.Member;
@@ -196,11 +196,9 @@ class MembershipStepsTest {
   private boolean advances(LedGroup.Builder led) {
     NodeStates states = new NodeStates();
     states.report(1, NodeState.newBuilder().addGroups(led).build(), 0);
-    return JobSteps.next(
-            CatalogView.newBuilder().addGroups(group).build(),
-            states,
-            ObservedCluster.getDefaultInstance())
-        .isPresent();
+    CatalogView.Builder view = CatalogView.newBuilder().addGroups(group);
+    view.addJobsBuilder().setJobId(group.getChange().getJobId()).addChanging(group.getGroupId());
+    return JobContexts.next(JobContexts.of(view.build(), states, Set.of(), 0, 0)).isPresent();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
+import io.quorate.storage.admin.JobContexts;
 import io.quorate.storage.health.NodeStates;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +31,8 @@ final class RevertYieldTest {
     node.addGroupsBuilder().setGroupId("g2").addRevertSteps(step);
     NodeStates states = new NodeStates();
     states.report(1, node.build(), 0);
-    return JobSteps.nextOfReverts(view.build(), states, Set.of(handingOver), nowMs).isPresent();
+    return JobContexts.next(JobContexts.of(view.build(), states, Set.of(handingOver), nowMs, 0))
+        .isPresent();
   }
 
   @Test

@@ -6,6 +6,8 @@ import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.admin.JobContexts;
+import io.quorate.storage.admin.ScheduledBackups;
 import io.quorate.storage.health.NodeStates;
 import java.util.Optional;
 import java.util.Set;
@@ -31,8 +33,10 @@ final class ScheduledBackupsTest {
   }
 
   private Optional<String> next(int parallel) {
-    return JobSteps.nextBackup(
-            TenantDirectory.of(view.build()), new NodeStates(), handingOver, parallel, 1_000, 0)
+    return ScheduledBackups.next(
+            TenantDirectory.of(view.build()),
+            JobContexts.of(view.build(), new NodeStates(), handingOver, 1_000, 0),
+            parallel)
         .map(change -> change.getCreateBackup().getTenant());
   }
 

@@ -8,6 +8,9 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.MembershipJob;
+import io.quorate.proto.job.Use;
 import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Move;
@@ -39,7 +42,6 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   /** Creating and loading a large snapshot show no progress, so this is much longer. */
   private static final long STALLED_MS = 30 * 60_000;
 
-  static final String REPLACEMENT = "node.drain";
   static final String RESTARTING = "keeps restarting or disconnecting";
 
   /** How many nodes and groups a reason names. */
@@ -67,7 +69,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     if (cancellation.isPresent()) {
       return cancellation.get();
     }
-    if (view.getJobsList().stream().anyMatch(job -> job.getRestartsCount() > 0)) {
+    if (Claims.of(view).isHeld(Use.ROLLING_RESTART)) {
       return waiting("a rolling restart is running");
     }
     // A node that was replaced is still silent, but must not stop all later repairs.
@@ -83,7 +85,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
           silent.get(0).id(), silent.get(1).id());
     }
     for (JobRecord job : own) {
-      if (job.getKind().equals(REPLACEMENT) && isChangingMembers(job, observed)) {
+      if (MembershipJob.isDrain(job) && isChangingMembers(job, observed)) {
         return running(job);
       }
     }
@@ -108,7 +110,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
 
   /** Whether a job changes members, and is not stuck. A stuck job blocks only its own groups. */
   static boolean isChangingMembers(JobRecord job, ObservedCluster observed) {
-    return job.getChangingList().stream()
+    return MembershipJob.changingGroups(job).stream()
         .map(groupId -> observed.getGroupsOrDefault(groupId, ObservedGroup.getDefaultInstance()))
         .anyMatch(group -> group.getStalledMs() < STALLED_MS);
   }
@@ -157,7 +159,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         return waiting("%s has no quorum; see quorate cluster health", group.id());
       }
       // The observation is older than the end of a change.
-      if (!group.isIdle() && Memberships.isIdle(group.record(), view)) {
+      if (!group.isIdle() && MembershipJob.isIdle(group.record(), view)) {
         return waiting("the members of %s are changing", group.id());
       }
     }
@@ -183,8 +185,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         ShardBalance.next(view, observed, layout, capacity, HOLD_WAITS * balanceAfterMs)
             .orElse(null);
     if (verdict == null) {
-      return view.getJobsList().stream()
-          .filter(JobRecord::hasMove)
+      return Claims.of(view).holders(Use.MOVE, Use.GROUP_REMOVAL).stream()
           .findFirst()
           .map(
               job ->

@@ -11,6 +11,8 @@ import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.SaveAutopilotRequest;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +58,9 @@ public final class ObservationHistory {
       stableSinceMs = nowMs;
     }
     List<Long> moving =
-        view.getJobsList().stream().filter(JobRecord::hasMove).map(JobRecord::getJobId).toList();
+        Claims.of(view).holders(Use.MOVE, Use.GROUP_REMOVAL).stream()
+            .map(JobRecord::getJobId)
+            .toList();
     if (!moving.equals(moveJobs)) {
       moveJobs = moving;
       shardsStableSinceMs = nowMs;

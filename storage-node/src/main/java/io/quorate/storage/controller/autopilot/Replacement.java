@@ -6,6 +6,7 @@ import static io.quorate.storage.controller.autopilot.Autopilot.waiting;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.controller.autopilot.Autopilot.Verdict;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
@@ -95,7 +96,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
     Collections.reverse(moves);
     return Autopilot.job(
         ChangeMembersRequest.newBuilder()
-            .setKind(Autopilot.REPLACEMENT)
+            .setKind(MembershipJob.DRAIN)
             .setTarget("node/" + host.id())
             .setFailedNode(host.isSilent() ? "" : host.id())
             .setReplacesJobId(
@@ -111,11 +112,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
   /** Whether a repair copies the replica to this node again. On a failed disk, it never ends. */
   private boolean isBeingRepaired(Host host, PlacedGroup group) {
     return isNew(host, group)
-        && view.getJobsList().stream()
-            .anyMatch(
-                job ->
-                    job.getJobId() == group.record().getChange().getJobId()
-                        && job.getKind().equals("member.repair"));
+        && MembershipJob.repairOf(group.record().getChange(), view).isPresent();
   }
 
   private static String trouble(Host host, List<PlacedGroup> down) {

@@ -2,7 +2,6 @@ package io.quorate.storage.controller.autopilot;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
@@ -11,6 +10,9 @@ import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.MembershipJob;
+import io.quorate.proto.job.Use;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -219,11 +221,7 @@ final class ReplicaLayout {
               up.contains(node.getNodeId()),
               observed.getAtMs()));
     }
-    Set<String> moving = new HashSet<>();
-    for (JobRecord job : view.getJobsList()) {
-      moving.add(job.getMove().getCurrent().getSource());
-      moving.add(job.getMove().getCurrent().getTarget());
-    }
+    Set<String> moving = Claims.of(view).names(Use.SHARD_COPY);
     for (GroupRecord record : view.getGroupsList()) {
       ObservedGroup seen =
           observed.getGroupsOrDefault(record.getGroupId(), ObservedGroup.getDefaultInstance());
@@ -240,7 +238,7 @@ final class ReplicaLayout {
               record,
               seen,
               record.getReplicasList().stream().map(hosts::get).filter(Objects::nonNull).toList(),
-              agrees && Memberships.isIdle(record, view),
+              agrees && MembershipJob.isIdle(record, view),
               moving.contains(record.getGroupId()));
       groups.add(group);
       group.hosts.forEach(host -> host.add(group));

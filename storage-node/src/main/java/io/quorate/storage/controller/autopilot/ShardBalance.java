@@ -5,7 +5,6 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
@@ -14,9 +13,12 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.GroupChoice;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
+import io.quorate.proto.placement.GroupChoice;
 import io.quorate.proto.placement.Placement;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.PlacedGroup;
@@ -85,8 +87,7 @@ final class ShardBalance {
     this.tenants = TenantDirectory.of(view);
     this.capacity = capacity;
     this.holdMs = holdMs;
-    List<String> shared =
-        new GroupChoice(tenants, view.getGroupsList(), view.getJobsList()).shared();
+    List<String> shared = new GroupChoice(tenants, view.getGroupsList(), Claims.of(view)).shared();
     this.targets =
         layout.groups.stream()
             .filter(group -> shared.contains(group.id()) && isSettled(group))
@@ -110,12 +111,12 @@ final class ShardBalance {
         layout.groups.stream()
             .filter(group -> isSettled(group) && capacity.isExceededBy(group.observed()))
             .toList();
-    List<JobRecord> moving = view.getJobsList().stream().filter(JobRecord::hasMove).toList();
+    Claims claims = Claims.of(view);
     if (full.isEmpty()
         || !FormatLevel.MOVES.isActiveIn(view)
-        || moving.size() >= MAX_RUNNING_MOVES
+        || claims.holders(Use.MOVE).size() >= MAX_RUNNING_MOVES
         // The catalog rejects other moves during the removal of a group.
-        || moving.stream().anyMatch(job -> !job.getMove().getRemovedGroup().isEmpty())) {
+        || claims.isHeld(Use.GROUP_REMOVAL)) {
       return Optional.empty();
     }
     ShardBalance balance = new ShardBalance(view, observed, layout, capacity, holdMs);
@@ -242,9 +243,8 @@ final class ShardBalance {
         && !tenant.getSuspended()
         && tenant.getRemoveAtMs() == 0
         && !ReplicaLayout.isWithin(holdMs, tenant.getHeldAtMs(), observed.getAtMs())
-        && tenants.view().getJobsList().stream()
-            .noneMatch(job -> job.getMove().getCurrent().getTenantId() == tenant.getTenantId())
-        && MoveWorks.blocker(tenants.view().getJobsList(), tenant.getTenantId()).isEmpty();
+        && Claims.of(tenants.view()).allows(Claim.tenant(Use.MOVE, tenant))
+        && Claims.of(tenants.view()).allows(Claim.tenant(Use.HANDOVER, tenant));
   }
 
   private boolean mayTake(PlacedGroup target, Piece piece) {

@@ -88,8 +88,7 @@ public final class NodeBackups {
             (group, tenantId) ->
                 usage.total(group.groupId(), tenantId, group.machine().share(tenantId)),
             new RevertCalls(nodeId, new RevertService(groups, feed), pageCalls, feed, stopping),
-            stopping,
-            System::currentTimeMillis);
+            stopping);
     var unused =
         feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
     catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor, archiver.intervalMs() > 0));

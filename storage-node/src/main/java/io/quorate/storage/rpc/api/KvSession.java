@@ -7,6 +7,9 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
@@ -61,8 +64,7 @@ record KvSession(
 
   /** Whether a job is moving shards of the caller's tenant. */
   boolean isMoving() {
-    return leaders.view().getJobsList().stream()
-        .anyMatch(job -> job.getMove().getCurrent().getTenantId() == tenantId());
+    return Claims.of(leaders.view()).isHeld(Claim.tenant(Use.MOVE, tenantId()));
   }
 
   long epoch() {

@@ -3,15 +3,18 @@ package io.quorate.storage.controller.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.admin.JobContexts;
+import io.quorate.storage.admin.ScheduledBackups;
 import io.quorate.storage.backup.Archiver;
-import io.quorate.storage.controller.JobSteps;
 import io.quorate.storage.health.NodeStates;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -87,23 +90,11 @@ class BackupFindingsTest {
   @Test
   void aGapCausesABackupAlsoUnderTheNextLeaders() {
     schedule("acme", 3, "g1").setNextAtMs(NOW + MINUTE).setLastAtMs(NOW - 5 * MINUTE);
-    assertThat(
-            JobSteps.nextBackup(
-                TenantDirectory.of(view.build()), leading("g1", 0), Set.of(), 1, NOW, 0))
-        .isEmpty();
+    assertThat(nextBackup(leading("g1", 0))).isEmpty();
     long recordedMs =
-        JobSteps.nextBackup(
-                TenantDirectory.of(view.build()), leading("g1", NOW - MINUTE), Set.of(), 1, NOW, 0)
-            .orElseThrow()
-            .getRecordArchiveGap()
-            .getAtMs();
+        nextBackup(leading("g1", NOW - MINUTE)).orElseThrow().getRecordArchiveGap().getAtMs();
     view.getClusterBuilder().getBackupStoreBuilder().setArchiveGapAtMs(recordedMs);
-    assertThat(
-            JobSteps.nextBackup(
-                    TenantDirectory.of(view.build()), leading("g1", 0), Set.of(), 1, NOW, 0)
-                .orElseThrow()
-                .getCreateBackup()
-                .getTenant())
+    assertThat(nextBackup(leading("g1", 0)).orElseThrow().getCreateBackup().getTenant())
         .isEqualTo("acme");
   }
 
@@ -111,12 +102,14 @@ class BackupFindingsTest {
   void aTenantWithoutALeaderDoesNotBlockTheBackupsOfOthers() {
     schedule("stuck", 3, "g2").setLastAtMs(1);
     schedule("acme", 4, "g1").setLastAtMs(2);
-    assertThat(
-            JobSteps.nextBackup(
-                    TenantDirectory.of(view.build()), leading("g1", 0), Set.of(), 1, NOW, 0)
-                .orElseThrow()
-                .getCreateBackup()
-                .getTenant())
+    assertThat(nextBackup(leading("g1", 0)).orElseThrow().getCreateBackup().getTenant())
         .isEqualTo("acme");
+  }
+
+  private Optional<CatalogChange.Builder> nextBackup(NodeStates states) {
+    return ScheduledBackups.next(
+        TenantDirectory.of(view.build()),
+        JobContexts.of(view.build(), states, Set.of(), NOW, 0),
+        1);
   }
 }

@@ -8,8 +8,10 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import io.quorate.proto.op.Lifetime;
-import io.quorate.storage.admin.GroupRemoval;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -119,7 +121,8 @@ final class RevertAcrossMovesTest {
     begin();
     cluster.finishPhase();
     assertThatThrownBy(() -> compact("g1")).hasMessageContaining("holds its later history");
-    assertThat(GroupRemoval.isInUse("g1", cluster.catalog.view().getJobsList())).isTrue();
+    assertThat(Claims.of(cluster.catalog.view()).allows(Claim.group(Use.GROUP_DELETION, "g1")))
+        .isFalse();
     // Another leader repeats the writes.
     cluster.run("g2");
     assertThat(cluster.finishPhase().getRevert().getDone()).isEqualTo(counts(16, 8, 0));

@@ -17,7 +17,9 @@ import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -59,8 +61,7 @@ final class RevertCluster implements AutoCloseable {
           BackgroundThrottle.unlimited(),
           (group, tenantId) -> group.machine().usage(tenantId),
           this::read,
-          () -> false,
-          () -> 0);
+          () -> false);
   private long viewRevision;
 
   RevertCluster(Path directory, FormatLevel level) throws IOException {
@@ -155,7 +156,7 @@ final class RevertCluster implements AutoCloseable {
       ShardMove current = mover.job.getMove().getCurrent();
       MoveDriver driver = new MoveDriver(mover, current);
       while (mover.job.getMove().getCurrent().equals(current)) {
-        boolean mayPause = MoveWorks.blocker(catalog.view().getJobsList(), TENANT).isEmpty();
+        boolean mayPause = Claims.of(catalog.view()).allows(Claim.tenant(Use.HANDOVER, TENANT));
         if (driver.step(mover.job.getMove(), mayPause).toCompletableFuture().join()
             == MoveDriver.Pace.LATER) {
           return false;

@@ -41,8 +41,7 @@ class RevertStepsTest {
           BackgroundThrottle.unlimited(),
           (led, tenant) -> Usage.NONE,
           read -> fail("no shard has moved"),
-          () -> false,
-          nowMs::get);
+          () -> false);
   private final CatalogView.Builder catalog = CatalogView.newBuilder().setRevision(10);
   private Group group;
 
@@ -140,15 +139,6 @@ class RevertStepsTest {
     assertThat(run(false).getError()).isEqualTo("revision_compacted");
     assertThat(group.machine().storedHolds().byJob().get(1L).revision())
         .isEqualTo(catalog.getJobs(0).getRevert().getScope().getReplacedOrThrow("g1"));
-  }
-
-  @Test
-  void aGroupDoesNotWaitForeverForAnother() throws InterruptedException {
-    run(false);
-    catalog.getJobsBuilder(0).getRevertBuilder().setGroups(0, "g2");
-    nowMs.set(RevertSteps.MAX_PREPARATION_MS + 1);
-    steps.tick(group, catalog.build());
-    assertThat(steps.results("g1").get(0).getDetail()).endsWith("for the groups g2");
   }
 
   @Test

@@ -16,7 +16,9 @@ import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveCodec;
-import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import io.quorate.storage.apply.Ownership;
 import io.quorate.storage.apply.ShardExport;
 import io.quorate.storage.catalog.CatalogFeed;
@@ -43,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * Runs the current move of each job on a thread of its own, while this node leads {@code meta}. The
  * catalog limits the number of such jobs. {@link #tick} is for the reconciler thread.
  */
-public final class MoveJobs {
-  private static final Logger LOG = LoggerFactory.getLogger(MoveJobs.class);
+public final class MoveDrivers {
+  private static final Logger LOG = LoggerFactory.getLogger(MoveDrivers.class);
   private static final long RETRY_MS = 100;
   private static final long WAIT_MS = 500;
   private static final long CATALOG_TIMEOUT_MS = 5_000;
@@ -60,7 +62,7 @@ public final class MoveJobs {
   private final Map<Long, Run> running = new ConcurrentHashMap<>();
   private final MoveRepairRunner repairs;
 
-  public MoveJobs(
+  public MoveDrivers(
       MoveCalls calls,
       CatalogFeed feed,
       CatalogService catalog,
@@ -200,7 +202,7 @@ public final class MoveJobs {
     /** Returns how long to wait before the next step. */
     private long step(MoveDriver driver, JobRecord job) {
       try {
-        boolean mayPause = MoveWorks.blocker(view().getJobsList(), move.getTenantId()).isEmpty();
+        boolean mayPause = Claims.of(view()).allows(Claim.tenant(Use.HANDOVER, move.getTenantId()));
         return switch (driver.step(job.getMove(), mayPause).toCompletableFuture().join()) {
           case AT_ONCE -> 0;
           case THROTTLED -> {

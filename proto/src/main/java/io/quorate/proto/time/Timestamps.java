@@ -1,4 +1,4 @@
-package io.quorate.gateway.json;
+package io.quorate.proto.time;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,15 @@
-package io.quorate.proto.catalog;
+package io.quorate.proto.placement;
 
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.MoveWorks;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,17 +22,13 @@ import java.util.stream.Collectors;
  * Which groups may get shards: those of a new tenant, or those of a group that is being removed.
  * Pure.
  */
-public record GroupChoice(
-    TenantDirectory tenants, List<GroupRecord> groups, List<JobRecord> running) {
+public record GroupChoice(TenantDirectory tenants, List<GroupRecord> groups, Claims claims) {
   /** The data groups that are not being removed. */
   public List<String> staying() {
+    Set<String> leaving = claims.names(Use.GROUP_REMOVAL);
     return groups.stream()
         .map(GroupRecord::getGroupId)
-        .filter(
-            id ->
-                !id.equals(CatalogKeys.GROUP)
-                    && running.stream()
-                        .noneMatch(job -> job.getMove().getRemovedGroup().equals(id)))
+        .filter(id -> !id.equals(CatalogKeys.GROUP) && !leaving.contains(id))
         .toList();
   }
 

@@ -1,0 +1,159 @@
+package io.quorate.proto.job;
+
+import io.quorate.client.admin.JobTransfer;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CopyProgress;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.time.Timestamps;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A backup, or a restore. A restore in place first backs up the keys that it replaces. */
+public record BackupJob(JobRecord record) implements Job {
+  /** Whether a job is a restore of any form. */
+  public static boolean isRestore(JobRecord job) {
+    return BackupWorks.last(job).getRestore();
+  }
+
+  /** The new tenant that a restore fills, or {@code system} if it restores the cluster. */
+  public static Optional<TenantRecord> filledTenant(JobRecord job) {
+    return Optional.of(job.getBackup()).filter(BackupWork::getRestore).map(BackupWork::getTenant);
+  }
+
+  /** Whether a job restores a backup of the tenant with this name only to test it. */
+  public static boolean isTrialOf(JobRecord job, String tenant) {
+    return job.getBackup().getTrial() && job.getBackup().getSource().equals(tenant);
+  }
+
+  @Override
+  public List<Claim> claims() {
+    BackupWork work = BackupWorks.last(record);
+    Use restore = record.hasOverwrite() ? Use.RESTORE_IN_PLACE : Use.RESTORE;
+    List<Claim> claims = new ArrayList<>();
+    claims.add(Claim.tenant(work.getRestore() ? restore : Use.BACKUP, work.getTenant()));
+    Stream.of(record.getBackup(), record.getOverwrite())
+        .flatMap(phase -> BackupWorks.groups(phase).stream())
+        .forEach(groupId -> claims.add(Claim.group(Use.GROUP_ACCESS, groupId)));
+    return claims;
+  }
+
+  @Override
+  public boolean isVisibleTo(int tenantId) {
+    TenantRecord tenant = record.getBackup().getTenant();
+    return tenantId == tenant.getTenantId() || tenantId == tenant.getRestoredBy();
+  }
+
+  @Override
+  public JobReport describe() {
+    BackupWork work = BackupWorks.last(record);
+    JobReport report = new JobReport(record, description(work));
+    if (work.getRestore()) {
+      report.tenant = work.getTenant().getName();
+      report.reachedAt = work.hasCut() ? Timestamps.of(work.getCut().getAtMs()) : null;
+    }
+    report.savedAs = record.hasOverwrite() ? record.getBackup().getBackupId() : null;
+    report.warning = warning(work);
+    report.trial = work.getTrial();
+    return report;
+  }
+
+  private static String description(BackupWork work) {
+    String tenant = work.getTenant().getName();
+    String subject =
+        !work.getGroup().isEmpty()
+            ? "the group " + work.getGroup()
+            : tenant.equals(Principal.SYSTEM_TENANT) ? "the cluster" : tenant;
+    if (!work.getRestore()) {
+      return "Back up " + subject + (work.getKeep() > 0 ? " on schedule" : "");
+    } else if (work.getTrial()) {
+      return "Test a backup of " + work.getSource();
+    }
+    return work.getOverwrite()
+        ? "Restore " + subject + " in place"
+        : "Restore a backup into " + subject;
+  }
+
+  private static @Nullable String warning(BackupWork work) {
+    List<String> limits = new ArrayList<>();
+    if (work.getByClocks()) {
+      limits.add(
+          "an earlier version wrote these files, so each group is restored to a time of its own");
+    }
+    if (work.getCatalogAtMs() > 0) {
+      limits.add(
+          "tenants, users, API keys and grants are those of %s: later ones are missing, and what was revoked since works again"
+              .formatted(Timestamps.of(work.getCatalogAtMs())));
+    }
+    return limits.isEmpty() ? null : String.join("; ", limits);
+  }
+
+  /** Reports progress such as {@code copying the keys of g1 (12000 keys), g2}. */
+  @Override
+  public void observe(JobReport report, ObservedJobs cluster) {
+    BackupWork work = BackupWorks.current(record);
+    Map<String, Long> copied = new HashMap<>();
+    cluster
+        .copies(record)
+        .forEach(copy -> copied.merge(copy.getGroupId(), copy.getKeys(), Math::max));
+    String groupIds =
+        BackupWorks.groups(work).stream()
+            .map(id -> copied.containsKey(id) ? "%s (%s keys)".formatted(id, copied.get(id)) : id)
+            .collect(Collectors.joining(", "));
+    report.progress =
+        record.hasOverwrite() && !work.getOverwrite()
+            ? "saving the present keys of " + groupIds
+            : "copying the keys of " + groupIds;
+    report.transfer = transfer(cluster.observation());
+  }
+
+  /**
+   * Adds up the current phase of a backup or restore. A node copies its groups one after the other,
+   * and the job ends with the slowest node.
+   */
+  private @Nullable JobTransfer transfer(ClusterObservation observation) {
+    BackupWork work = BackupWorks.current(record);
+    Set<String> unreported = new HashSet<>(BackupWorks.groups(work));
+    unreported.remove(CatalogKeys.GROUP);
+    long done = work.getBytesDone();
+    long total = done;
+    long rate = 0;
+    Long secondsLeft = 0L;
+    for (NodeStatus node : observation.answers().toList()) {
+      long nodeLeft = 0;
+      long nodeRate = 0;
+      for (CopyProgress copy : node.getCopiesList()) {
+        if (copy.getJobId() == record.getJobId()
+            && copy.getBackupId().equals(work.getBackupId())
+            && unreported.remove(copy.getGroupId())) {
+          done += copy.getBytesDone();
+          total += copy.getBytesTotal();
+          nodeLeft += copy.getBytesTotal() - copy.getBytesDone();
+          nodeRate += copy.getBytesPerSecond();
+        }
+      }
+      rate += nodeRate;
+      if (nodeLeft > 0 && secondsLeft != null) {
+        secondsLeft =
+            nodeRate == 0 ? null : Math.max(secondsLeft, ObservedJobs.seconds(nodeLeft, nodeRate));
+      }
+    }
+    // Without a group's report, such as during an election, the total would be too small.
+    return unreported.isEmpty()
+        ? new JobTransfer(done, total, rate, done == total ? null : secondsLeft)
+        : null;
+  }
+}

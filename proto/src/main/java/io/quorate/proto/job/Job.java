@@ -1,0 +1,60 @@
+package io.quorate.proto.job;
+
+import io.quorate.client.admin.JobInfo;
+import io.quorate.internal.v1.JobRecord;
+import java.util.List;
+
+/** A view of a job's record. The record is a union of the fields of all kinds of job. */
+public sealed interface Job
+    permits BackupJob, RevertJob, MoveJob, MembershipJob, RestartJob, RaiseJob, SelfDescribedJob {
+
+  static Job of(JobRecord record) {
+    if (record.hasSummary()) {
+      return new SelfDescribedJob(record);
+    } else if (record.hasBackup()) {
+      return new BackupJob(record);
+    } else if (record.hasRevert()) {
+      return new RevertJob(record);
+    } else if (record.hasMove()) {
+      return new MoveJob(record);
+    } else if (record.getRestartsCount() > 0 || record.getKind().equals(RestartJob.KIND)) {
+      return new RestartJob(record);
+    } else if (record.getRaising() || record.getKind().equals(RaiseJob.KIND)) {
+      return new RaiseJob(record);
+    }
+    return new MembershipJob(record);
+  }
+
+  JobRecord record();
+
+  /** The resources that the job holds in its current step. */
+  List<Claim> claims();
+
+  /** What the record alone says about the job. */
+  JobReport describe();
+
+  /** Adds what only the nodes know about a running job. */
+  default void observe(JobReport report, ObservedJobs cluster) {}
+
+  /** Whether the job is shown to this tenant, and not only to staff. */
+  default boolean isVisibleTo(int tenantId) {
+    return false;
+  }
+
+  /** Whether the job has a priority that can change. */
+  default boolean copiesData() {
+    return true;
+  }
+
+  /** The job for the API, without the progress that only the nodes know. */
+  default JobInfo info() {
+    return describe().info();
+  }
+
+  /** A running job for the API. */
+  default JobInfo info(ObservedJobs cluster) {
+    JobReport report = describe();
+    observe(report, cluster);
+    return report.info();
+  }
+}

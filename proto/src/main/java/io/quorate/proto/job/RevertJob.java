@@ -1,0 +1,60 @@
+package io.quorate.proto.job;
+
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertWork;
+import io.quorate.proto.catalog.RevertWorks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A revert of some keys of a tenant to an earlier state. */
+public record RevertJob(JobRecord record) implements Job {
+  /** Whether a job is a revert of this tenant's keys. */
+  public static boolean reverts(JobRecord job, int tenantId) {
+    return job.hasRevert() && job.getRevert().getScope().getTenantId() == tenantId;
+  }
+
+  @Override
+  public List<Claim> claims() {
+    RevertWork work = record.getRevert();
+    List<Claim> claims = new ArrayList<>();
+    claims.add(Claim.keys(work.getYields() ? Use.YIELDING_REVERT : Use.REVERT, work.getScope()));
+    Stream.of(
+            work.getScope().getTargetMap().keySet(),
+            work.getScope().getReplacedMap().keySet(),
+            Set.of(work.getHandover().getTarget()))
+        .flatMap(Set::stream)
+        .filter(id -> !id.isEmpty() && RevertWorks.oldestRead(work, id).isPresent())
+        .forEach(groupId -> claims.add(Claim.group(Use.GROUP_ACCESS, groupId)));
+    return claims;
+  }
+
+  @Override
+  public boolean isVisibleTo(int tenantId) {
+    return reverts(record, tenantId);
+  }
+
+  @Override
+  public JobReport describe() {
+    RevertWork work = record.getRevert();
+    JobReport report = new JobReport(record, "Revert keys of " + record.getActor().getTenant());
+    report.tenant = record.getActor().getTenant();
+    report.progress = work.getGroupsCount() == 0 ? null : progress(work);
+    if (work.getWriting() && record.getCancelledAtMs() > 0) {
+      report.warning =
+          "the revert was cancelled while it was writing, so it may have reverted only some keys";
+    }
+    return report;
+  }
+
+  private static String progress(RevertWork work) {
+    String groupIds = String.join(", ", work.getGroupsList());
+    long keys = work.getPlanned().getRestored() + work.getPlanned().getDeleted();
+    return work.getWriting()
+        ? "reverting %s %s; waiting for %s".formatted(keys, keys == 1 ? "key" : "keys", groupIds)
+        : "checking the history of "
+            + groupIds
+            + (work.getYields() ? ", after any handover of shards that is ready" : "");
+  }
+}
