@@ -222,17 +222,14 @@ final class AdminDescription {
   private JsonObject value(Member member) {
     Schema schema = member.schema();
     if (member.rawType().isRecord()) {
-      JsonObject object = component(member.rawType());
-      JsonObject none = new JsonObject().put("type", "null");
-      return member.isNullable()
-          ? new JsonObject().put("anyOf", new JsonArray().add(object).add(none))
-          : object;
+      return orNull(member, component(member.rawType()));
     }
     if (member.rawType() == List.class) {
       return typed(member, "array").put("items", value(member.item()));
     }
     if (member.rawType() == byte[].class) {
-      return ref("schemas", "KeyBound");
+      JsonObject bytes = ref("schemas", "KeyBound");
+      return member.isLeftOut() ? bytes : orNull(member, bytes);
     }
     if (member.isInteger()) {
       return typed(member, "integer").put("format", "int64").put("minimum", schema.minimum());
@@ -251,6 +248,13 @@ final class AdminDescription {
       value.put("enum", new JsonArray(List.of((Object[]) schema.values())));
     }
     return value;
+  }
+
+  /** Allows null beside a reference, if the member is nullable. */
+  private static JsonObject orNull(Member member, JsonObject reference) {
+    return member.isNullable()
+        ? JsonObject.of("anyOf", JsonArray.of(reference, JsonObject.of("type", "null")))
+        : reference;
   }
 
   private static JsonObject typed(Member member, String type) {

@@ -147,6 +147,16 @@ final class ApiDocumentTest {
   }
 
   @Test
+  void theLastPageOfAPreviewHasNullAsItsNextStart() {
+    JsonObject page =
+        new JsonObject(
+            "{\"as_of\": null, \"position\": \"g1:7\", \"items\": [], \"next_start\": null}");
+    JsonObject preview = JsonObject.of("$ref", "#/components/schemas/RevertPreview");
+
+    assertThat(new Schemas(DOCUMENT).errors(preview, page)).isEmpty();
+  }
+
+  @Test
   void itsExamplesAreWhatItDescribes() {
     JsonObject schemas = DOCUMENT.getJsonObject("components").getJsonObject("schemas");
     JsonObject asked = DOCUMENT.copy();
