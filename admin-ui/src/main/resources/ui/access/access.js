@@ -11,12 +11,8 @@ import { grantText } from '../api/rights.js';
 import './etcd.js';
 
 /**
- * @typedef {{username: string, roles: string[], disabled: boolean, service_account: boolean, created_at: string | null,
- *   one_time_password_until: string | null}} User
- * @typedef {{name: string, grants: import('../api/rights.js').Grant[]}} Role
- * @typedef {{issuer: string, claim: string, value: string, roles: string[]}} IssuerGrant
- * @typedef {{id: string, name: string, username: string, roles: string[], expires_at: string | null, last_used_at: string | null}} ApiKey
- * @typedef {{id: string, username: string, address: string | null, renewed_at: string | null, current: boolean}} SessionEntry
+ * @typedef {Api['User']} User
+ * @typedef {Api['RoleDefinition']} Role
  */
 
 const PAGE_ROWS = 1_000;
@@ -32,6 +28,23 @@ const COPIES = ' Any tenants that the user has restored from backups are deleted
 /** Whether a name is that of an issuer's user. @param {string} username */
 const isExternal = (username) => username.includes(':');
 
+/**
+ * The items of all pages of a listing.
+ * @template Item
+ * @param {(query: string) => Promise<{items: Item[], next_page_token?: string}>} read
+ */
+async function allPages(read) {
+  /** @type {Item[]} */
+  const items = [];
+  let token = '';
+  do {
+    const page = await read(`limit=${PAGE_ROWS}${token && `&page_token=${encodeURIComponent(token)}`}`);
+    items.push(...page.items);
+    token = page.next_page_token ?? '';
+  } while (token && items.length < MOST);
+  return items;
+}
+
 class Access extends Page {
   static properties = { ...Page.properties, tenant: { attribute: false }, users: { state: true }, roles: { state: true }, keys: { state: true }, sessions: { state: true },
     grants: { state: true } };
@@ -44,11 +57,11 @@ class Access extends Page {
     this.users = null;
     /** @type {Role[]} */
     this.roles = [];
-    /** @type {ApiKey[]} */
+    /** @type {Api['ApiKey'][]} */
     this.keys = [];
-    /** @type {SessionEntry[]} */
+    /** @type {Api['Session'][]} */
     this.sessions = [];
-    /** @type {IssuerGrant[]} */
+    /** @type {Api['TenantGrant'][]} */
     this.grants = [];
   }
 
@@ -60,9 +73,13 @@ class Access extends Page {
     this.load();
   }
 
-  /** @param {string} path */
-  path(path) {
-    return `/admin/v1/${path}${this.tenant ? `${path.includes('?') ? '&' : '?'}tenant=${encodeURIComponent(this.tenant)}` : ''}`;
+  /**
+   * @template {string} Path
+   * @param {Path} path @param {string} [query]
+   */
+  path(path, query = '') {
+    const all = [query, this.tenant && `tenant=${encodeURIComponent(this.tenant)}`].filter(Boolean).join('&');
+    return /** @type {`/admin/v1/${Path}`} */ (`/admin/v1/${path}${all && `?${all}`}`);
   }
 
   /** What the CLI's commands of staff end with. */
@@ -73,22 +90,20 @@ class Access extends Page {
   async load() {
     const { tenant } = this;
     await this.attempt(async () => {
-      const [users, roles, keys, sessions, grants] = await Promise.all(['users', 'roles', 'api-keys', 'sessions', 'grants'].map((kind) => this.all(kind)));
-      if (tenant === this.tenant) Object.assign(this, { users, roles, keys, sessions, grants });
+      const [users, roles, keys, sessions, grants] = await Promise.all([
+        allPages((page) => request('GET', this.path('users', page))),
+        request('GET', this.path('roles')),
+        allPages((page) => request('GET', this.path('api-keys', page))),
+        allPages((page) => request('GET', this.path('sessions', page))),
+        request('GET', this.path('grants')),
+      ]);
+      if (tenant !== this.tenant) return;
+      this.users = users;
+      this.roles = roles.items;
+      this.keys = keys;
+      this.sessions = sessions;
+      this.grants = grants.items;
     });
-  }
-
-  /** All pages of a listing. @param {string} kind @returns {Promise<any[]>} */
-  async all(kind) {
-    /** @type {any[]} */
-    const items = [];
-    let token = '';
-    do {
-      const page = await request('GET', this.path(kind === 'roles' || kind === 'grants' ? kind : `${kind}?limit=${PAGE_ROWS}${token && `&page_token=${encodeURIComponent(token)}`}`));
-      items.push(...page.items);
-      token = page.next_page_token ?? '';
-    } while (token && items.length < MOST);
-    return items;
   }
 
   addUser() {
@@ -238,7 +253,7 @@ class Access extends Page {
           ['From', (one) => one.address ?? '–'],
           ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
           ['Actions', (one) => (isChanging && !one.current ? html`<button class="small" aria-label="Sign out ${one.username}" @click=${() => this.open(plainAction(`Sign out ${one.username}`,
-            'This session ends within five seconds.', 'DELETE', this.path(`sessions?user=${encodeURIComponent(one.username)}&session=${one.id}`), `session revoke ${quoted(one.username)} ${one.id}${this.of()}`))}>Sign out…</button>
+            'This session ends within five seconds.', 'DELETE', this.path('sessions', `user=${encodeURIComponent(one.username)}&session=${one.id}`), `session revoke ${quoted(one.username)} ${one.id}${this.of()}`))}>Sign out…</button>
             ${isExternal(one.username) && !this.isOwn(one) ? html`<button class="small" aria-label="Disable ${one.username}"
               @click=${() => this.setDisabled(one.username, true)}>Disable…</button>` : nothing}` : nothing), 'actions'],
         ], this.sessions)}</section>

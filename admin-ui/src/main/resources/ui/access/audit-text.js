@@ -76,7 +76,7 @@ export const ACTIONS = {
   'user.update': 'Change the user %',
 };
 
-/** @param {string} action @param {string | null} target */
+/** @param {string} action @param {string} [target] */
 export function actionText(action, target) {
   return (ACTIONS[action] ?? `${action} %`).replace('%', () => target?.slice(target.indexOf('/') + 1) ?? '');
 }

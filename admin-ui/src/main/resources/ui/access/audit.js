@@ -12,11 +12,6 @@ import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { skeleton, table } from '../components/parts.js';
 
-/**
- * @typedef {{sequence: number, time: string, actor: {tenant: string | null, subject: string | null, address: string | null}, action: string,
- *   target: string | null, tenant: string | null, result: string, details: Record<string, unknown> | null}} Entry
- */
-
 const FILTERS = /** @type {const} */ ([['actor', 'Who', 'tenant/user'], ['action', 'Action', 'backup.*'], ['target', 'Target', 'tenant/acme'], ['result', 'Result', 'ok'],
   ['since', 'Since', '2h'], ['until', 'Until', '2026-12-31 14:05']]);
 const PAGE_ROWS = 100;
@@ -30,10 +25,10 @@ class Audit extends Page {
   constructor() {
     super();
     this.query = '';
-    /** @type {Entry[] | null} */
+    /** @type {Api['AuditLine'][] | null} */
     this.entries = null;
     this.next = '';
-    /** @type {{sequence: number, digest: string} | null} */
+    /** @type {Api['AuditHead'] | null} */
     this.head = null;
     /** Counts requests: only the newest one's answer is shown. */
     this.turn = 0;

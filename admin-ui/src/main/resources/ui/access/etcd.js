@@ -9,9 +9,8 @@ import { Page } from '../components/page.js';
 import { copyButton, table } from '../components/parts.js';
 
 /**
- * @typedef {{subject: string, fingerprint: string, expires_at: string, pem: string}} ClientCa
- * @typedef {{tenant: string, shards: number, port: number | null, tls: boolean, advertise_urls: string[], client_cas: ClientCa[],
- *   enabled: boolean, proof_name: string}} EtcdAccess
+ * @typedef {Api['ClientCa']} ClientCa
+ * @typedef {Api['EtcdAccess']} EtcdAccess
  */
 
 /** @param {ClientCa[]} authorities @param {ClientCa} [removed] */
@@ -36,8 +35,12 @@ class Etcd extends Page {
     this.load();
   }
 
-  path(suffix = '') {
-    return `/admin/v1/etcd${suffix}${this.tenant ? `?tenant=${encodeURIComponent(this.tenant)}` : ''}`;
+  /**
+   * @template {string} Path
+   * @param {Path} path
+   */
+  path(path) {
+    return /** @type {`/admin/v1/${Path}`} */ (`/admin/v1/${path}${this.tenant && `?tenant=${encodeURIComponent(this.tenant)}`}`);
   }
 
   /** The end of a CLI command of staff. */
@@ -48,7 +51,7 @@ class Etcd extends Page {
   async load() {
     const { tenant } = this;
     await this.attempt(async () => {
-      const access = await request('GET', this.path());
+      const access = await request('GET', this.path('etcd'));
       if (tenant === this.tenant) this.access = access;
     });
   }
@@ -58,13 +61,13 @@ class Etcd extends Page {
    * @param {(current: ClientCa[]) => string} pemOf @param {object} [others]
    */
   async replaceAuthorities(pemOf, others) {
-    const pem = pemOf((await request('GET', this.path())).client_cas);
-    return request('PUT', this.path('/client-cas'), { ...others, ...(pem ? { pem } : {}) });
+    const pem = pemOf((await request('GET', this.path('etcd'))).client_cas);
+    return request('PUT', this.path('etcd/client-cas'), { ...others, ...(pem ? { pem } : {}) });
   }
 
   /** @param {ClientCa[]} present */
   trust(present) {
-    this.open(plainAction('Trust an authority', 'A certificate that it has issued signs in as the user that its common name names.', 'PUT', this.path('/client-cas'),
+    this.open(plainAction('Trust an authority', 'A certificate that it has issued signs in as the user that its common name names.', 'PUT', this.path('etcd/client-cas'),
       `etcd trust --add FILE${this.of()}`, {
         body: {},
         fields: [
@@ -73,7 +76,7 @@ class Etcd extends Page {
             ? { label: 'Take it over from a tenant that has removed it', member: 'take_over', kind: 'check' }
             : { label: `Proof of its key: a certificate from it with the common name ${this.access?.proof_name}`, member: 'proof', kind: 'lines', required: true },
         ],
-        commands: { cli: `quorate etcd trust --add FILE${this.of()}`, curl: curl('PUT', this.path('/client-cas'), { pem: `${pemWithout(present)}PEM` }) },
+        commands: { cli: `quorate etcd trust --add FILE${this.of()}`, curl: curl('PUT', this.path('etcd/client-cas'), { pem: `${pemWithout(present)}PEM` }) },
         send: ({ pem, ...others }) => this.replaceAuthorities((current) => pemWithout(current) + pem, others),
       }));
   }
@@ -81,7 +84,7 @@ class Etcd extends Page {
   /** @param {ClientCa} removed @param {ClientCa[]} present */
   distrust(removed, present) {
     const pem = pemWithout(present, removed);
-    this.open(plainAction('Remove the authority', `Clients with a certificate from ${removed.subject} lose their access at once.`, 'PUT', this.path('/client-cas'),
+    this.open(plainAction('Remove the authority', `Clients with a certificate from ${removed.subject} lose their access at once.`, 'PUT', this.path('etcd/client-cas'),
       `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`, {
         body: pem ? { pem } : {},
         send: () => this.replaceAuthorities((current) => pemWithout(current, removed)),

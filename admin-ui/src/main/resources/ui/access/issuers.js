@@ -2,7 +2,7 @@
 // Single sign-on: the identity providers that the cluster trusts, and the grants by which their users get roles.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
+import { ifMatch, request } from '../api/api.js';
 import { curl, plainAction, quoted } from '../api/commands.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
@@ -10,9 +10,8 @@ import { Page } from '../components/page.js';
 import { filterField, skeleton, table } from '../components/parts.js';
 
 /**
- * @typedef {{claim: string, value: string, tenant: string, roles: string[]}} IssuerGrant
- * @typedef {{name: string, url: string, audience: string, username_claim: string, single_sign_on?: boolean, scopes?: string[],
- *   grants: IssuerGrant[], etag: string, warning?: string}} Issuer
+ * @typedef {Api['IssuerGrant']} IssuerGrant
+ * @typedef {Api['Issuer']} Issuer
  * @typedef {import('../components/change.js').Action} Action
  */
 
@@ -62,7 +61,7 @@ function createAction() {
 /** @param {Issuer} issuer @returns {Action} */
 function editAction(issuer) {
   const path = `${PATH}/${issuer.name}`;
-  const headers = { 'If-Match': issuer.etag };
+  const headers = ifMatch(issuer.etag);
   return {
     title: `Edit the issuer ${issuer.name}`,
     act: 'Save the issuer',
@@ -113,7 +112,7 @@ function revokeAction({ name }, grant) {
 /** The condition keeps the number of grants true. @param {Issuer} issuer */
 function deleteAction({ name, grants, etag }) {
   return plainAction(`Delete the issuer ${name}`, `This also deletes its ${plural(grants.length, 'grant')}. Its users can no longer sign in.`,
-    'DELETE', `${PATH}/${name}`, `issuer delete ${name}`, { word: name, headers: { 'If-Match': etag } });
+    'DELETE', `${PATH}/${name}`, `issuer delete ${name}`, { word: name, headers: ifMatch(etag) });
 }
 
 class Issuers extends Page {

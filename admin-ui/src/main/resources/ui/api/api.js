@@ -6,6 +6,12 @@ import { ROOT } from './address.js';
 
 export const UI_HEADERS = { 'Quorate-UI': '1' };
 
+/**
+ * The condition that something is as it was read. Only older gateways send no ETag, and the condition then fails.
+ * @param {string | null} etag
+ */
+export const ifMatch = (etag) => ({ 'If-Match': etag ?? '""' });
+
 /** A refusal or failure, with what a person needs to report it. */
 export class ApiError extends Error {
   /**
@@ -39,11 +45,13 @@ export function onExpired(handler) {
 /**
  * One request; JSON in, JSON out. An expired session is renewed in place and the request sent again: a 401 says that
  * nothing was done.
- * @param {string} method
- * @param {string} path
+ * @template {string} Method
+ * @template {string} Address
+ * @param {Method} method
+ * @param {Address} path
  * @param {object} [body]
  * @param {Record<string, string>} [headers] such as conditions
- * @returns {Promise<any>}
+ * @returns {Promise<Reply<Method, Address>>}
  */
 export async function request(method, path, body, headers) {
   const once = () => send(method, path, body, { ...UI_HEADERS, ...headers });
@@ -88,7 +96,7 @@ export function exchangeBy(issue) {
   };
 }
 
-/** The JSON of an answer that must be there. @param {Response} response @returns {Promise<any>} */
+/** The JSON of an answer that must be there. @param {Response} response @returns {Promise<unknown>} */
 export async function jsonOf(response) {
   if (!response.ok) throw await errorOf(response);
   return response.json().catch(cutOff);
@@ -127,6 +135,7 @@ export async function errorOf(response) {
   if (!type.includes('json')) {
     return new ApiError(response.status, `http_${response.status}`, response.statusText || 'Failed', requestId);
   }
+  /** @type {Api['Problem']} */
   const problem = await response.json().catch(cutOff);
   return new ApiError(response.status, problem.code, problem.detail, problem.request_id ?? requestId);
 }

@@ -3,7 +3,7 @@
 
 import { quoted } from './commands.js';
 
-/** @typedef {string | {base64: string}} Text bytes as the API has them */
+/** @typedef {Api['Key']} Text bytes as the API has them */
 
 const SLASH = 0x2f;
 

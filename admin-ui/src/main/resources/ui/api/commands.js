@@ -2,6 +2,7 @@
 // Actions as a shell would do them: the same API, so that what was clicked once can be scripted.
 
 import { ROOT } from './address.js';
+import { ifMatch } from './api.js';
 import { parseSize, timeHint, zonedTime } from '../components/format.js';
 
 /** A word for a shell: what others have written must not be commands. @param {string} text */
@@ -56,7 +57,7 @@ export function priorityField(owned, present = 'normal') {
   };
 }
 
-/** @param {import('./live.js').Job} job @returns {import('../components/change.js').Action} */
+/** @param {Api['Job']} job @returns {import('../components/change.js').Action} */
 export function priorityAction(job) {
   const path = `/admin/v1/jobs/${job.job_id}`;
   return {
@@ -201,13 +202,13 @@ export function backUpAction(tenant) {
  * Creates a schedule, or edits one. The dialog has a field for each rule, since the request replaces them all.
  * @param {boolean} owned whether a tenant's owner acts
  * @param {string} [tenant] the only one that it can be
- * @param {import('../backups/backups.js').Schedule} [present] the schedule to edit
+ * @param {Api['BackupSchedule']} [present] the schedule to edit
  * @returns {import('../components/change.js').Action}
  */
 export function scheduleAction(owned, tenant, present) {
   const path = '/admin/v1/backup-schedules/';
   /** @type {Record<string, string>} */
-  const headers = present ? { 'If-Match': present.etag } : { 'If-None-Match': '*' };
+  const headers = present ? ifMatch(present.etag) : { 'If-None-Match': '*' };
   /** @param {string} label @param {'keep' | 'keep_days' | 'keep_weeks' | 'keep_months'} member @param {string} hint @returns {import('../components/change.js').Field} */
   const kept = (label, member, hint) => ({ label, member, value: String(present?.[member] || ''), hint, kind: 'number' });
   // Only staff can change this rule.

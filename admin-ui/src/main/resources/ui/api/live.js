@@ -5,29 +5,7 @@
 import { ROOT } from './address.js';
 import { ApiError, UI_HEADERS, errorOf } from './api.js';
 
-/**
- * @typedef {{severity: string, code: string, subject: string, message: string, remedy: string}} Finding
- * @typedef {{node_id: string, role: string, learner: boolean, state: string, match_index: number, next_index: number,
- *   committed_index: number, applied_index: number, lag_entries: number, checksum: string, verified_revision: number,
- *   snapshot_index: number, last_contact_ms?: number | null, findings: Finding[]}} Member
- * @typedef {{group_id: string, state: string, leader: string | null, term: number, committed_index: number,
- *   applied_index: number, revision: number, compact_revision: number, keys: number, size_bytes: number,
- *   log_first_index: number, log_last_index: number, log_bytes: number, snapshot_index: number,
- *   max_lag_entries: number, failures_tolerated: number, members: Member[], findings: Finding[],
- *   dedicated_to?: string[], removal_job_id?: string | null}} Group
- * @typedef {{node_id: string, address: string, state: string, version: string, uptime_ms: number, leaders: number,
- *   replicas: number, disk_free_bytes: number, disk_total_bytes: number, metrics_address: string, zone: string,
- *   maintenance: boolean, certificate_expires_at?: string | null, findings: Finding[]}} Node
- * @typedef {{job_id: string, kind: string, target: string, state: string, subject: string, started_at: string,
- *   ended_at: string | null, progress: string | null, restart: string | null, error: string | null, tenant: string | null,
- *   reached_at?: string | null, warning?: string | null, description: string, trial: boolean, saved_as?: string | null,
- *   priority?: string, transfer?: Transfer | null}} Job
- * @typedef {{bytes_done: number, bytes_total: number, bytes_per_second: number, seconds_left: number | null}} Transfer
- * @typedef {{cluster_id: string, name: string, state: string, version: string, epoch: number, nodes: number,
- *   nodes_up: number, groups: number, groups_healthy: number, groups_serving: number, failures_tolerated: number}} Cluster
- * @typedef {{checked_at: string, cluster: Cluster, health: {state: string, findings: Finding[], notices?: Finding[]}, nodes: Node[],
- *   groups: Group[], jobs: Job[]}} Overview
- */
+/** @typedef {Extract<Api['Event'], {event: 'overview'}>['data']} Overview */
 
 const SILENCE_MS = 4_000;
 const RETRY_MS = [300, 1_000, 2_000, 4_000];
@@ -125,8 +103,10 @@ export class Live extends EventTarget {
 
   /** @param {string} event @returns {ApiError | null} the end of the stream */
   take(event) {
-    const name = /^event: (.*)$/m.exec(event)?.[1];
-    const data = JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? '{}');
+    const { event: name, data } = /** @type {Api['Event']} */ ({
+      event: /^event: (.*)$/m.exec(event)?.[1],
+      data: JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? '{}'),
+    });
     if (name === 'ended') return new ApiError(0, 'token_ended', 'The live stream ended.', '');
     if (name === 'overview') this.overview = data;
     if (data.checked_at) {

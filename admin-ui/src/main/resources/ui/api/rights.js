@@ -5,8 +5,8 @@ import { request } from './api.js';
 import { bytesOf, compareBytes, differs, endOf, label } from './bytes.js';
 
 /**
- * @typedef {import('./bytes.js').Text} Text
- * @typedef {{verbs: string[], prefix?: Text, start?: Text, end?: Text}} Grant
+ * @typedef {Api['KeyGrant']} Grant
+ * @typedef {Grant['verbs'][number]} Verb
  * @typedef {{start: Uint8Array, end: Uint8Array | null}} Range
  */
 
@@ -22,7 +22,7 @@ export function rangeOf(prefix) {
   return { start: prefix, end: endOf(prefix) };
 }
 
-/** The granted parts of a range, in order. @param {Grant[]} grants disjoint for each verb @param {string} verb @param {Range} range @returns {Range[]} */
+/** The granted parts of a range, in order. @param {Grant[]} grants disjoint for each verb @param {Verb} verb @param {Range} range @returns {Range[]} */
 export function grantedParts(grants, verb, range) {
   return grants.filter((grant) => grant.verbs.includes(verb))
     .map(({ prefix, start = '', end }) => (prefix === undefined ? { start: bytesOf(start), end: end ? bytesOf(end) : null } : rangeOf(bytesOf(prefix))))
@@ -38,7 +38,7 @@ export function isSameRange(one, other) {
   return !differs(one.start, other.start) && String(one.end) === String(other.end);
 }
 
-/** @param {Grant[]} grants @param {string} verb @param {Range} range */
+/** @param {Grant[]} grants @param {Verb} verb @param {Range} range */
 export function isGranted(grants, verb, range) {
   return grantedParts(grants, verb, range).some((part) => isSameRange(part, range));
 }

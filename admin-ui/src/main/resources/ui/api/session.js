@@ -5,7 +5,8 @@ import { ROOT } from './address.js';
 import { ApiError, onExpired, request } from './api.js';
 import { finishSignOn } from './sign-on.js';
 
-/** @typedef {{subject: string, tenant: string, roles: string[]}} User */
+/** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
+/** @typedef {Pick<SignedIn, 'subject' | 'tenant' | 'roles'>} User */
 /** @typedef {{what: string, text: string}} Secret a password, an API key or a token that the gateway returns only once */
 
 const MIN_RETRY_MS = 1_000;
@@ -40,7 +41,7 @@ export class Session extends EventTarget {
     this.isDisplaced = false;
     /** The tenants that a user of single sign-on can switch to. @type {string[]} */
     this.tenants = [];
-    /** The renewal of a revoked cookie that is in flight. @type {Promise<any> | null} */
+    /** The renewal of a revoked cookie that is in flight. @type {Promise<SignedIn> | null} */
     this.renewal = null;
     onExpired((sentAt) => this.renewInPlace(sentAt));
     // Tabs share the cookie.
@@ -65,8 +66,8 @@ export class Session extends EventTarget {
       this.problem = null;
       this.known = true;
       this.user = answer.signed_in ? answer : null;
-      this.tenants = answer.tenants ?? [];
-      if (this.user) {
+      this.tenants = (answer.signed_in && answer.tenants) || [];
+      if (answer.signed_in) {
         // This depends on the browser's clock, so an early refresh gets the exact lifetime.
         this.lifetimeMs = Date.parse(answer.expires_at) - Date.now();
         this.refreshSoon();
@@ -84,7 +85,7 @@ export class Session extends EventTarget {
     this.begin(answer);
   }
 
-  /** @param {User & {expires_in: number}} answer the response to a sign-in */
+  /** @param {SignedIn} answer the response to a sign-in */
   begin(answer) {
     this.signedInAt = performance.now();
     this.signOnProblem = null;
@@ -100,7 +101,8 @@ export class Session extends EventTarget {
   async loadTenants() {
     if (!this.issuer()) return;
     try {
-      this.tenants = (await request('GET', '/ui/session')).tenants ?? this.tenants;
+      const answer = await request('GET', '/ui/session');
+      if (answer.signed_in && answer.tenants) this.tenants = answer.tenants;
     } catch (failure) {
       asApiError(failure); // The list stays as it is, and the next refresh reads it again.
     }
@@ -141,7 +143,7 @@ export class Session extends EventTarget {
 
   /**
    * Takes over a new cookie, unless it is another user's or tenant's: this page would then show one tenant and change another.
-   * @param {User & {expires_in: number}} answer
+   * @param {SignedIn} answer
    */
   adopt(answer) {
     this.isDisplaced = answer.tenant !== this.user?.tenant || answer.subject !== this.user.subject;

@@ -25,7 +25,7 @@ export async function startSignOn(issuer, tenant) {
   location.assign(started.url);
 }
 
-/** Starts the session if the provider has just redirected here. @returns {Promise<any>} the new session, or null */
+/** Starts and returns the session if the provider has just redirected here, and otherwise returns null. */
 export async function finishSignOn() {
   if (!response) return null;
   const { code, state, iss, error, error_description: reason } = Object.fromEntries(response);

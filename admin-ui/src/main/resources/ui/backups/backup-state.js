@@ -5,8 +5,8 @@ import { html } from '../vendor/lit/index.js';
 import { badge } from '../components/parts.js';
 
 /**
- * @typedef {import('./backups.js').Backup} Backup
- * @typedef {import('../api/live.js').Job} Job
+ * @typedef {Api['Backup']} Backup
+ * @typedef {Api['Job']} Job
  */
 
 /** @param {Backup} backup @param {Job[]} restores */

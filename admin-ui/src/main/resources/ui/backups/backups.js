@@ -14,13 +14,7 @@ import { filterField, skeleton, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 import './restored.js';
 
-/** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number,
- *   scheduled: boolean, tenants: {name: string}[]}} Backup */
-/**
- * @typedef {{tenant: string, cron: string, time_zone: string, keep: number, keep_within: string | null, keep_days: number,
- *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string,
- *   priority?: string, etag: string}} Schedule
- */
+/** @typedef {Api['Backup']} Backup */
 
 const FOLLOW_MS = 500;
 
@@ -32,14 +26,14 @@ class BackupsPage extends Page {
     super();
     /** @type {Backup[] | null} */
     this.backups = null;
-    /** @type {Schedule[]} */
+    /** @type {Api['BackupSchedule'][]} */
     this.schedules = [];
-    /** @type {import('../api/live.js').Job[]} */
+    /** @type {Api['Job'][]} */
     this.restores = [];
     this.filter = '';
-    /** The times to which the chosen tenant can be restored. @type {{tenant: string, archive: boolean, earliest: string | null} | null} */
+    /** The times to which the chosen tenant can be restored. @type {Api['RestoreRange'] | null} */
     this.range = null;
-    /** Of an owner. @type {import('./restored.js').Tenant[]} */
+    /** Of an owner. @type {Api['Tenant'][]} */
     this.restored = [];
     /** The running jobs at the last load. @type {string | null} */
     this.known = null;
@@ -62,7 +56,7 @@ class BackupsPage extends Page {
       this.backups = (await request('GET', '/admin/v1/backups')).items;
       this.restores = (await request('GET', '/admin/v1/restores')).items;
       if (this.session.isOwner()) {
-        const tenants = /** @type {import('./restored.js').Tenant[]} */ ((await request('GET', '/admin/v1/tenants')).items);
+        const tenants = (await request('GET', '/admin/v1/tenants')).items;
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
       }
       await this.loadRange(this.tenants().find((name) => name === this.range?.tenant) ?? this.tenants()[0]);
@@ -82,12 +76,11 @@ class BackupsPage extends Page {
     this.range = tenant ? await request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`) : null;
   }
 
-  /** @param {CustomEvent} event */
+  /** @param {import('../components/change.js').DoneEvent} event */
   async done(event) {
-    const job = await super.done(event);
+    const job = await this.follow(event.detail);
     this.expected = (this.session.isOwner() && job.kind === 'backup.restore' && job.state === 'ok' && job.tenant) || '';
     if (this.expected) await this.load();
-    return job;
   }
 
   render() {
@@ -107,7 +100,7 @@ class BackupsPage extends Page {
   }
 
   times() {
-    if (!this.range) return nothing;
+    if (!this.range?.tenant) return nothing;
     const { tenant, archive, earliest } = this.range;
     const words = !archive ? 'The archive of changes is off, so only the states of the backups can be restored.'
       : earliest ? `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`

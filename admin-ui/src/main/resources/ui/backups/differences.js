@@ -7,7 +7,7 @@ import { scanPages } from '../keys/kv.js';
 import { writeRecords } from '../keys/records.js';
 
 /**
- * @typedef {import('../api/bytes.js').Text} Text
+ * @typedef {Api['Key']} Text
  * @typedef {import('../keys/kv.js').Row} Row
  * @typedef {import('../api/api.js').Exchange} Exchange
  * @typedef {{key: Text, here: Row | null, there: Row | null}} Difference

@@ -10,8 +10,6 @@ import { icon } from '../components/icons.js';
 import { refusal } from '../components/parts.js';
 import { asApiError } from '../api/session.js';
 
-/** @typedef {{name: string, state: string, created_at: string, expires_at: string | null}} Tenant */
-
 const SHOWN_KEYS = 20;
 
 class Restored extends LitElement {
@@ -28,7 +26,7 @@ class Restored extends LitElement {
 
   constructor() {
     super();
-    /** @type {Tenant} */
+    /** @type {Api['Tenant']} */
     this.tenant;
     /** @type {import('../api/session.js').Session} */
     this.session;
@@ -76,7 +74,8 @@ class Restored extends LitElement {
     return exchangeBy(async () => {
       try {
         const body = JSON.stringify({ tenant });
-        return (await jsonOf(await exchange('POST', '/v1/auth/switch', { headers: { 'Content-Type': 'application/json' }, body }))).access_token;
+        const response = await exchange('POST', '/v1/auth/switch', { headers: { 'Content-Type': 'application/json' }, body });
+        return /** @type {Reply<'POST', '/v1/auth/switch'>} */ (await jsonOf(response)).access_token;
       } catch (failure) {
         this.restored = null;
         this.needsPassword = [403, 404].includes(asApiError(failure).status) && !this.session.issuer();

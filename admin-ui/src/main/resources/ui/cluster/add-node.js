@@ -28,7 +28,7 @@ function nested(settings) {
   return root;
 }
 
-/** @param {{key: string, value: string}[]} all a running node's @returns {Record<string, string>} */
+/** @param {Api['ProcessConfigurationEntry'][]} all a running node's @returns {Record<string, string>} */
 function sharedSettings(all) {
   const has = (/** @type {string} */ name) => all.some(({ key, value }) => key === name && value);
   const shared = all.filter(({ key }) => !OWN.test(key) && (has('backup.s3.bucket') || !key.startsWith('backup.s3.')));
@@ -46,7 +46,7 @@ function file(name, text) {
     <pre tabindex="0" role="group" aria-label=${name}>${text}</pre>`;
 }
 
-/** @param {import('./settings.js').ProcessConfiguration} process */
+/** @param {Api['ProcessConfiguration']} process */
 const isNode = ({ settings }) => settings.some(({ key }) => key === 'node.id');
 
 class AddNode extends Dialog {
@@ -66,7 +66,6 @@ class AddNode extends Dialog {
     const { nodes } = this.overview;
     const same = nodes.find((node) => node.node_id === own['node.id'] || node.address === own['node.listen']);
     if (same) throw new ApiError(409, 'conflict', `The node ${same.node_id} has that name or address. Choose another one.`, '');
-    /** @type {import('./settings.js').ProcessConfiguration[]} */
     const processes = (await request('GET', '/admin/v1/configuration')).items;
     const model = processes.find(isNode);
     if (!model) throw new ApiError(503, 'unavailable', 'No node has reported its configuration. Try again.', '');

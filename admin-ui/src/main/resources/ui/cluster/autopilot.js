@@ -8,11 +8,6 @@ import { bytes, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { badge, table } from '../components/parts.js';
 
-/**
- * @typedef {{enabled: boolean, balancing_disabled?: boolean, reason: string, jobs: {job_id: string, description: string, state: string, started_at: string}[]}} Status
- * @typedef {{group: string, from: string, to: string, size_bytes: number, reason: string}} Move
- */
-
 const REFRESH_MS = 5_000;
 
 class Autopilot extends Page {
@@ -20,9 +15,9 @@ class Autopilot extends Page {
 
   constructor() {
     super();
-    /** @type {Status | null} */
+    /** @type {Api['AutopilotStatus'] | null} */
     this.status = null;
-    /** @type {Move[]} */
+    /** @type {Api['PlannedMove'][]} */
     this.moves = [];
     this.refreshMs = REFRESH_MS;
   }
@@ -32,7 +27,7 @@ class Autopilot extends Page {
   }
 
   async load() {
-    const read = await this.attempt(() => Promise.all(['', '/plan'].map((suffix) => request('GET', `/admin/v1/autopilot${suffix}`))));
+    const read = await this.attempt(() => Promise.all([request('GET', '/admin/v1/autopilot'), request('GET', '/admin/v1/autopilot/plan')]));
     this.status = read?.[0] ?? null;
     this.moves = read?.[1].moves ?? [];
   }

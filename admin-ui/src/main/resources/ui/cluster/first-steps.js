@@ -26,9 +26,9 @@ class FirstSteps extends Page {
 
   async load() {
     await this.attempt(async () => {
-      const tenants = /** @type {{name: string}[]} */ ((await request('GET', '/admin/v1/tenants')).items);
-      const users = /** @type {{username: string, roles: string[]}[]} */ ((await request('GET', '/admin/v1/users?tenant=system')).items);
-      const schedules = /** @type {{tenant: string}[]} */ ((await request('GET', '/admin/v1/backup-schedules')).items);
+      const tenants = (await request('GET', '/admin/v1/tenants')).items;
+      const users = (await request('GET', '/admin/v1/users?tenant=system')).items;
+      const schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
       const backups = await request('GET', '/admin/v1/backups').then((answer) => answer.items, storeMissing);
       const metrics = await request('GET', '/admin/v1/metrics?range=1m');
       this.steps = [

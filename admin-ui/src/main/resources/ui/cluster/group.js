@@ -14,7 +14,7 @@ import './scrubs.js';
 import './snapshots.js';
 import './transfer.js';
 
-/** @typedef {import('../api/live.js').Group} Group */
+/** @typedef {Api['Group']} Group */
 /** @typedef {{at: Date, words: string}} Change */
 
 const MAX_CHANGES = 20;
@@ -93,7 +93,7 @@ class GroupPage extends LitElement {
         </div>
         ${memberTable(group)}
         ${this.session.mayOperate() ? html`<q-members .group=${group} .nodes=${this.overview.nodes}
-          @done=${(/** @type {CustomEvent} */ event) => (this.outcome = `Job ${event.detail.job.job_id} has begun.`)}></q-members>` : nothing}
+          @done=${(/** @type {CustomEvent<Api['MembershipPlan']>} */ event) => (this.outcome = `Job ${event.detail.job?.job_id} has begun.`)}></q-members>` : nothing}
         ${this.changes.length > 0 ? history(this.changes) : nothing}
       </section>
       <section aria-labelledby="snapshots">

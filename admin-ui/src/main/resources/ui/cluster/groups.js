@@ -9,7 +9,7 @@ import { icon } from '../components/icons.js';
 import { badge, stateOf, table } from '../components/parts.js';
 import '../components/change.js';
 
-/** @typedef {import('../api/live.js').Group} Group */
+/** @typedef {Api['Group']} Group */
 
 const PAGE = 100;
 

@@ -9,7 +9,7 @@ import { Page } from '../components/page.js';
 import { badge, filterField, skeleton, stateOf, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 
-/** @typedef {import('../api/live.js').Job} Job */
+/** @typedef {Api['Job']} Job */
 
 const PAGE_ROWS = 100;
 

@@ -8,8 +8,8 @@ import { count } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge } from '../components/parts.js';
 
-/** @typedef {import('../api/live.js').Group} Group */
-/** @typedef {import('../api/live.js').Member} Member */
+/** @typedef {Api['Group']} Group */
+/** @typedef {Api['Member']} Member */
 
 const WIDTH = 1000;
 const HEIGHT = 28;

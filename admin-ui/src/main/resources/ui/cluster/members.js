@@ -5,7 +5,7 @@ import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { memberAction } from '../api/commands.js';
 import '../components/change.js';
 
-/** @typedef {import('../api/live.js').Group} Group */
+/** @typedef {Api['Group']} Group */
 
 const KINDS = {
   add: 'Add',
@@ -32,7 +32,7 @@ class MembersForm extends LitElement {
     super();
     /** @type {Group} */
     this.group;
-    /** @type {import('../api/live.js').Node[]} */
+    /** @type {Api['Node'][]} */
     this.nodes = [];
     /** @type {keyof typeof KINDS} */
     this.kind = 'replace';

@@ -10,11 +10,7 @@ import { Page } from '../components/page.js';
 import { skeleton, table } from '../components/parts.js';
 import './chart.js';
 
-/**
- * @typedef {{source: string, name: string, values: (number | null)[]}} Series
- * @typedef {{from: string, step_ms: number, series: Series[], unanswered: string[]}} Metrics
- * @typedef {{at: number, words: string}} Mark something that happened, in seconds since 1970
- */
+/** @typedef {{at: number, words: string}} Mark something that happened, in seconds since 1970 */
 
 const REFRESH_MS = 5_000;
 const MAX_TENANTS = 10;
@@ -46,11 +42,11 @@ class MetricsPage extends Page {
   constructor() {
     super();
     this.query = '';
-    /** @type {Metrics | null} */
+    /** @type {Api['Metrics'] | null} */
     this.metrics = null;
     /** @type {Mark[]} */
     this.marks = [];
-    /** The busiest first. @type {import('../tenants/tenants.js').Activity[]} */
+    /** The busiest first. @type {Api['TenantActivity'][]} */
     this.tenants = [];
     this.refreshMs = REFRESH_MS;
   }
@@ -68,7 +64,7 @@ class MetricsPage extends Page {
   async load() {
     const metrics = await this.attempt(() => request('GET', `/admin/v1/metrics?range=${this.range()}`));
     if (!metrics) return;
-    const jobs = /** @type {import('../api/live.js').Job[]} */ ((await this.attempt(() => request('GET', '/admin/v1/jobs')))?.items ?? []);
+    const jobs = (await this.attempt(() => request('GET', '/admin/v1/jobs')))?.items ?? [];
     const seenAt = Date.parse(this.overview?.checked_at ?? metrics.from);
     this.marks = [
       ...jobs.map((job) => ({ at: Date.parse(job.started_at) / 1000, words: `Job ${job.job_id}: ${job.description}` })),

@@ -11,21 +11,15 @@ import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 
-/**
- * @typedef {{first_shard: number, last_shard: number}} Shards
- * @typedef {Shards & {group: string, moved_at: string | null}} ShardRange
- * @typedef {{moves: (Shards & {tenant: string, from: string, to: string})[], total_moves: number, copy_bytes: number, warnings: string[]}} MovePlan
- */
-
 const REFRESH_MS = 2_000;
 const MAX_LISTED = 8;
 
-/** @param {Shards} shards */
+/** @param {Api['ShardRange'] | Api['PlannedShards']} shards */
 function range({ first_shard: first, last_shard: last }) {
   return first === last ? `${first}` : `${first}-${last}`;
 }
 
-/** @param {MovePlan} plan */
+/** @param {Api['MovePlan']} plan */
 function planned(plan) {
   if (plan.total_moves === 0) return html`<ul><li>No shard needs to move.</li></ul>`;
   return html`<ul>
@@ -75,7 +69,7 @@ class TenantShards extends Page {
   constructor() {
     super();
     this.tenant = '';
-    /** @type {ShardRange[]} */
+    /** @type {Api['ShardRange'][]} */
     this.ranges = [];
     this.refreshMs = REFRESH_MS;
   }

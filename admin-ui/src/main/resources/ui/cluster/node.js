@@ -10,8 +10,8 @@ import { Page } from '../components/page.js';
 import { badge, crumbs, face, findingList, table, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 
-/** @typedef {import('../api/live.js').Node} Node */
-/** @typedef {import('../api/live.js').Group} Group */
+/** @typedef {Api['Node']} Node */
+/** @typedef {Api['Group']} Group */
 
 class NodePage extends Page {
   static properties = { ...Page.properties, nodeId: { attribute: false } };
@@ -21,7 +21,7 @@ class NodePage extends Page {
     this.nodeId = '';
   }
 
-  /** The job is in the overview. @param {CustomEvent} event */
+  /** The job is in the overview. @param {import('../components/change.js').DoneEvent} event */
   async done(event) {
     this.outcome = event.detail?.job ? `Job ${event.detail.job.job_id} has begun.` : 'Done.';
     this.action = null;

@@ -12,7 +12,7 @@ import './add-node.js';
 import './autopilot.js';
 
 /**
- * @typedef {import('../api/live.js').Node} Node
+ * @typedef {Api['Node']} Node
  * @typedef {import('../api/live.js').Overview} Overview
  */
 
@@ -55,9 +55,9 @@ export class OutagePage extends Page {
     this.isAdding = false;
   }
 
-  /** A change of members returns its job within its plan. @param {CustomEvent} event */
-  done(event) {
-    return super.done(new CustomEvent('done', { detail: event.detail?.job ?? event.detail }));
+  /** A change of members returns its job within its plan. @param {import('../components/change.js').DoneEvent} event */
+  async done(event) {
+    await this.follow(event.detail?.job ?? event.detail);
   }
 
   addButton() {
@@ -76,7 +76,7 @@ export class OutagePage extends Page {
 
   /** @param {Overview} overview @param {string} id @returns {[advice: string, button?: unknown]} */
   remedy({ health, nodes, groups, jobs }, id) {
-    const has = (/** @type {import('../api/live.js').Group} */ group, /** @type {string} */ node) => group.members.some((member) => member.node_id === node);
+    const has = (/** @type {Api['Group']} */ group, /** @type {string} */ node) => group.members.some((member) => member.node_id === node);
     const hosted = groups.filter((group) => has(group, id));
     if (health.state === 'no_quorum') return ["Start it again. A group without a quorum can't replace its replicas."];
     if (jobs.some((job) => job.target === `node/${id}`)) return ['Its replicas are being moved to other nodes.'];

@@ -13,7 +13,7 @@ import { findingList, stateOf } from '../components/parts.js';
 import './first-steps.js';
 
 /** @typedef {import('../api/live.js').Overview} OverviewData */
-/** @typedef {import('../api/live.js').Group} Group */
+/** @typedef {Api['Group']} Group */
 
 const NAMED = 6;
 
@@ -31,7 +31,7 @@ class Overview extends OutagePage {
     super();
     /** @type {import('../api/live.js').Live['status']} */
     this.status = 'live';
-    /** This gateway's traffic. @type {import('./metrics.js').Series[]} */
+    /** This gateway's traffic. @type {Api['MetricsSeries'][]} */
     this.series = [];
     /** The tenants whose quota is full. @type {string[]} */
     this.full = [];
@@ -50,7 +50,6 @@ class Overview extends OutagePage {
     const isDue = this.overview?.health.state === 'healthy' && performance.now() - this.quotasReadAt >= QUOTAS_MS;
     if (!metrics || !isDue) return;
     this.quotasReadAt = performance.now();
-    /** @type {{name: string, quota_state: string}[]} */
     const tenants = (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items ?? [];
     this.full = tenants.filter((tenant) => tenant.quota_state === 'exceeded').map(({ name }) => name);
   }
@@ -133,7 +132,7 @@ function names(groups) {
   return ids.length <= NAMED ? list(ids) : `${ids.slice(0, NAMED).join(', ')} and ${ids.length - NAMED} more`;
 }
 
-/** @param {OverviewData} overview @param {import('./metrics.js').Series[]} series */
+/** @param {OverviewData} overview @param {Api['MetricsSeries'][]} series */
 function figures({ cluster, groups }, series) {
   /** @type {(name: string, format: (value: number) => string) => unknown} */
   const latest = (name, format) => {

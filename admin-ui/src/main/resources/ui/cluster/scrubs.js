@@ -11,15 +11,9 @@ import { Page } from '../components/page.js';
 import { asCommands, badge, refusal, skeleton, table } from '../components/parts.js';
 import { asApiError } from '../api/session.js';
 
-/**
- * @typedef {{node_id: string, state: string, ended_at: string | null, duration_ms: number, bytes: number,
- *   found_damage: boolean, damaged_files?: string[]}} Scrub
- * @typedef {{items: Scrub[], unanswered: string[]}} ScrubList
- */
-
 const REFRESH_MS = 2_000;
 
-/** The result of a replica's last scrub. @param {Scrub} scrub */
+/** The result of a replica's last scrub. @param {Api['Scrub']} scrub */
 function result(scrub) {
   if (!scrub.ended_at) return 'None since the node started';
   if (!scrub.found_damage) return badge('intact');
@@ -38,7 +32,7 @@ class Scrubs extends Page {
   constructor() {
     super();
     this.groupId = '';
-    /** @type {ScrubList | null} */
+    /** @type {Api['ScrubList'] | null} */
     this.scrubs = null;
     this.busy = false;
     /** Unlike the failure of a poll, it stays until the next start. @type {import('../api/api.js').ApiError | null} */
@@ -61,7 +55,7 @@ class Scrubs extends Page {
   }
 
   path() {
-    return `/admin/v1/groups/${encodeURIComponent(this.groupId)}/scrubs`;
+    return /** @type {const} */ (`/admin/v1/groups/${encodeURIComponent(this.groupId)}/scrubs`);
   }
 
   async load() {
@@ -75,7 +69,6 @@ class Scrubs extends Page {
     this.busy = true;
     this.clearOutcome();
     try {
-      /** @type {ScrubList} */
       const scrubs = await request('POST', this.path(), {});
       if (groupId !== this.groupId) return;
       this.scrubs = scrubs;

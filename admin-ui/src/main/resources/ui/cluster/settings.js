@@ -10,20 +10,16 @@ import { Page } from '../components/page.js';
 import { badge, skeleton, table } from '../components/parts.js';
 import '../access/issuers.js';
 
-/**
- * @typedef {{key_id: string, state: string, created_at: string, signs_from: string, master_key: string | null}} SigningKey
- * @typedef {{source: string, settings: {key: string, value: string}[]}} ProcessConfiguration
- * @typedef {{max_age: string, max_lines: number, max_tenant_lines: number}} AuditSettings
- */
+/** @typedef {Api['ProcessConfiguration']} ProcessConfiguration */
 
 class Settings extends Page {
   static properties = { ...Page.properties, keys: { state: true }, audit: { state: true }, processes: { state: true } };
 
   constructor() {
     super();
-    /** @type {SigningKey[] | null} */
+    /** @type {Api['SigningKey'][] | null} */
     this.keys = null;
-    /** @type {AuditSettings | null} */
+    /** @type {Api['AuditSettings'] | null} */
     this.audit = null;
     /** @type {ProcessConfiguration[]} */
     this.processes = [];

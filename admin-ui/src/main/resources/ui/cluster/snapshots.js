@@ -10,9 +10,7 @@ import { icon } from '../components/icons.js';
 import { asCommands, skeleton, table } from '../components/parts.js';
 import { asApiError } from '../api/session.js';
 
-/** @typedef {import('../api/live.js').Group} Group */
-/** @typedef {{snapshot_id: string, node_id: string, index: number, term: number, revision: number, keys: number,
- *   size_bytes: number, checksum: string, created_at: string}} Snapshot */
+/** @typedef {Api['Group']} Group */
 
 class Snapshots extends LitElement {
   static properties = {
@@ -32,7 +30,7 @@ class Snapshots extends LitElement {
     this.group;
     /** @type {import('../api/session.js').Session} */
     this.session;
-    /** @type {Snapshot[] | null} */
+    /** @type {Api['Snapshot'][] | null} */
     this.items = null;
     /** @type {string[]} */
     this.unanswered = [];
@@ -53,7 +51,7 @@ class Snapshots extends LitElement {
   }
 
   path() {
-    return `/admin/v1/groups/${encodeURIComponent(this.group.group_id)}/snapshots`;
+    return /** @type {const} */ (`/admin/v1/groups/${encodeURIComponent(this.group.group_id)}/snapshots`);
   }
 
   async load() {

@@ -9,8 +9,8 @@ import { icon } from '../components/icons.js';
 import { asCommands, refusal } from '../components/parts.js';
 import { asApiError } from '../api/session.js';
 
-/** @typedef {import('../api/live.js').Group} Group */
-/** @typedef {import('../api/live.js').Member} Member */
+/** @typedef {Api['Group']} Group */
+/** @typedef {Api['Member']} Member */
 
 /** Emits `done` with the new leader's node id in its detail, and `closed`. */
 class TransferDialog extends LitElement {
@@ -61,8 +61,7 @@ class TransferDialog extends LitElement {
     this.busy = true;
     this.problem = null;
     try {
-      const path = `/admin/v1/groups/${encodeURIComponent(this.group.group_id)}/leader:transfer`;
-      const answer = await request('POST', path, { target: this.target });
+      const answer = await request('POST', `/admin/v1/groups/${encodeURIComponent(this.group.group_id)}/leader:transfer`, { target: this.target });
       this.querySelector('dialog')?.close(); // gives the focus back to the button that opened it
       this.dispatchEvent(new CustomEvent('done', { detail: answer.leader }));
     } catch (failure) {

@@ -12,18 +12,18 @@ import { asCommands, refusal } from './parts.js';
 import { asApiError } from '../api/session.js';
 
 /**
- * @typedef {{group_id: string, voters: string[], learners: string[], failures_tolerated_before: number,
- *   failures_tolerated: number, copy_bytes: number, warnings: string[]}} GroupPlan
+ * @typedef {Partial<Api['Job'] & Api['MembershipPlan'] & Api['MovePlan'] & Pick<Api['User'], 'one_time_password'> &
+ *   Pick<Api['ApiKey'], 'api_key'> & Pick<Api['JoinToken'], 'token'>>} ActionReply
+ *   the members that the response to an action may have
+ * @typedef {CustomEvent<ActionReply | null>} DoneEvent
  * @typedef {{curl: string, cli: string}} Commands
  * @typedef {{title: string, act: string, method: string, path: string, headers?: Record<string, string>, body?: object,
  *   effect?: string, word?: string, input?: {label: string, member?: string}, fields?: Field[],
  *   shape?: (members: Record<string, any>, typed: string) => object,
  *   warning?: (members: Record<string, any>) => string,
- *   taken?: (typed: string) => string, send?: (members: Record<string, any>) => Promise<object>, preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
+ *   taken?: (typed: string) => string, send?: (members: Record<string, any>) => Promise<unknown>, preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
  *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path; `send` replaces the request;
  *   `taken` explains a failed `If-None-Match`
- * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number,
- *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
  * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null, show?: (plan: any) => unknown}} Preview the request for the
  *   plan of what the form says now; null while the form lacks something; without `show`, it is the plan of a restore
  * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants',
@@ -51,9 +51,9 @@ class ChangeDialog extends LitElement {
     super();
     /** @type {Action} */
     this.action;
-    /** @type {GroupPlan[] | null} */
+    /** @type {Api['GroupPlan'][] | null} */
     this.plan = null;
-    /** Of an action with a preview. @type {RestorePlan | null} */
+    /** Of an action with a preview. @type {Partial<Api['RestorePlan'] & Api['MovePlan']> | null} */
     this.foreseen = null;
     /** Whether the plan of the form's current values is still to come. */
     this.previewing = false;
@@ -107,7 +107,7 @@ class ChangeDialog extends LitElement {
     if (!body) return;
     this.previewTimer = setTimeout(async () => {
       const outcome = await request('POST', preview.path, body).then(
-        (foreseen) => ({ foreseen, problem: this.problem }),
+        (foreseen) => ({ foreseen: /** @type {ChangeDialog['foreseen']} */ (foreseen), problem: this.problem }),
         (failure) => ({ foreseen: null, problem: asApiError(failure) }),
       );
       if (json === this.previewed) Object.assign(this, outcome, { previewing: false, planId: outcome.foreseen?.plan_id ?? null });
@@ -123,7 +123,7 @@ class ChangeDialog extends LitElement {
   async ask() {
     const { method, path, body } = this.action;
     try {
-      const answer = await request(method, `${path}?dry_run=true`, body);
+      const answer = /** @type {Api['MembershipPlan']} */ (await request(method, `${path}?dry_run=true`, body));
       this.plan = answer.groups;
       this.planId = answer.plan_id;
     } catch (failure) {
@@ -182,7 +182,7 @@ class ChangeDialog extends LitElement {
       @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
       <form @submit=${this.submit} @input=${this.readFields}>
         <h2 id="change-title">${title}</h2>
-        <div role="status">${effect ? html`<div class="plan">${effect}${this.foreseen ? (this.action.preview?.show ?? restorePlan)(this.foreseen) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
+        <div role="status">${effect ? html`<div class="plan">${effect}${this.foreseen ? (this.action.preview?.show ?? restorePlan)(/** @type {Api['RestorePlan']} */ (this.foreseen)) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
         ${this.problem ? refusal(this.problem) : nothing}
         ${word || input ? html`<label>${input ? input.label : `Type ${word} to confirm`}
           <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
@@ -214,7 +214,7 @@ class ChangeDialog extends LitElement {
   }
 }
 
-/** @param {RestorePlan} plan */
+/** @param {Api['RestorePlan']} plan */
 function restorePlan(plan) {
   const matching = plan.prefix ? html` that begin with <code>${plan.prefix}</code>` : nothing;
   return html`<ul>

@@ -7,7 +7,7 @@ import { grantText } from '../api/rights.js';
 
 /**
  * @typedef {import('./change.js').Field} Field
- * @typedef {import('../api/rights.js').Grant & {isAll?: boolean}} Row a grant, and whether all keys are chosen instead of its prefix
+ * @typedef {Api['KeyGrant'] & {isAll?: boolean}} Row a grant, and whether all keys are chosen instead of its prefix
  */
 
 /** @type {Record<string, string>} */
@@ -67,7 +67,7 @@ class Grants extends LitElement {
     const change = (/** @type {(field: HTMLInputElement) => Partial<Row>} */ part) => (/** @type {Event & {target: HTMLInputElement}} */ event) =>
       (this.rows = this.rows.with(index, { ...row, ...part(event.target) }));
     return html`<div class="grant">${typeof row.prefix !== 'string' || /[\r\n]/.test(row.prefix) ? html`<span>${grantText(row)}</span>` : html`
-      <select aria-label="Access ${index + 1}" @change=${change(({ value }) => ({ verbs: value.split(' and ') }))}>${['read', 'read and write', 'write'].map(
+      <select aria-label="Access ${index + 1}" @change=${change(({ value }) => ({ verbs: /** @type {Row['verbs']} */ (value.split(' and ')) }))}>${['read', 'read and write', 'write'].map(
         (verbs) => html`<option .selected=${verbs === row.verbs.join(' and ')}>${verbs}</option>`)}</select>
       <input type="text" aria-label="Prefix ${index + 1}" placeholder=${row.isAll ? nothing : 'Prefix'} autocomplete="off" autocapitalize="none" spellcheck="false"
         ?disabled=${row.isAll} .value=${row.isAll ? '' : row.prefix} @input=${change(({ value }) => ({ prefix: value }))}>

@@ -67,7 +67,7 @@ export function clock(date) {
 
 /**
  * The instant that a restore reached, as a sentence after another one; empty for other jobs.
- * @param {{state?: string, reached_at?: string | null, warning?: string | null}} job
+ * @param {Partial<Api['Job']>} job
  */
 export function restoredState(job) {
   if (job.state !== 'ok' || !job.reached_at) return '';

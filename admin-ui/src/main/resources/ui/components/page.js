@@ -12,6 +12,8 @@ import { asApiError } from '../api/session.js';
 import './change.js';
 
 /** @typedef {import('./change.js').Action} Action */
+/** @typedef {import('./change.js').DoneEvent} DoneEvent */
+/** @typedef {import('./change.js').ActionReply} ActionReply */
 
 const FOLLOW_MS = 500;
 
@@ -37,7 +39,7 @@ export class Page extends LitElement {
     /** @type {Action | null} */
     this.action = null;
     this.outcome = '';
-    /** The running job that the outcome is about; staff see its progress in the overview. @type {import('../api/live.js').Job | null} */
+    /** The running job that the outcome is about; staff see its progress in the overview. @type {Api['Job'] | null} */
     this.followed = null;
     /** Of jobs, until the next action. @type {string[]} */
     this.failures = [];
@@ -102,17 +104,24 @@ export class Page extends LitElement {
     this.action = action;
   }
 
-  /** An action was done; what takes long is followed to its end. @param {CustomEvent} event */
+  /** An action was done. @param {DoneEvent} event */
   async done(event) {
+    await this.follow(event.detail);
+  }
+
+  /** Shows an action's outcome, and follows its job to the end. @param {ActionReply | null} reply */
+  async follow(reply) {
     const title = this.action?.title;
-    let answer = (event.detail?.moves ? event.detail.job : event.detail) ?? {};
+    /** @type {ActionReply} */
+    let answer = (reply?.moves ? reply.job : reply) ?? {};
     const text = answer.one_time_password ?? answer.api_key ?? answer.token;
     if (text) this.session.showSecret({ what: title ?? '', text });
     while (answer.job_id && !answer.ended_at && this.isConnected) {
       this.outcome = `${title}: job ${answer.job_id} is running.`;
-      this.followed = answer;
+      const id = answer.job_id;
+      this.followed = /** @type {Api['Job']} */ (answer);
       await new Promise((resolve) => setTimeout(resolve, FOLLOW_MS));
-      answer = (await this.attempt(() => request('GET', `/admin/v1/jobs/${answer.job_id}`))) ?? answer;
+      answer = (await this.attempt(() => request('GET', `/admin/v1/jobs/${id}`))) ?? answer;
       if (this.problem && !isPassing(this.problem)) {
         this.outcome = `${title}: job ${answer.job_id} may still be running.`;
         this.followed = null;

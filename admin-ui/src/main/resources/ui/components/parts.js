@@ -5,7 +5,7 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { label as keyLabel } from '../api/bytes.js';
 import { icon } from './icons.js';
 
-/** @typedef {import('../api/live.js').Finding} Finding */
+/** @typedef {Api['Finding']} Finding */
 /** @typedef {'ok' | 'warn' | 'bad' | 'off'} Tone */
 
 /** @type {Record<string, {tone: Tone, icon: Parameters<typeof icon>[0], words: string}>} */

@@ -4,7 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { bytes, duration } from './format.js';
 
-/** The figures change each second, so screen readers don't announce them. @param {import('../api/live.js').Job} job */
+/** The figures change each second, so screen readers don't announce them. @param {Api['Job']} job */
 export function progressBar({ job_id, transfer }) {
   if (!transfer) return nothing;
   const { bytes_done: done, bytes_total: total, bytes_per_second: rate, seconds_left: left } = transfer;

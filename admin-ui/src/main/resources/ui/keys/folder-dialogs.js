@@ -74,7 +74,8 @@ class DeleteFolder extends FolderDialog {
     this.wasSent = true;
     await this.attempt(async () => {
       const response = await this.exchange('DELETE', path);
-      deletion = { folder, keys: (await jsonOf(response)).deleted, position: response.headers.get('Quorate-Undo-Position') ?? '' };
+      const { deleted } = /** @type {Reply<'DELETE', '/v1/kv'>} */ (await jsonOf(response));
+      deletion = { folder, keys: deleted, position: response.headers.get('Quorate-Undo-Position') ?? '' };
     }, true);
     this.emit('changed', deletion);
     if (deletion) this.close();

@@ -39,7 +39,7 @@ class Keys extends Page {
   constructor() {
     super();
     this.query = '';
-    /** @type {import('../api/rights.js').Grant[] | null} */
+    /** @type {Api['KeyGrant'][] | null} */
     this.grants = null;
     /** @type {import('./listing.js').Entry[] | null} */
     this.entries = null;

@@ -5,19 +5,21 @@ import { ApiError, jsonOf } from '../api/api.js';
 
 /**
  * @typedef {import('../api/api.js').Exchange} Exchange
- * @typedef {import('../api/bytes.js').Text} Text
- * @typedef {{key: Text, value: Text, mod_revision: number, create_revision: number, version: number, expires_in_ms?: number, lease?: string}} Row
- * @typedef {{items: Row[], folders?: {prefix: Text}[], count?: number, scanned?: number, next_page_token?: string}} ScanPage
- * @typedef {Row & {status: number, code?: string, detail?: string}} Result
+ * @typedef {Api['Page']['items'][number] & Required<Pick<Api['Record'], 'value'>>} Row a record that was read with its value
+ * @typedef {Omit<Api['Page'], 'items'> & {items: Row[]}} ScanPage
+ * @typedef {Extract<Api['BatchResult'], {code: unknown}>} Failure
+ * @typedef {Omit<Extract<Api['BatchResult'], {key: unknown}>, 'status'> & {code?: undefined} | Failure} Result of a get; of a
+ *   write, only `code` and a put's `mod_revision` are used
  */
 
 const BATCH_OPERATIONS = 500;
 /** A character takes up to three bytes, and a request up to 4 MiB. */
 const BATCH_CHARACTERS = 1_000_000;
 
-/** @param {Exchange} exchange @param {string} query @param {string} [token] @returns {Promise<ScanPage>} */
+/** @param {Exchange} exchange @param {string} query @param {string} [token] */
 export async function scanPage(exchange, query, token) {
-  return jsonOf(await exchange('GET', `/v1/kv?${query}${token ? `&page_token=${token}` : ''}`));
+  const response = await exchange('GET', `/v1/kv?${query}${token ? `&page_token=${token}` : ''}`);
+  return /** @type {ScanPage} */ (await jsonOf(response));
 }
 
 /** @param {Exchange} exchange @param {string} query @returns {AsyncGenerator<ScanPage, void>} */
@@ -37,13 +39,15 @@ export async function* batched(exchange, operations) {
     let characters = texts[to++].length;
     while (to < texts.length && to - from < BATCH_OPERATIONS && characters + texts[to].length < BATCH_CHARACTERS) characters += texts[to++].length;
     const body = `{"operations":[${texts.slice(from, to).join()}]}`;
-    yield* (await jsonOf(await exchange('POST', '/v1/batch', { headers: { 'Content-Type': 'application/json' }, body }))).results;
+    const response = await exchange('POST', '/v1/batch', { headers: { 'Content-Type': 'application/json' }, body });
+    const { results } = /** @type {Reply<'POST', '/v1/batch'>} */ (await jsonOf(response));
+    yield* /** @type {Result[]} */ (results);
   }
 }
 
 /** Throws the error of a result, unless it has one of the expected codes. @param {Result} result @param {string[]} expected */
 export function checked(result, ...expected) {
-  if (result.code && !expected.includes(result.code)) throw new ApiError(result.status, result.code, result.detail ?? '', '');
+  if (result.code && !expected.includes(result.code)) throw new ApiError(result.status, result.code, result.detail, '');
   return result;
 }
 
@@ -52,7 +56,7 @@ export async function single(exchange, operation, ...expected) {
   return checked(/** @type {Result} */ ((await batched(exchange, [operation]).next()).value), ...expected);
 }
 
-/** A key's remaining time as the TTL of a put. @param {{expires_in_ms?: number}} row */
+/** A key's remaining time as the TTL of a put. @param {Pick<Row, 'expires_in_ms'>} row */
 export function ttlOf({ expires_in_ms: ms }) {
   return ms === undefined ? undefined : `${Math.max(1, Math.ceil(ms / 1000))}s`;
 }

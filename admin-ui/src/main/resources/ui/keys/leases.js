@@ -13,7 +13,7 @@ import { skeleton, table } from '../components/parts.js';
 
 /**
  * @typedef {import('./kv.js').Row} Row
- * @typedef {{id: string, ttl_ms: number, remaining_ms: number}} Lease
+ * @typedef {Reply<'GET', '/v1/leases'>['items'][number]} Lease
  * @typedef {{kind: string, name: Uint8Array, places: Row[]}} Queue the first place holds it
  */
 
@@ -49,7 +49,7 @@ class Leases extends Page {
     super();
     /** @type {{queues: Queue[], isPartial: boolean, leases: Lease[], next?: string} | undefined} */
     this.read = undefined;
-    /** The keys of one lease. @type {{id: string, keys: import('../api/bytes.js').Text[]} | undefined} */
+    /** The keys of one lease. @type {Reply<'GET', `/v1/leases/${string}`> | undefined} */
     this.attached = undefined;
     this.token = '';
     this.refreshMs = REFRESH_MS;
@@ -81,7 +81,7 @@ class Leases extends Page {
   keysOf({ id }) {
     const show = async () => (this.attached = await this.attempt(() => request('GET', `/v1/leases/${id}?keys=true`)));
     if (this.attached?.id !== id) return html`<button class="link" aria-label="Show keys of ${id}" @click=${show}>Show keys</button>`;
-    const keys = this.attached.keys.map((key) => bytesOf(key));
+    const keys = (this.attached.keys ?? []).map((key) => bytesOf(key));
     return html`${keys.slice(0, SHOWN_KEYS).map((key) => html`<div><a href="${ROOT}/ui/keys?key=${escaped(key)}">${label(key)}</a></div>`)}${
       keys.length === 0 ? 'None' : keys.length > SHOWN_KEYS ? 'and more' : ''}`;
   }

@@ -19,7 +19,7 @@ export function entriesOf({ items, folders = [] }) {
 
 /**
  * A granted prefix below the folder is listed as a folder, and any other granted range by its keys.
- * @param {import('../api/api.js').Exchange} exchange @param {import('../api/rights.js').Grant[]} grants @param {Uint8Array} prefix
+ * @param {import('../api/api.js').Exchange} exchange @param {Api['KeyGrant'][]} grants @param {Uint8Array} prefix
  * @param {string} search empty to list one level @returns {AsyncGenerator<ListedPage, void>}
  */
 export async function* listedPages(exchange, grants, prefix, search) {

@@ -8,7 +8,7 @@ import { batched, checked, scanPages, single, ttlOf } from './kv.js';
 
 /**
  * @typedef {import('../api/api.js').Exchange} Exchange
- * @typedef {{key: import('../api/bytes.js').Text, value: import('../api/bytes.js').Text, expires_in_ms?: number}} KeyRecord
+ * @typedef {{key: Api['Key'], value: Api['Key'], expires_in_ms?: number}} KeyRecord
  * @typedef {{records: KeyRecord[], leased: number, flagged?: number}} Records keys with a lease are only counted, and so are the flags of Consul
  * @typedef {{record: KeyRecord, revision: number}} PlannedWrite with the revision that it replaces; 0 for a new key
  */

@@ -11,10 +11,8 @@ import { icon } from '../components/icons.js';
 import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
 
 /**
- * @typedef {import('../api/bytes.js').Text} Text
- * @typedef {{as_of: string | null, position: string, items: {key: Text, effect: string}[], next_start: Text | null}} Preview
- * @typedef {{job: {job_id: string, state: string, ended_at: string | null, progress: string | null, error: string | null,
- *   warning: string | null}, restored: number, deleted: number, skipped: number, undo_position: string}} Revert
+ * @typedef {Api['Key']} Text
+ * @typedef {Api['Revert']} Revert
  */
 
 const PATH = '/admin/v1/reverts';
@@ -56,7 +54,7 @@ class RevertDialog extends Dialog {
 
   /** @param {string} before @param {boolean} onlyDeleted */
   preview(before, onlyDeleted) {
-    /** @type {(before: string, start: Text | null) => Promise<Preview>} */
+    /** @type {(before: string, start: Text | null) => Promise<Api['RevertPreview']>} */
     const read = (before, start) => request('POST', `${PATH}:preview`, { ...this.body(before, onlyDeleted), start, limit: PAGE_KEYS });
     this.plan = null;
     return this.attempt(async () => {
@@ -83,10 +81,10 @@ class RevertDialog extends Dialog {
       this.revert = await request('POST', PATH, body);
     });
     while (this.revert && !this.revert.job.ended_at && this.isConnected && (!this.problem || isPassing(this.problem))) {
-      const path = `${PATH}/${this.revert.job.job_id}`;
+      const { job_id: id } = this.revert.job;
       await new Promise((resolve) => setTimeout(resolve, FOLLOW_MS));
       await this.attempt(async () => {
-        this.revert = await request('GET', path);
+        this.revert = await request('GET', `${PATH}/${id}`);
       });
     }
     if (this.revert?.job.ended_at && this.isConnected) this.emit('changed');

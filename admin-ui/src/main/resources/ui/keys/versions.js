@@ -10,7 +10,9 @@ import { Page } from '../components/page.js';
 import { skeleton } from '../components/parts.js';
 import { difference, syntaxOf, valueView } from './values.js';
 
-/** @typedef {{revision: number, time?: string, record?: import('./kv.js').Row}} Version without a record: a deletion */
+/** @typedef {import('./kv.js').Row} Row */
+/** @typedef {Reply<'GET', '/v1/history'>} History */
+/** @typedef {Omit<History['items'][number], 'record'> & {record?: History['items'][number]['record'] & Row}} Version without a record: a deletion */
 
 /** Emits `restore` with a record in its detail. */
 class Versions extends Page {
@@ -22,7 +24,7 @@ class Versions extends Page {
     this.key;
     /** @type {import('../api/api.js').Exchange} */
     this.exchange;
-    /** @type {import('./kv.js').Row | null} */
+    /** @type {Row | null} */
     this.current = null;
     this.mayRestore = false;
     /** @type {Version[] | null} */
@@ -41,9 +43,9 @@ class Versions extends Page {
   async more(token) {
     const { current } = this;
     const path = `/v1/history?key=${escaped(this.key)}${token && `&page_token=${token}`}`;
-    const page = await this.attempt(async () => jsonOf(await this.exchange('GET', path)));
+    const page = await this.attempt(async () => /** @type {History} */ (await jsonOf(await this.exchange('GET', path))));
     if (!page || current !== this.current || (token && token !== this.next)) return;
-    this.versions = [...(token && this.versions) || [], ...page.items];
+    this.versions = [...(token && this.versions) || [], .../** @type {Version[]} */ (page.items)];
     this.next = page.next_page_token ?? '';
     if (!token) this.opened = current ? 0 : this.versions.find((version) => version.record)?.revision ?? 0;
   }
@@ -70,7 +72,7 @@ class Versions extends Page {
       ${isOpen && record ? this.details(record) : nothing}</li>`;
   }
 
-  /** @param {import('./kv.js').Row} record */
+  /** @param {Row} record */
   details(record) {
     const value = bytesOf(record.value);
     const whole = valueView(value, syntaxOf(label(this.key), textOf(value)));

@@ -7,11 +7,18 @@ import { bytesOf, escaped, label } from '../api/bytes.js';
 import { clock, count } from '../components/format.js';
 import { refusal } from '../components/parts.js';
 
-/** @typedef {{at: Date, type: string, key: import('../api/bytes.js').Text, mod_revision: number}} Change */
+/** @typedef {Api['Change'] & {at: Date}} Change */
 
 const SHOWN = 50;
 const RETRY_MS = 1_000;
 const MAX_EVENT = 8 << 20;
+
+/** @param {string} event */
+function changesOf(event) {
+  /** @type {Extract<Api['WatchEvent'], {event: 'change'}>['data']} */
+  const data = JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? '{"changes":[]}');
+  return data.changes;
+}
 
 class Watch extends LitElement {
   static properties = { folder: { attribute: false }, exchange: { attribute: false }, changes: { state: true }, problem: { state: true } };
@@ -83,7 +90,7 @@ class Watch extends LitElement {
       rest = events.pop() ?? '';
       for (const event of events) position.id = /^id: (.*)$/m.exec(event)?.[1] ?? position.id;
       const fresh = events.filter((event) => /^event: change$/m.test(event))
-        .flatMap((event) => JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? '{"changes":[]}').changes)
+        .flatMap((event) => changesOf(event))
         .map((change) => ({ at: new Date(), ...change }));
       if (fresh.length > 0) this.changes = [...fresh.reverse(), ...this.changes].slice(0, SHOWN);
     }

@@ -40,7 +40,7 @@ class Palette extends LitElement {
     /** @type {HTMLDialogElement} */ (this.querySelector('dialog')).showModal();
     if (this.session.isStaff()) {
       request('GET', '/admin/v1/tenants').then(
-        (answer) => (this.tenants = answer.items.map((/** @type {{name: string}} */ tenant) => tenant.name)),
+        (answer) => (this.tenants = answer.items.map((tenant) => tenant.name)),
         () => (this.tenants = []), // the rest can be found without them
       );
     }

@@ -49,15 +49,15 @@ class LastBackup extends Page {
 
   constructor() {
     super();
-    /** @type {{backups: import('../backups/backups.js').Backup[], restores: import('../api/live.js').Job[], schedules: import('../backups/backups.js').Schedule[]} | undefined} */
+    /** @type {{backups: Api['Backup'][], restores: Api['Job'][], schedules: Api['BackupSchedule'][]} | undefined} */
     this.lists = undefined;
   }
 
   async firstUpdated() {
     this.lists = await this.attempt(async () => {
-      const [backups, restores, schedules] = await Promise.all(['backups', 'restores', 'backup-schedules']
-        .map(async (kind) => (await request('GET', `/admin/v1/${kind}`)).items));
-      return { backups, restores, schedules };
+      const [backups, restores, schedules] = await Promise.all([
+        request('GET', '/admin/v1/backups'), request('GET', '/admin/v1/restores'), request('GET', '/admin/v1/backup-schedules')]);
+      return { backups: backups.items, restores: restores.items, schedules: schedules.items };
     });
   }
 

@@ -12,7 +12,7 @@ import { readReport, tenantState, usageSections } from './usage.js';
 import '../access/access.js';
 import '../cluster/moves.js';
 
-/** @typedef {import('./tenants.js').Tenant} Tenant */
+/** @typedef {Api['Tenant']} Tenant */
 
 const REFRESH_MS = 2_000;
 
@@ -32,7 +32,6 @@ class TenantPage extends Page {
   async firstUpdated() {
     await this.load();
     if (!this.report?.tenant.shards) return;
-    /** @type {import('../cluster/settings.js').ProcessConfiguration[]} */
     const processes = (await this.attempt(() => request('GET', '/admin/v1/configuration')))?.items ?? [];
     const windows = processes.flatMap(({ settings }) => settings).filter(({ key }) => key === 'raft.history_ms').map(({ value }) => Number(value));
     if (windows.length > 0) this.clusterWindow = `${duration(Math.min(...windows))}${new Set(windows).size > 1 ? ' at least; the nodes differ' : ''}`;

@@ -10,13 +10,7 @@ import { Page } from '../components/page.js';
 import { filterField, meter, skeleton, table } from '../components/parts.js';
 import { tenantState } from './usage.js';
 
-/**
- * @typedef {{max_bytes: number | null, max_keys: number | null, warn_percent: number | null}} Quota
- * @typedef {{name: string, tenant_id: number, state: string, shards: number, created_at: string, history_window: string | null,
- *   quota: Quota | null, rates: Record<string, number>, allowed_groups: string[], groups: string[], removed_at: string | null, expires_at: string | null,
- *   lost_shards?: string | null}} Tenant
- * @typedef {{name: string, keys: number, bytes: number, quota_state: string, requests_per_second: number, bytes_per_second: number, settled: boolean}} Activity
- */
+/** @typedef {Api['Tenant']} Tenant */
 
 const REFRESH_MS = 5_000;
 
@@ -27,7 +21,7 @@ class Tenants extends Page {
     super();
     /** @type {Tenant[] | null} */
     this.tenants = null;
-    /** @type {Map<string, Activity>} */
+    /** @type {Map<string, Api['TenantActivity']>} */
     this.activity = new Map();
     this.filter = '';
     this.refreshMs = REFRESH_MS;
@@ -41,7 +35,7 @@ class Tenants extends Page {
   async load() {
     await this.attempt(async () => {
       this.tenants = (await request('GET', '/admin/v1/tenants')).items;
-      const activity = /** @type {Activity[]} */ ((await request('GET', '/admin/v1/tenant-activity')).items);
+      const activity = (await request('GET', '/admin/v1/tenant-activity')).items;
       this.activity = new Map(activity.map((one) => [one.name, one]));
     });
   }

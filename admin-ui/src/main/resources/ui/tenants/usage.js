@@ -7,16 +7,14 @@ import { bytes, count, dateTime } from '../components/format.js';
 import { badge, meter, tiles } from '../components/parts.js';
 
 /**
- * @typedef {import('./tenants.js').Tenant} Tenant
- * @typedef {{keys: number, bytes: number, quota_state: string, history?: {bytes: number, since: string | null} | null}} Usage
- * @typedef {{requests_per_second: number, bytes_per_second: number, connections: number, watches: number}} Traffic
- * @typedef {{tenant: Tenant, usage: Usage | null, traffic: Traffic}} Report the usage is null until all groups have reported
+ * @typedef {Api['Tenant']} Tenant
+ * @typedef {{tenant: Tenant, usage: Api['TenantUsage'] | null, traffic: Api['TenantTraffic']}} Report the usage is null until all groups have reported
  */
 
 /** @param {string} name @returns {Promise<Report>} */
 export async function readReport(name) {
-  const path = `/admin/v1/tenants/${encodeURIComponent(name)}`;
-  const [tenant, usage, traffic] = await Promise.all(['', '/usage', '/traffic'].map((suffix) => request('GET', path + suffix)));
+  const path = /** @type {const} */ (`/admin/v1/tenants/${encodeURIComponent(name)}`);
+  const [tenant, usage, traffic] = await Promise.all([request('GET', path), request('GET', `${path}/usage`), request('GET', `${path}/traffic`)]);
   return { tenant, usage: usage.complete ? usage : null, traffic };
 }
 
