@@ -17,7 +17,7 @@ const KINDS = {
   repair: 'Repair',
 };
 
-/** Emits `done` with the plan and its job in its detail. */
+/** Its dialog's event `done` bubbles, with the plan and its job in its detail. */
 class MembersForm extends LitElement {
   static properties = {
     group: { attribute: false },
@@ -84,8 +84,7 @@ class MembersForm extends LitElement {
         (value) => (this.spare = value)) : nothing}
       <button ?disabled=${!this.node}>Plan the change…</button>
       </form>
-      ${this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}
-        @done=${(/** @type {CustomEvent} */ event) => this.dispatchEvent(new CustomEvent('done', { detail: event.detail }))}></q-change>` : nothing}`;
+      ${this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing}`;
   }
 }
 

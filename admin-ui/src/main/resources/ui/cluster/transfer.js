@@ -1,38 +1,26 @@
 // @ts-check
 // Moving a group's leadership: first the plan, with what it changes and what it does not, then the act.
 
-import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
 import { transferCommands } from '../api/commands.js';
+import { Dialog } from '../components/dialog.js';
 import { plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
-import { asCommands, refusal } from '../components/parts.js';
-import { asApiError } from '../api/session.js';
+import { asCommands } from '../components/parts.js';
 
 /** @typedef {Api['Group']} Group */
 /** @typedef {Api['Member']} Member */
 
 /** Emits `done` with the new leader's node id in its detail, and `closed`. */
-class TransferDialog extends LitElement {
-  static properties = {
-    group: { attribute: false },
-    target: { state: true },
-    problem: { state: true },
-    busy: { state: true },
-  };
+class TransferDialog extends Dialog {
+  static properties = { ...Dialog.properties, group: { attribute: false }, target: { state: true } };
 
   constructor() {
     super();
     /** @type {Group} */
     this.group;
     this.target = '';
-    /** @type {import('../api/api.js').ApiError | null} */
-    this.problem = null;
-    this.busy = false;
-  }
-
-  createRenderRoot() {
-    return this;
   }
 
   /** Voters that could lead, the most caught-up first. */
@@ -47,51 +35,30 @@ class TransferDialog extends LitElement {
   }
 
   firstUpdated() {
-    /** @type {HTMLDialogElement} */ (this.querySelector('dialog')).showModal();
-    /** @type {HTMLElement} */ (this.querySelector('[data-cancel]')).focus();
+    super.firstUpdated();
+    this.focusCancel();
   }
 
-  close() {
-    this.dispatchEvent(new Event('closed'));
-  }
-
-  /** @param {SubmitEvent} event */
-  async submit(event) {
-    event.preventDefault();
-    this.busy = true;
-    this.problem = null;
-    try {
-      const answer = await request('POST', `/admin/v1/groups/${encodeURIComponent(this.group.group_id)}/leader:transfer`, { target: this.target });
-      this.querySelector('dialog')?.close(); // gives the focus back to the button that opened it
-      this.dispatchEvent(new CustomEvent('done', { detail: answer.leader }));
-    } catch (failure) {
-      this.problem = asApiError(failure);
-    } finally {
-      this.busy = false;
-    }
+  async transfer() {
+    const group = encodeURIComponent(this.group.group_id);
+    const answer = await request('POST', `/admin/v1/groups/${group}/leader:transfer`, { target: this.target });
+    this.close();
+    this.emit('done', answer.leader);
   }
 
   render() {
     const { group_id: id, leader } = this.group;
     const candidates = this.candidates();
     const chosen = candidates.find((member) => member.node_id === this.target);
-    return html`<dialog class="confirm" aria-labelledby="transfer-title" @close=${this.close}>
-      <form @submit=${this.submit}>
-        <h2 id="transfer-title">Transfer leadership of ${id}</h2>
-        <fieldset>
-          <legend>New leader</legend>
-          ${candidates.map((member) => this.choice(member))}
-        </fieldset>
-        ${chosen ? this.plan(chosen) : html`<p class="notice warn">${icon('warn')}<span>No other voter is up.</span></p>`}
-        ${this.problem ? refusal(this.problem) : nothing}
-        ${chosen ? asCommands(transferCommands(id, chosen.node_id)) : nothing}
-        <div class="buttons">
-          <button type="button" data-cancel @click=${() => this.querySelector('dialog')?.close()}>Cancel</button>
-          <button class="primary" ?disabled=${this.busy || !chosen || !leader}>
-            ${this.busy ? 'Transferring…' : `Transfer leadership to ${this.target}`}</button>
-        </div>
-      </form>
-    </dialog>`;
+    const content = html`<fieldset>
+        <legend>New leader</legend>
+        ${candidates.map((member) => this.choice(member))}
+      </fieldset>
+      ${chosen ? this.plan(chosen) : html`<p class="notice warn">${icon('warn')}<span>No other voter is up.</span></p>`}`;
+    const button = html`<button class="primary" ?disabled=${this.busy || !chosen || !leader}>
+      ${this.busy ? 'Transferring…' : `Transfer leadership to ${this.target}`}</button>`;
+    return this.frame(`Transfer leadership of ${id}`, content, button, () => this.attempt(() => this.transfer()),
+      chosen ? asCommands(transferCommands(id, chosen.node_id)) : nothing);
   }
 
   /** @param {Member} member */

@@ -2,13 +2,14 @@
 // A change of the cluster: first its plan, as the gateway makes it, then the act. What destroys something asks for the
 // name of what it destroys.
 
-import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { html, nothing } from '../vendor/lit/index.js';
 import { ApiError, request } from '../api/api.js';
 import { membersOf } from '../api/commands.js';
+import { Dialog } from './dialog.js';
 import { fieldInput } from './fields.js';
 import { bytes, count, dateTime, duration } from './format.js';
 import { icon } from './icons.js';
-import { asCommands, refusal } from './parts.js';
+import { asCommands } from './parts.js';
 import { asApiError } from '../api/session.js';
 
 /**
@@ -35,16 +36,15 @@ import { asApiError } from '../api/session.js';
 const PREVIEW_DELAY_MS = 300;
 
 /** Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`. */
-class ChangeDialog extends LitElement {
+class ChangeDialog extends Dialog {
   static properties = {
+    ...Dialog.properties,
     action: { attribute: false },
     plan: { state: true },
     foreseen: { state: true },
     previewing: { state: true },
     typed: { state: true },
     members: { state: true },
-    problem: { state: true },
-    busy: { state: true },
   };
 
   constructor() {
@@ -66,18 +66,12 @@ class ChangeDialog extends LitElement {
     this.typed = '';
     /** The values of the fields. @type {Record<string, any>} */
     this.members = {};
-    /** @type {import('../api/api.js').ApiError | null} */
-    this.problem = null;
-    this.busy = false;
-  }
-
-  createRenderRoot() {
-    return this;
+    this.addEventListener('input', () => this.readFields());
   }
 
   firstUpdated() {
-    /** @type {HTMLDialogElement} */ (this.querySelector('dialog')).showModal();
-    /** @type {HTMLElement} */ (this.querySelector('[data-cancel]')).focus();
+    super.firstUpdated();
+    this.focusCancel();
     this.readFields();
     if (!this.action.effect) this.ask();
   }
@@ -140,63 +134,75 @@ class ChangeDialog extends LitElement {
     this.problem = problem;
   }
 
-  /** @param {SubmitEvent} event */
-  async submit(event) {
-    event.preventDefault();
-    this.busy = true;
-    this.problem = null;
-    const { method, path, headers, body, input, fields } = this.action;
-    const member = input?.member;
-    this.readFields();
+  submit() {
+    return this.attempt(async () => {
+      this.readFields();
+      try {
+        const answer = await this.send();
+        this.close();
+        this.emit('done', answer);
+      } catch (failure) {
+        await this.rejected(asApiError(failure));
+      }
+    }, true);
+  }
+
+  send() {
+    const { method, headers, body, input, fields, shape, send } = this.action;
     // An age would mean a later time now than in the plan.
     const planned = this.foreseen?.at ? { ...this.members, at: this.foreseen.at } : this.members;
-    const members = (this.action.shape ?? ((all) => all))(planned, this.typed);
-    try {
-      const answer = this.action.send ? await this.action.send(members) : await request(
-        method,
-        input && !member ? path + encodeURIComponent(this.typed) : this.planId ? `${path}?plan_id=${this.planId}` : path,
-        member || fields ? { ...body, ...members, ...(member ? { [member]: this.typed } : {}) } : body,
-        headers,
-      );
-      this.querySelector('dialog')?.close(); // gives the focus back to the button that opened it
-      this.dispatchEvent(new CustomEvent('done', { detail: answer }));
-    } catch (failure) {
-      this.problem = asApiError(failure);
-      if (this.problem.status === 412 && this.action.taken) {
-        this.problem = new ApiError(412, this.problem.code, this.action.taken(this.typed), this.problem.requestId);
-      } else if (this.problem.status === 412) {
-        this.querySelector('dialog')?.close();
-        this.dispatchEvent(new CustomEvent('outdated', { detail: this.problem }));
+    const members = shape ? shape(planned, this.typed) : planned;
+    if (send) return send(members);
+    const typed = input?.member ? { [input.member]: this.typed } : null;
+    return request(method, this.address(), typed || fields ? { ...body, ...members, ...typed } : body, headers);
+  }
+
+  address() {
+    const { path, input } = this.action;
+    if (input && !input.member) return path + encodeURIComponent(this.typed);
+    return this.planId ? `${path}?plan_id=${this.planId}` : path;
+  }
+
+  /** @param {ApiError} problem */
+  async rejected(problem) {
+    const { taken } = this.action;
+    this.problem = problem;
+    if (problem.status === 412) {
+      if (!taken) {
+        this.close();
+        this.emit('outdated', problem);
+        return;
       }
-      if (this.planId) await this.planAgain(); // The plan may be void, since the cluster has changed.
-    } finally {
-      this.busy = false;
+      this.problem = new ApiError(412, problem.code, taken(this.typed), problem.requestId);
     }
+    if (this.planId) await this.planAgain(); // The plan may be void, since the cluster has changed.
   }
 
   render() {
-    const { title, act, word, input, fields, effect, commands } = this.action;
+    const { title, act, word, input, effect } = this.action;
+    const isPlanned = !this.previewing && (effect || (this.plan && this.plan.length > 0));
+    const isTyped = (!word || this.typed === word) && (!input || this.typed);
+    return this.frame(title,
+      html`<div role="status">${effect ? html`<div class="plan">${effect}${this.preview()}</div>` : this.plans()}</div>`,
+      html`<button class="primary" ?disabled=${this.busy || !isPlanned || !isTyped}>${act}</button>`,
+      () => this.submit(), this.form());
+  }
+
+  form() {
+    const { word, input, fields, commands } = this.action;
     const warning = this.action.warning?.(this.members);
-    const ready = !this.previewing && (effect || (this.plan && this.plan.length > 0)) && (!word || this.typed === word) && (!input || this.typed);
-    return html`<dialog class="confirm" aria-labelledby="change-title" @close=${() => this.dispatchEvent(new Event('closed'))}
-      @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
-      <form @submit=${this.submit} @input=${this.readFields}>
-        <h2 id="change-title">${title}</h2>
-        <div role="status">${effect ? html`<div class="plan">${effect}${this.foreseen ? (this.action.preview?.show ?? restorePlan)(/** @type {Api['RestorePlan']} */ (this.foreseen)) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
-        ${this.problem ? refusal(this.problem) : nothing}
-        ${word || input ? html`<label>${input ? input.label : `Type ${word} to confirm`}
-          <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
-            @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}>
-        </label>` : nothing}
-        ${(fields ?? []).map((field) => fieldInput(field))}
-        <div role="status">${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}</div>
-        ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}
-        <div class="buttons">
-          <button type="button" data-cancel ?disabled=${this.busy} @click=${() => this.querySelector('dialog')?.close()}>Cancel</button>
-          <button class="primary" ?disabled=${this.busy || !ready}>${act}</button>
-        </div>
-      </form>
-    </dialog>`;
+    const type = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value);
+    return html`${word || input ? html`<label>${input?.label ?? `Type ${word} to confirm`}
+        <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed} @input=${type}>
+      </label>` : nothing}
+      ${(fields ?? []).map((field) => fieldInput(field))}
+      <div role="status">${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}</div>
+      ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
+  }
+
+  preview() {
+    if (!this.foreseen) return this.previewing ? html`<p>Planning…</p>` : nothing;
+    return this.action.preview?.show?.(this.foreseen) ?? restorePlan(/** @type {Api['RestorePlan']} */ (this.foreseen));
   }
 
   plans() {

@@ -1,5 +1,5 @@
 // @ts-check
-// What dialogs with several steps have in common.
+// What dialogs with a form have in common.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { refusal } from './parts.js';
@@ -26,6 +26,12 @@ export class Dialog extends LitElement {
     this.querySelector('dialog')?.showModal();
   }
 
+  /** For a dialog that asks for a confirmation, so that Enter does not give it by accident. */
+  focusCancel() {
+    /** @type {HTMLElement} */ (this.querySelector('.buttons button')).focus();
+  }
+
+  /** Gives the focus back to the button that opened the dialog. */
   close() {
     this.querySelector('dialog')?.close();
   }
@@ -50,8 +56,11 @@ export class Dialog extends LitElement {
     }
   }
 
-  /** @param {string} title @param {unknown} content @param {unknown} buttons null when the work is done @param {(form: FormData) => unknown} submit */
-  frame(title, content, buttons, submit) {
+  /**
+   * @param {string} title @param {unknown} content @param {unknown} buttons null when the work is done
+   * @param {(form: FormData) => unknown} submit @param {unknown} [rest] the content that follows the problem
+   */
+  frame(title, content, buttons, submit, rest = nothing) {
     const submitted = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
       event.preventDefault();
       if (!this.busy && buttons) submit(new FormData(event.currentTarget));
@@ -63,6 +72,7 @@ export class Dialog extends LitElement {
         <h2 id="dialog-title">${title}</h2>
         ${content}
         ${this.problem ? refusal(this.problem) : nothing}
+        ${rest}
         <div class="buttons"><button type="button" ?disabled=${this.isWriting} @click=${() => this.close()}>${buttons ? 'Cancel' : 'Close'}</button>${buttons}</div>
       </form>
     </dialog>`;
