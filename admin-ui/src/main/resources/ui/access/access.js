@@ -3,11 +3,12 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { plainAction, quoted } from '../api/commands.js';
+import { quoted } from '../api/commands.js';
+import { grantText } from '../api/rights.js';
+import { plainAction } from '../components/actions.js';
 import { count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { skeleton, table } from '../components/parts.js';
-import { grantText } from '../api/rights.js';
 import './etcd.js';
 
 /**

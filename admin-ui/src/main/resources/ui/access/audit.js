@@ -4,13 +4,13 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT, navigate } from '../api/address.js';
 import { exchange, request } from '../api/api.js';
-import { auditDetails } from './audit-details.js';
-import { ACTIONS, actionText } from './audit-text.js';
 import { download } from '../components/download.js';
 import { count, dateTime, zonedTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { skeleton, table } from '../components/parts.js';
+import { auditDetails } from './audit-details.js';
+import { ACTIONS, actionText } from './audit-text.js';
 
 const FILTERS = /** @type {const} */ ([['actor', 'Who', 'tenant/user'], ['action', 'Action', 'backup.*'], ['target', 'Target', 'tenant/acme'], ['result', 'Result', 'ok'],
   ['since', 'Since', '2h'], ['until', 'Until', '2026-12-31 14:05']]);

@@ -3,7 +3,8 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { curl, plainAction } from '../api/commands.js';
+import { curl } from '../api/commands.js';
+import { plainAction } from '../components/actions.js';
 import { dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { copyButton, table } from '../components/parts.js';

@@ -3,7 +3,8 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ifMatch, request } from '../api/api.js';
-import { curl, plainAction, quoted } from '../api/commands.js';
+import { curl, quoted } from '../api/commands.js';
+import { plainAction } from '../components/actions.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';

@@ -28,6 +28,12 @@ export class ApiError extends Error {
   }
 }
 
+/** Anything else is a bug and must surface as one. @param {unknown} failure @returns {ApiError} */
+export function asApiError(failure) {
+  if (failure instanceof ApiError) return failure;
+  throw failure;
+}
+
 /** Whether the same request may succeed in a moment: a gateway restarts, or a group elects its leader. @param {ApiError} problem */
 export const isPassing = ({ status }) => status === 0 || status === 429 || status >= 500;
 

@@ -2,7 +2,7 @@
 // Who is signed in. The session slides while the page is open, up to the end that the gateway has set for it.
 
 import { ROOT } from './address.js';
-import { ApiError, onExpired, request } from './api.js';
+import { ApiError, asApiError, onExpired, request } from './api.js';
 import { finishSignOn } from './sign-on.js';
 
 /** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
@@ -294,10 +294,4 @@ export class Session extends EventTarget {
     if (this.isDisplaced && !this.secret) location.reload();
     this.dispatchEvent(new Event('change'));
   }
-}
-
-/** Anything else is a bug and must surface as one. @param {unknown} failure @returns {ApiError} */
-export function asApiError(failure) {
-  if (failure instanceof ApiError) return failure;
-  throw failure;
 }

@@ -5,13 +5,13 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { isPassing, request } from '../api/api.js';
-import { backupKind, testResult } from './backup-state.js';
-import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from '../api/commands.js';
 import { bytes, dateTime, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { filterField, skeleton, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
+import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from './actions.js';
+import { backupKind, testResult } from './backup-state.js';
 import './restored.js';
 
 /** @typedef {Api['Backup']} Backup */

@@ -2,13 +2,12 @@
 // A tenant that its owner has restored from a backup: compares it with the present one, and copies over what is missed.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { exchange, exchangeBy, jsonOf, request } from '../api/api.js';
+import { asApiError, exchange, exchangeBy, jsonOf, request } from '../api/api.js';
 import { shown } from '../api/bytes.js';
-import { copyOver, differences } from './differences.js';
 import { count, dateTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { refusal } from '../components/parts.js';
-import { asApiError } from '../api/session.js';
+import { copyOver, differences } from './differences.js';
 
 const SHOWN_KEYS = 20;
 

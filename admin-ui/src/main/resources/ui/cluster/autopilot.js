@@ -3,7 +3,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { plainAction } from '../api/commands.js';
+import { plainAction } from '../components/actions.js';
 import { bytes, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { badge, table } from '../components/parts.js';

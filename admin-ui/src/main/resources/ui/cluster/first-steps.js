@@ -3,10 +3,9 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { request } from '../api/api.js';
+import { asApiError, request } from '../api/api.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { asApiError } from '../api/session.js';
 
 const HIDDEN_KEY = 'quorate.first-steps';
 

@@ -3,10 +3,10 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { addGroupAction } from '../api/commands.js';
 import { bytes, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, stateOf, table } from '../components/parts.js';
+import { addGroupAction } from './actions.js';
 import '../components/change.js';
 
 /** @typedef {Api['Group']} Group */

@@ -3,11 +3,11 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { cancelAction, priorityAction, restartAction } from '../api/commands.js';
 import { count, dateTime, duration, restoredState } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { badge, filterField, skeleton, stateOf, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
+import { cancelAction, priorityAction, restartAction } from './actions.js';
 
 /** @typedef {Api['Job']} Job */
 

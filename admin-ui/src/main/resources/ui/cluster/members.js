@@ -2,7 +2,7 @@
 // The form under a group's replicas that changes its members: what, which node, and for a replacement by which.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { memberAction } from '../api/commands.js';
+import { memberAction } from './actions.js';
 import '../components/change.js';
 
 /** @typedef {Api['Group']} Group */

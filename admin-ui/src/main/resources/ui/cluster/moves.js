@@ -4,7 +4,8 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
-import { curl, options, priorityField } from '../api/commands.js';
+import { curl, options } from '../api/commands.js';
+import { priorityField } from '../components/actions.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';

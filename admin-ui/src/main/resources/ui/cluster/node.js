@@ -3,12 +3,12 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { drainAction, maintenanceAction, removeNodeAction } from '../api/commands.js';
 import { bytes, count, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { badge, crumbs, face, findingList, table, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
+import { drainAction, maintenanceAction, removeNodeAction } from './actions.js';
 
 /** @typedef {Api['Node']} Node */
 /** @typedef {Api['Group']} Group */

@@ -3,11 +3,11 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { drainAction, removeNodeAction } from '../api/commands.js';
 import { bytes, count, dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { badge, table } from '../components/parts.js';
+import { drainAction, removeNodeAction } from './actions.js';
 import './add-node.js';
 import './autopilot.js';
 

@@ -5,11 +5,11 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
 import { bytes, clock, count, latency, list } from '../components/format.js';
-import { groupTable } from './groups.js';
 import { icon } from '../components/icons.js';
+import { findingList, stateOf } from '../components/parts.js';
+import { groupTable } from './groups.js';
 import { jobTable } from './jobs.js';
 import { OutagePage, nodeTable } from './nodes.js';
-import { findingList, stateOf } from '../components/parts.js';
 import './first-steps.js';
 
 /** @typedef {import('../api/live.js').Overview} OverviewData */

@@ -3,13 +3,12 @@
 // because they are not part of the live overview.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
-import { scrubCommands } from '../api/commands.js';
+import { asApiError, request } from '../api/api.js';
 import { bytes, dateTime, duration, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { asCommands, badge, refusal, skeleton, table } from '../components/parts.js';
-import { asApiError } from '../api/session.js';
+import { scrubCommands } from './actions.js';
 
 const REFRESH_MS = 2_000;
 

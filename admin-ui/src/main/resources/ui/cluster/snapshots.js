@@ -3,12 +3,11 @@
 // snapshots are not part of the live overview.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
-import { snapshotCommands } from '../api/commands.js';
+import { asApiError, request } from '../api/api.js';
 import { bytes, count, dateTime, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { asCommands, skeleton, table } from '../components/parts.js';
-import { asApiError } from '../api/session.js';
+import { snapshotCommands } from './actions.js';
 
 /** @typedef {Api['Group']} Group */
 

@@ -3,11 +3,11 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { transferCommands } from '../api/commands.js';
 import { Dialog } from '../components/dialog.js';
 import { plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { asCommands } from '../components/parts.js';
+import { transferCommands } from './actions.js';
 
 /** @typedef {Api['Group']} Group */
 /** @typedef {Api['Member']} Member */

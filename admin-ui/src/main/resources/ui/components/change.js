@@ -3,14 +3,13 @@
 // name of what it destroys.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { ApiError, request } from '../api/api.js';
-import { membersOf } from '../api/commands.js';
+import { ApiError, asApiError, request } from '../api/api.js';
+import { membersOf } from './actions.js';
 import { Dialog } from './dialog.js';
 import { fieldInput } from './fields.js';
 import { bytes, count, dateTime, duration } from './format.js';
 import { icon } from './icons.js';
 import { asCommands } from './parts.js';
-import { asApiError } from '../api/session.js';
 
 /**
  * @typedef {Partial<Api['Job'] & Api['MembershipPlan'] & Api['MovePlan'] & Pick<Api['User'], 'one_time_password'> &

@@ -2,8 +2,8 @@
 // What dialogs with a form have in common.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { asApiError } from '../api/api.js';
 import { refusal } from './parts.js';
-import { asApiError } from '../api/session.js';
 
 /** Emits `closed`, which bubbles. */
 export class Dialog extends LitElement {

@@ -2,8 +2,8 @@
 // The fields of the dialog of an action.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { parseSize } from './format.js';
 import { grantText } from '../api/rights.js';
+import { parseSize } from './format.js';
 
 /**
  * @typedef {import('./change.js').Field} Field

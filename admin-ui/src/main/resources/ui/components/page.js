@@ -3,12 +3,11 @@
 // confirmation in one kind of dialog.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { isPassing, request } from '../api/api.js';
+import { asApiError, isPassing, request } from '../api/api.js';
 import { restoredState } from './format.js';
 import { icon } from './icons.js';
 import { refusal } from './parts.js';
 import { progressBar } from './progress.js';
-import { asApiError } from '../api/session.js';
 import './change.js';
 
 /** @typedef {import('./change.js').Action} Action */

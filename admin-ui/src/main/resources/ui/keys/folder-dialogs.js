@@ -8,9 +8,9 @@ import { curl } from '../api/commands.js';
 import { Dialog } from '../components/dialog.js';
 import { download } from '../components/download.js';
 import { bytes, count, plural } from '../components/format.js';
+import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
 import { checked, scanPage, scanPages } from './kv.js';
 import { entriesOf } from './listing.js';
-import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
 import { planWrites, readFile, readFolder, writeRecords } from './records.js';
 
 /**

@@ -3,16 +3,16 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { navigate } from '../api/address.js';
-import { ApiError, request } from '../api/api.js';
+import { ApiError, asApiError, request } from '../api/api.js';
 import { argument, bytesOf, encodedText, escaped, label, textOf } from '../api/bytes.js';
-import { curl, plainAction } from '../api/commands.js';
+import { curl } from '../api/commands.js';
+import { plainAction } from '../components/actions.js';
 import { download } from '../components/download.js';
 import { bytes, count, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
-import { single, ttlOf } from './kv.js';
 import { Page } from '../components/page.js';
 import { asCommands, skeleton } from '../components/parts.js';
-import { asApiError } from '../api/session.js';
+import { single, ttlOf } from './kv.js';
 import { difference, indented, syntaxError, syntaxOf, valueView } from './values.js';
 import './value-editor.js';
 import './versions.js';

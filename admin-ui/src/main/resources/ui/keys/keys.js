@@ -4,15 +4,14 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { ROOT, navigate } from '../api/address.js';
-import { exchange, exchangeBy, request } from '../api/api.js';
+import { asApiError, exchange, exchangeBy, request } from '../api/api.js';
 import { bytesOf, differs, escaped, folderOf, label, parameter, textOf } from '../api/bytes.js';
+import { grantedParts, isGranted, ownGrants, rangeOf } from '../api/rights.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
-import { LISTED_ROWS, listedPages } from './listing.js';
 import { Page } from '../components/page.js';
 import { crumbs, skeleton } from '../components/parts.js';
-import { grantedParts, isGranted, ownGrants, rangeOf } from '../api/rights.js';
-import { asApiError } from '../api/session.js';
+import { LISTED_ROWS, listedPages } from './listing.js';
 import './folder-dialogs.js';
 import './key.js';
 import './revert.js';

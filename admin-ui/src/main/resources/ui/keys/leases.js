@@ -5,11 +5,11 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { exchange, request } from '../api/api.js';
 import { bytesOf, differs, escaped, label, textOf } from '../api/bytes.js';
-import { plainAction } from '../api/commands.js';
+import { plainAction } from '../components/actions.js';
 import { count, duration } from '../components/format.js';
-import { scanPage } from './kv.js';
 import { Page } from '../components/page.js';
 import { skeleton, table } from '../components/parts.js';
+import { scanPage } from './kv.js';
 
 /**
  * @typedef {import('./kv.js').Row} Row

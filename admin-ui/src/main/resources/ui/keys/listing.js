@@ -2,8 +2,8 @@
 // The entries of a folder or of a search, within the ranges that the user may read.
 
 import { bytesOf, escaped } from '../api/bytes.js';
-import { scanPages } from './kv.js';
 import { grantedParts, isSameRange, rangeOf } from '../api/rights.js';
+import { scanPages } from './kv.js';
 
 /**
  * @typedef {{key: Uint8Array, isFolder: boolean}} Entry

@@ -5,9 +5,9 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { jsonOf } from '../api/api.js';
 import { bytesOf, escaped, label, textOf } from '../api/bytes.js';
 import { dateTime } from '../components/format.js';
-import { ttlOf } from './kv.js';
 import { Page } from '../components/page.js';
 import { skeleton } from '../components/parts.js';
+import { ttlOf } from './kv.js';
 import { difference, syntaxOf, valueView } from './values.js';
 
 /** @typedef {import('./kv.js').Row} Row */

@@ -2,10 +2,9 @@
 // The dialog in which the signed-in user changes their own password.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { ApiError } from '../api/api.js';
+import { ApiError, asApiError } from '../api/api.js';
 import { Dialog } from '../components/dialog.js';
 import { icon } from '../components/icons.js';
-import { asApiError } from '../api/session.js';
 
 /** Emits `closed`. */
 class PasswordDialog extends Dialog {

@@ -2,10 +2,9 @@
 // Signing in: as a page of its own, or over the page when the session has expired, so that nobody loses their place.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
-import { icon, mark } from '../components/icons.js';
-import { asApiError } from '../api/session.js';
+import { asApiError, request } from '../api/api.js';
 import { startSignOn, tenantChoices } from '../api/sign-on.js';
+import { icon, mark } from '../components/icons.js';
 
 const TENANT_KEY = 'quorate.tenant';
 

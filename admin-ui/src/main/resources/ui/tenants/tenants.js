@@ -4,7 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
-import { plainAction } from '../api/commands.js';
+import { plainAction } from '../components/actions.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { filterField, meter, skeleton, table } from '../components/parts.js';

@@ -1,0 +1,152 @@
+// @ts-check
+// The actions on nodes, groups and jobs.
+
+import { curl, options } from '../api/commands.js';
+import { plainAction, priorityField } from '../components/actions.js';
+
+/** @typedef {import('../components/change.js').Action} Action */
+
+/** @param {Api['Job']} job @returns {Action} */
+export function priorityAction(job) {
+  const path = `/admin/v1/jobs/${job.job_id}`;
+  return {
+    title: `Change the priority of job ${job.job_id}`,
+    act: 'Change the priority',
+    method: 'PATCH',
+    path,
+    effect: 'All nodes follow it within seconds. On a cluster without requests, a job runs at full speed at any priority.',
+    body: { priority: 'normal' },
+    fields: [priorityField(false, job.priority)],
+    commands: ({ priority = 'normal' }) => ({ cli: `quorate job priority ${job.job_id} ${priority}`, curl: curl('PATCH', path, { priority }) }),
+  };
+}
+
+/** @param {string} group @param {string} target */
+export function transferCommands(group, target) {
+  return {
+    cli: `quorate cluster transfer ${group} --to ${target}`,
+    curl: curl('POST', `/admin/v1/groups/${group}/leader:transfer`, { target }),
+  };
+}
+
+/** @param {string} group @param {string} node */
+export function snapshotCommands(group, node) {
+  return {
+    cli: `quorate snapshot create ${group} --node ${node}`,
+    curl: curl('POST', `/admin/v1/groups/${group}/snapshots`, { node }),
+  };
+}
+
+/** @param {string} group */
+export function scrubCommands(group) {
+  return {
+    cli: `quorate cluster scrub ${group} --start`,
+    curl: curl('POST', `/admin/v1/groups/${group}/scrubs`, {}),
+  };
+}
+
+/**
+ * A change of one node in a group.
+ * @param {'add' | 'learner' | 'replace' | 'remove' | 'promote' | 'demote' | 'repair'} kind
+ * @param {string} group @param {string} node @param {string} spare a replacement; empty: the best one
+ * @returns {Action}
+ */
+export function memberAction(kind, group, node, spare) {
+  const members = `/admin/v1/groups/${encodeURIComponent(group)}/members`;
+  const member = `${members}/${encodeURIComponent(node)}`;
+  switch (kind) {
+    case 'add':
+    case 'learner': {
+      const learner = kind === 'learner';
+      return copyAction(`Add ${node} to ${group}`, 'POST', members, { node, learner }, `add ${group} ${node}${learner ? ' --learner' : ''}`);
+    }
+    case 'replace': {
+      const cli = spare ? `replace ${node} ${spare} --group ${group}` : `drain ${node} --group ${group}`;
+      const body = spare ? { with: spare } : {};
+      return { ...copyAction(`Replace ${node} in ${group}`, 'POST', `${member}:replace`, body, cli), word: node };
+    }
+    case 'remove':
+      return { ...action(`Remove ${node} from ${group}`, 'DELETE', member, undefined, `remove ${group} ${node}`), word: node };
+    case 'repair':
+      return { ...copyAction(`Repair the replica of ${group} on ${node}`, 'POST', `${member}:repair`, {}, `repair ${node} ${group}`), word: node };
+    case 'promote':
+      return action(`Promote ${node} to a voter of ${group}`, 'POST', `${member}:promote`, {}, `promote ${group} ${node}`);
+    case 'demote':
+      return action(`Demote ${node} to a learner of ${group}`, 'POST', `${member}:demote`, {}, `demote ${group} ${node}`);
+  }
+}
+
+/** @returns {Action} */
+export function addGroupAction() {
+  return action('Add a group', 'POST', '/admin/v1/groups', {}, 'add-group');
+}
+
+/** @returns {Action} */
+export function restartAction() {
+  return plainAction('Restart nodes', 'One node after the other leads no groups until you have restarted it. The job names the one to restart now.',
+    'POST', '/admin/v1/rolling-restarts', 'cluster roll', {
+      body: {},
+      fields: [{ label: 'Nodes in their order, such as n1, n2 (empty: all)', member: 'nodes', kind: 'list' }],
+    });
+}
+
+/** @param {string} node @returns {Action} */
+export function drainAction(node) {
+  return { ...copyAction(`Move the replicas of ${node}`, 'POST', `${nodePath(node)}:drain`, {}, `drain ${node}`), word: node };
+}
+
+/** @param {string} node @returns {Action} */
+export function removeNodeAction(node) {
+  return {
+    ...action(`Remove ${node} from the cluster`, 'DELETE', nodePath(node), undefined, `remove-node ${node}`),
+    effect: 'It has no replicas. The other nodes reject it from then on.',
+    word: node,
+  };
+}
+
+/** @param {string} node @param {boolean} maintenance @returns {Action} */
+export function maintenanceAction(node, maintenance) {
+  const title = `${maintenance ? 'Begin' : 'End'} the maintenance of ${node}`;
+  return {
+    ...action(title, 'PATCH', nodePath(node), { maintenance }, `maintenance ${node}${maintenance ? '' : ' --end'}`),
+    effect: maintenance
+      ? 'It hands its leaderships over, and gets none as long as other nodes can lead.'
+      : 'It may lead groups again.',
+  };
+}
+
+/** @param {string} job @returns {Action} */
+export function cancelAction(job) {
+  return {
+    title: `Cancel job ${job}`,
+    act: `Cancel job ${job}`,
+    method: 'POST',
+    path: `/admin/v1/jobs/${job}:cancel`,
+    body: {},
+    effect: 'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, and so do shards that have moved.',
+    commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
+  };
+}
+
+/** @param {string} node */
+function nodePath(node) {
+  return `/admin/v1/nodes/${encodeURIComponent(node)}`;
+}
+
+/** @param {string} title @param {string} method @param {string} path @param {object | undefined} body @param {string} cli */
+function action(title, method, path, body, cli) {
+  return { title, act: title, method, path, body, commands: { cli: `quorate cluster ${cli}`, curl: curl(method, path, body) } };
+}
+
+/**
+ * A membership change that copies replicas, and so has a priority.
+ * @param {string} title @param {string} method @param {string} path @param {object} body @param {string} cli
+ * @returns {Action}
+ */
+function copyAction(title, method, path, body, cli) {
+  return {
+    ...action(title, method, path, body, cli),
+    fields: [priorityField(false)],
+    commands: (members) => ({ cli: `quorate cluster ${cli}${options(members)}`, curl: curl(method, path, { ...body, ...members }) }),
+  };
+}
