@@ -206,16 +206,17 @@ class App extends LitElement {
     const { status, checkedAt } = this.live;
     if (status === 'forbidden' || status === 'off') return nothing;
     const at = checkedAt ? clock(checkedAt) : '';
+    const words = {
+      live: html`Live <span class="at">${at}</span>`,
+      paused: `Paused at ${at}`,
+      stale: `Stale since ${at}`,
+      connecting: 'Connecting…',
+    }[status];
     const paused = status === 'paused';
     const toggle = () => (paused ? this.live.start() : this.live.stop('paused'));
     return html`<div class="freshness ${status}">
       <span class="pulse" aria-hidden="true"></span>
-      <span class="freshness-words">${
-        status === 'live' ? html`Live <span class="at">${at}</span>`
-        : paused ? html`Paused at ${at}`
-        : status === 'stale' ? html`Stale since ${at}`
-        : 'Connecting…'
-      }</span>
+      <span class="freshness-words">${words}</span>
       <button class="quiet small" @click=${toggle}>${icon(paused ? 'play' : 'pause')}${paused ? 'Resume' : 'Pause'}</button>
     </div>`;
   }

@@ -8,7 +8,7 @@ import { grantText } from '../api/rights.js';
 import { plainAction } from '../components/actions.js';
 import { count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
-import { skeleton, table } from '../components/parts.js';
+import { table } from '../components/parts.js';
 import './etcd.js';
 
 /**
@@ -146,11 +146,13 @@ class Access extends Page {
     const turn = user.disabled ? 'Enable' : 'Disable';
     const turning = button(turn, () => this.setDisabled(user.username, !user.disabled));
     if (isExternal(user.username)) return turning;
+    const reset = () => this.open(plainAction(`New password for ${user.username}`,
+      'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.' + COPIES, 'POST', this.path(`${path}/password`), `user password ${user.username}${this.of()}`, { body: {} }));
+    const remove = () => this.open(plainAction(`Delete ${user.username}`, 'Its sessions and API keys are revoked.' + COPIES, 'DELETE', this.path(path), `user delete ${user.username}${this.of()}`, { word: user.username }));
     return html`${button('Roles of', () => this.changeUser(user))}
-      ${user.service_account ? nothing : button('Password of', () => this.open(plainAction(`New password for ${user.username}`,
-        'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.' + COPIES, 'POST', this.path(`${path}/password`), `user password ${user.username}${this.of()}`, { body: {} })))}
+      ${user.service_account ? nothing : button('Password of', reset)}
       ${turning}
-      ${button('Delete', () => this.open({ ...plainAction(`Delete ${user.username}`, 'Its sessions and API keys are revoked.' + COPIES, 'DELETE', this.path(path), `user delete ${user.username}${this.of()}`), word: user.username }))}`;
+      ${button('Delete', remove)}`;
   }
 
   /** @param {string} username @param {boolean} disabled */
@@ -165,22 +167,6 @@ class Access extends Page {
   disableByName(event) {
     event.preventDefault();
     this.setDisabled(String(new FormData(event.currentTarget).get('user')).trim(), true);
-  }
-
-  /** @param {boolean} isChanging */
-  grantsSection(isChanging) {
-    return html`<p class="sub">Users of these issuers have access without being listed above. Only the cluster's staff can change grants.</p>
-      ${table('grants', [
-        ['Value', (grant) => grant.value, 'whole'],
-        ['Claim', (grant) => grant.claim],
-        ['Issuer', (grant) => grant.issuer],
-        ['Roles', (grant) => grant.roles.join(', '), 'whole'],
-      ], this.grants)}
-      ${isChanging ? html`<form class="inline" @submit=${this.disableByName}>
-        <label>User of an issuer <input name="user" required pattern="[^:]+:.+" placeholder="${this.grants[0].issuer}:NAME"
-          title="The issuer's name, a colon, and the user's name" autocomplete="off" autocapitalize="none" spellcheck="false"></label>
-        <button>Disable this user…</button>
-      </form>` : nothing}`;
   }
 
   /** @param {string[]} chosen @returns {import('../components/change.js').Field} */
@@ -203,6 +189,11 @@ class Access extends Page {
       this.path(`roles/${encodeURIComponent(name)}`), `role update ${name} --read PREFIX${this.of()}`, { body: {}, act: 'Save the role', fields: [grantsField(grants)] }));
   }
 
+  /** @param {Role} role */
+  deleteRole({ name }) {
+    this.open(plainAction(`Delete ${name}`, 'Only a role that no user has can be deleted.', 'DELETE', this.path(`roles/${encodeURIComponent(name)}`), `role delete ${name}${this.of()}`));
+  }
+
   addKey() {
     this.open(plainAction('Create an API key', 'It is shown to you once, and has the rights of its user.', 'POST', this.path('api-keys'), `api-key create NAME --user USER${this.of()}`, {
       body: {},
@@ -215,52 +206,128 @@ class Access extends Page {
     }));
   }
 
+  /** @param {Api['ApiKey']} key */
+  revokeKey({ id, name }) {
+    this.open(plainAction(`Revoke ${name}`, 'Programs that use it are signed out within five seconds.', 'DELETE', this.path(`api-keys/${id}`), `api-key revoke ${id}${this.of()}`));
+  }
+
+  /** @param {Api['Session']} session */
+  signOut({ id, username }) {
+    this.open(plainAction(`Sign out ${username}`, 'This session ends within five seconds.', 'DELETE', this.path('sessions', `user=${encodeURIComponent(username)}&session=${id}`), `session revoke ${quoted(username)} ${id}${this.of()}`));
+  }
+
   render() {
     const { users } = this;
-    const title = (/** @type {string} */ id, /** @type {string} */ words, /** @type {number} */ number, /** @type {unknown} */ action) =>
-      html`<div class="section-head"><h2 id=${id}>${words} <span class="number">${count(number)}</span></h2>${this.session.isReadOnly() ? nothing : action}</div>`;
-    const isChanging = !this.session.isReadOnly();
-    if (!users) return html`${this.notices()}${this.problem ? nothing : skeleton('Loading the users')}`;
+    if (!users) return html`${this.notices()}${this.loading('Loading the users')}`;
+    const isSystem = this.tenant === 'system';
     return html`${this.notices()}
-      <section>${title('users', 'Users', users.length, html`<button @click=${() => this.addUser()}>Create a user…</button>`)}
-        ${table('users', [
-          ['User', (user) => user.username],
-          ['Roles', (user) => (isExternal(user.username) ? 'by grants' : user.roles.join(', ') || 'none'), 'whole'],
-          ['State', (user) => (user.disabled ? 'Disabled' : user.service_account ? 'Service account' : user.one_time_password_until ? 'Must set a password' : 'Active')],
-          ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
-          ['Actions', (user) => (isChanging ? this.userActions(user) : nothing), 'actions'],
-        ], users, (user) => user.disabled)}</section>
-      ${this.grants.length === 0 ? nothing : html`<section>${title('grants', 'Grants of issuers', this.grants.length, nothing)}${this.grantsSection(isChanging)}</section>`}
-      ${this.tenant === 'system' ? nothing : html`<section>${title('roles', 'Roles of this tenant', this.roles.length, html`<button @click=${() => this.addRole()}>Create a role…</button>`)}
-        ${this.roles.length === 0 ? html`<p class="empty">Only the built-in ones: owner, writer and reader.</p>` : table('roles', [
-          ['Role', (role) => role.name],
-          ['Allows', (role) => role.grants.map((grant) => html`<div>${grantText(grant)}</div>`), 'whole'],
-          ['Actions', (role) => (isChanging ? html`<button class="small" aria-label="Edit ${role.name}" @click=${() => this.editRole(role)}>Edit…</button>
-            <button class="small" aria-label="Delete ${role.name}" @click=${() => this.open(plainAction(`Delete ${role.name}`,
-            'Only a role that no user has can be deleted.', 'DELETE', this.path(`roles/${encodeURIComponent(role.name)}`), `role delete ${role.name}${this.of()}`))}>Delete…</button>` : nothing), 'actions'],
-        ], this.roles)}</section>`}
-      <section>${title('api-keys', 'API keys', this.keys.length, html`<button @click=${() => this.addKey()}>Create an API key…</button>`)}
-        ${this.keys.length === 0 ? html`<p class="empty">Programs sign in by API keys. There is none yet.</p>` : table('api-keys', [
-          ['Key', (key) => key.name],
-          ['User', (key) => key.username],
-          ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
-          ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
-          ['Actions', (key) => (isChanging ? html`<button class="small" aria-label="Revoke ${key.name}" @click=${() => this.open(plainAction(`Revoke ${key.name}`,
-            'Programs that use it are signed out within five seconds.', 'DELETE', this.path(`api-keys/${key.id}`), `api-key revoke ${key.id}${this.of()}`))}>Revoke…</button>` : nothing), 'actions'],
-        ], this.keys)}</section>
-      <section>${title('sessions', 'Signed in', this.sessions.length, nothing)}
-        ${this.sessions.length === 0 ? html`<p class="empty">Nobody is signed in.</p>` : table('sessions', [
-          ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
-          ['From', (one) => one.address ?? '–'],
-          ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
-          ['Actions', (one) => (isChanging && !one.current ? html`<button class="small" aria-label="Sign out ${one.username}" @click=${() => this.open(plainAction(`Sign out ${one.username}`,
-            'This session ends within five seconds.', 'DELETE', this.path('sessions', `user=${encodeURIComponent(one.username)}&session=${one.id}`), `session revoke ${quoted(one.username)} ${one.id}${this.of()}`))}>Sign out…</button>
-            ${isExternal(one.username) && !this.isOwn(one) ? html`<button class="small" aria-label="Disable ${one.username}"
-              @click=${() => this.setDisabled(one.username, true)}>Disable…</button>` : nothing}` : nothing), 'actions'],
-        ], this.sessions)}</section>
-      ${this.tenant === 'system' ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
+      ${this.usersSection(users)}
+      ${this.grants.length === 0 ? nothing : this.grantsSection()}
+      ${isSystem ? nothing : this.rolesSection()}
+      ${this.keysSection()}
+      ${this.sessionsSection()}
+      ${isSystem ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
       ${this.dialog()}`;
   }
+
+  /** Controls that change something are hidden while the browser is read-only. @param {unknown} controls */
+  changing(controls) {
+    return this.session.isReadOnly() ? nothing : controls;
+  }
+
+  /** @param {string} id @param {string} words @param {number} number @param {unknown} action @param {unknown} content */
+  section(id, words, number, action, content) {
+    return html`<section><div class="section-head"><h2 id=${id}>${words} <span class="number">${count(number)}</span></h2>${this.changing(action)}</div>
+      ${content}</section>`;
+  }
+
+  /** @param {User[]} users */
+  usersSection(users) {
+    const create = html`<button @click=${() => this.addUser()}>Create a user…</button>`;
+    const list = table('users', [
+      ['User', (user) => user.username],
+      ['Roles', (user) => (isExternal(user.username) ? 'by grants' : user.roles.join(', ') || 'none'), 'whole'],
+      ['State', userState],
+      ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
+      ['Actions', (user) => this.changing(this.userActions(user)), 'actions'],
+    ], users, (user) => user.disabled);
+    return this.section('users', 'Users', users.length, create, list);
+  }
+
+  grantsSection() {
+    const list = table('grants', [
+      ['Value', (grant) => grant.value, 'whole'],
+      ['Claim', (grant) => grant.claim],
+      ['Issuer', (grant) => grant.issuer],
+      ['Roles', (grant) => grant.roles.join(', '), 'whole'],
+    ], this.grants);
+    const form = html`<form class="inline" @submit=${this.disableByName}>
+      <label>User of an issuer <input name="user" required pattern="[^:]+:.+" placeholder="${this.grants[0].issuer}:NAME"
+        title="The issuer's name, a colon, and the user's name" autocomplete="off" autocapitalize="none" spellcheck="false"></label>
+      <button>Disable this user…</button>
+    </form>`;
+    const content = html`<p class="sub">Users of these issuers have access without being listed above. Only the cluster's staff can change grants.</p>
+      ${list} ${this.changing(form)}`;
+    return this.section('grants', 'Grants of issuers', this.grants.length, nothing, content);
+  }
+
+  rolesSection() {
+    const create = html`<button @click=${() => this.addRole()}>Create a role…</button>`;
+    const actions = (/** @type {Role} */ role) => html`${rowButton('Edit', role.name, () => this.editRole(role))}
+      ${rowButton('Delete', role.name, () => this.deleteRole(role))}`;
+    const list = table('roles', [
+      ['Role', (role) => role.name],
+      ['Allows', (role) => role.grants.map((grant) => html`<div>${grantText(grant)}</div>`), 'whole'],
+      ['Actions', (role) => this.changing(actions(role)), 'actions'],
+    ], this.roles);
+    const none = html`<p class="empty">Only the built-in ones: owner, writer and reader.</p>`;
+    return this.section('roles', 'Roles of this tenant', this.roles.length, create, this.roles.length > 0 ? list : none);
+  }
+
+  keysSection() {
+    const create = html`<button @click=${() => this.addKey()}>Create an API key…</button>`;
+    const list = table('api-keys', [
+      ['Key', (key) => key.name],
+      ['User', (key) => key.username],
+      ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
+      ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
+      ['Actions', (key) => this.changing(rowButton('Revoke', key.name, () => this.revokeKey(key))), 'actions'],
+    ], this.keys);
+    const none = html`<p class="empty">Programs sign in by API keys. There is none yet.</p>`;
+    return this.section('api-keys', 'API keys', this.keys.length, create, this.keys.length > 0 ? list : none);
+  }
+
+  sessionsSection() {
+    const list = table('sessions', [
+      ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
+      ['From', (one) => one.address ?? '–'],
+      ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
+      ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],
+    ], this.sessions);
+    const none = html`<p class="empty">Nobody is signed in.</p>`;
+    return this.section('sessions', 'Signed in', this.sessions.length, nothing, this.sessions.length > 0 ? list : none);
+  }
+
+  /** @param {Api['Session']} one */
+  sessionActions(one) {
+    if (one.current) return nothing;
+    const { username } = one;
+    const mayDisable = isExternal(username) && !this.isOwn(one);
+    return html`${rowButton('Sign out', username, () => this.signOut(one))}
+      ${mayDisable ? rowButton('Disable', username, () => this.setDisabled(username, true)) : nothing}`;
+  }
+}
+
+/** @param {string} verb @param {string} name of the row @param {() => void} act */
+function rowButton(verb, name, act) {
+  return html`<button class="small" aria-label="${verb} ${name}" @click=${act}>${verb}…</button>`;
+}
+
+/** @param {User} user */
+function userState(user) {
+  if (user.disabled) return 'Disabled';
+  if (user.service_account) return 'Service account';
+  return user.one_time_password_until ? 'Must set a password' : 'Active';
 }
 
 customElements.define('q-access', Access);

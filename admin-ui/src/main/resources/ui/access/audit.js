@@ -8,12 +8,14 @@ import { download } from '../components/download.js';
 import { count, dateTime, zonedTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { skeleton, table } from '../components/parts.js';
+import { table } from '../components/parts.js';
 import { auditDetails } from './audit-details.js';
 import { ACTIONS, actionText } from './audit-text.js';
 
 const FILTERS = /** @type {const} */ ([['actor', 'Who', 'tenant/user'], ['action', 'Action', 'backup.*'], ['target', 'Target', 'tenant/acme'], ['result', 'Result', 'ok'],
   ['since', 'Since', '2h'], ['until', 'Until', '2026-12-31 14:05']]);
+/** Any other result is an error's code. @type {Record<string, string>} */
+const TONES = { ok: 'ok', begun: 'off' };
 const PAGE_ROWS = 100;
 
 /** The API reads a + as a plus sign. @param {URLSearchParams} query */
@@ -84,7 +86,6 @@ class Audit extends Page {
 
   render() {
     const given = this.filters();
-    const { entries } = this;
     return html`<div class="section-head"><h1 id="audit">Audit log</h1>
         <button @click=${() => this.save()}>Download</button></div>
       <form class="inline filters" @submit=${this.filter}>${FILTERS.map(([name, label, hint]) => html`<label>${label}
@@ -94,15 +95,22 @@ class Audit extends Page {
       ${this.notices()}
       ${this.head ? html`<p class="facts-line">${count(this.head.sequence)} lines, each with the checksum of the one before. The last one's is
         <code>${this.head.digest.slice(0, 16)}…</code>: <code>quorate audit verify</code> checks the chain.</p>` : nothing}
-      ${!entries ? this.problem ? nothing : skeleton('Loading the audit log')
-        : entries.length === 0 ? html`<p class="empty">${this.next ? 'None of the newest entries matches the filter.' : 'No entry matches the filter.'}</p>` : table('audit', [
+      ${this.list()}
+      ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older entries</button>` : nothing}`;
+  }
+
+  list() {
+    if (!this.entries) return this.loading('Loading the audit log');
+    if (this.entries.length === 0) {
+      return html`<p class="empty">${this.next ? 'None of the newest entries matches the filter.' : 'No entry matches the filter.'}</p>`;
+    }
+    return table('audit', [
           ['Time', (entry) => dateTime(entry.time, true)],
           ['Who', ({ actor }) => html`<span class="name">${actor.subject ? `${actor.tenant}/${actor.subject}` : actor.address ?? 'unknown'}</span>`],
           ['Request', ({ action, target }) => html`${actionText(action, target)}<small class="sub">${action} ${target}</small>`, 'whole'],
-          ['Result', ({ result }) => html`<span class="badge ${result === 'ok' ? 'ok' : result === 'begun' ? 'off' : 'bad'}">${result}</span>`],
+          ['Result', ({ result }) => html`<span class="badge ${TONES[result] ?? 'bad'}">${result}</span>`],
           ['Details', ({ details }) => auditDetails(details ?? {}), 'whole'],
-        ], entries)}
-      ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older entries</button>` : nothing}`;
+        ], this.entries);
   }
 }
 

@@ -119,10 +119,7 @@ class Etcd extends Page {
         <span>${this.session.mayAdminister() ? html`<button @click=${() => this.turn(!access.enabled)}>Turn ${access.enabled ? 'off' : 'on'}…</button>` : nothing}
           ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</span></div>
       ${this.notices()}
-      ${!access.enabled ? html`<p class="empty">etcd's API is off for this tenant. Staff can turn it on.</p>`
-        : access.port === null ? html`<p class="empty">This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.</p>`
-        : html`${this.commands(access).map(([name, line]) => html`<div class="command"><span>${name}</span><code>${line}</code>${copyButton(`${name} command`, line)}</div>`)}
-          <p>${access.tls ? "CA_FILE holds the authority of the gateway's certificate." : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'}</p>`}
+      ${this.usage(access)}
       ${cas.length === 0 ? nothing : table('etcd', [
         ['Authority', (ca) => ca.subject],
         ['Expires', (ca) => dateTime(ca.expires_at)],
@@ -130,6 +127,14 @@ class Etcd extends Page {
         ['Actions', (ca) => (isChanging ? html`<button class="small" aria-label="Remove ${ca.subject}" @click=${() => this.distrust(ca, cas)}>Remove…</button>` : nothing), 'actions'],
       ], cas)}
     </section>${this.dialog()}`;
+  }
+
+  /** @param {EtcdAccess} access */
+  usage(access) {
+    if (!access.enabled) return html`<p class="empty">etcd's API is off for this tenant. Staff can turn it on.</p>`;
+    if (access.port === null) return html`<p class="empty">This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.</p>`;
+    return html`${this.commands(access).map(([name, line]) => html`<div class="command"><span>${name}</span><code>${line}</code>${copyButton(`${name} command`, line)}</div>`)}
+      <p>${access.tls ? "CA_FILE holds the authority of the gateway's certificate." : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'}</p>`;
   }
 }
 

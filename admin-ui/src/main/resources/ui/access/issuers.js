@@ -8,7 +8,7 @@ import { plainAction } from '../components/actions.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { filterField, skeleton, table } from '../components/parts.js';
+import { filterField, table } from '../components/parts.js';
 
 /**
  * @typedef {Api['IssuerGrant']} IssuerGrant
@@ -144,10 +144,14 @@ class Issuers extends Page {
         ${this.session.mayAdminister() ? html`<button @click=${() => this.open(createAction())}>Add an issuer…</button>` : nothing}</div>
       ${this.notices()}
       ${isFiltered ? filterField('Filter grants', (text) => (this.filter = text)) : nothing}
-      ${!issuers ? this.problem ? nothing : skeleton('Loading the issuers', 2)
-        : issuers.length === 0 ? html`<p class="empty">Users sign in with their passwords. Add an issuer to let them use your OpenID Connect provider.</p>`
-          : issuers.map((issuer) => this.issuer(issuer))}</section>
+      ${this.list()}</section>
       ${this.dialog()}`;
+  }
+
+  list() {
+    if (!this.issuers) return this.loading('Loading the issuers', 2);
+    if (this.issuers.length === 0) return html`<p class="empty">Users sign in with their passwords. Add an issuer to let them use your OpenID Connect provider.</p>`;
+    return this.issuers.map((issuer) => this.issuer(issuer));
   }
 
   /** @param {string} words @param {string} label @param {() => Action} action */
@@ -175,6 +179,7 @@ class Issuers extends Page {
     const words = this.filter.split(/\s+/);
     const matching = issuer.grants.filter((grant) => words.every((word) => grantText(grant).toLowerCase().includes(word)));
     const shown = matching.slice(0, SHOWN_GRANTS);
+    const advice = shown.length < matching.length ? ' Filter by claim, value, tenant or role to find others.' : '';
     return html`${shown.length === 0 ? nothing : table(`issuer-${issuer.name}`, [
         ['Users with', (grant) => `${grant.claim} = ${grant.value}`],
         ['Tenant', (grant) => grant.tenant],
@@ -182,7 +187,7 @@ class Issuers extends Page {
         ['Actions', (grant) => this.button('Remove', `Remove ${grantText(grant)} from ${issuer.name}`, () => revokeAction(issuer, grant)), 'actions'],
       ], shown)}
       <p class="facts-line" role="status">${shown.length === issuer.grants.length ? nothing
-        : `Showing ${count(shown.length)} of ${plural(issuer.grants.length, 'grant')}.${shown.length < matching.length ? ' Filter by claim, value, tenant or role to find others.' : ''}`}</p>`;
+        : `Showing ${count(shown.length)} of ${plural(issuer.grants.length, 'grant')}.${advice}`}</p>`;
   }
 }
 

@@ -8,7 +8,7 @@ import { isPassing, request } from '../api/api.js';
 import { bytes, dateTime, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { filterField, skeleton, table } from '../components/parts.js';
+import { filterField, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from './actions.js';
 import { backupKind, testResult } from './backup-state.js';
@@ -17,6 +17,13 @@ import './restored.js';
 /** @typedef {Api['Backup']} Backup */
 
 const FOLLOW_MS = 500;
+
+/** @param {Api['RestoreRange']} range */
+function rangeText({ tenant, archive, earliest }) {
+  if (!archive) return 'The archive of changes is off, so only the states of the backups can be restored.';
+  if (earliest) return `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`;
+  return `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
+}
 
 class BackupsPage extends Page {
   static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true }, range: { state: true },
@@ -102,9 +109,7 @@ class BackupsPage extends Page {
   times() {
     if (!this.range?.tenant) return nothing;
     const { tenant, archive, earliest } = this.range;
-    const words = !archive ? 'The archive of changes is off, so only the states of the backups can be restored.'
-      : earliest ? `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`
-        : `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
+    const words = rangeText(this.range);
     const mayRestore = earliest && (this.session.mayAdminister() || this.session.mayOwn());
     const choose = (/** @type {Event & {target: HTMLSelectElement}} */ event) => this.attempt(() => this.loadRange(event.target.value));
     return html`<div class="section-head"><h2>Points in time</h2>
@@ -136,7 +141,7 @@ class BackupsPage extends Page {
   }
 
   list() {
-    if (!this.backups) return this.problem ? nothing : skeleton('Loading the backups');
+    if (!this.backups) return this.loading('Loading the backups');
     if (this.backups.length === 0) return html`<p class="empty">There is no backup yet.</p>`;
     const of = (/** @type {Backup} */ backup) => backup.group ?? (backup.tenant === 'system' ? 'Whole cluster' : backup.tenant);
     const matching = this.backups.filter((backup) => `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter));

@@ -5,7 +5,7 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
 import { count, dateTime, duration, restoredState } from '../components/format.js';
 import { Page } from '../components/page.js';
-import { badge, filterField, skeleton, stateOf, table } from '../components/parts.js';
+import { badge, filterField, stateOf, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 import { cancelAction, priorityAction, restartAction } from './actions.js';
 
@@ -82,15 +82,19 @@ class JobsPage extends Page {
     const live = new Map(this.running().map((job) => [job.job_id, job]));
     const jobs = this.jobs?.map((job) => live.get(job.job_id) ?? job)
       .filter((job) => [job.job_id, job.description, job.kind, job.target, job.subject, stateOf(job.state).words].join(' ').toLowerCase().includes(this.filter));
-    const open = this.session.mayOperate() ? this.open.bind(this) : null;
     return html`<div class="section-head"><h1 id="jobs">Jobs</h1>
         ${this.session.mayOperate() ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>` : nothing}</div>
       ${this.notices()}
       ${filterField('Filter by description, state or user', (text) => (this.filter = text))}
-      ${!jobs ? this.problem ? nothing : skeleton('Loading the jobs')
-        : jobs.length === 0 ? html`<p class="empty">${this.filter ? 'No job matches the filter.' : 'No job has run yet.'}</p>` : jobTable(jobs.slice(0, this.shown), open)}
+      ${jobs ? this.list(jobs) : this.loading('Loading the jobs')}
       ${jobs && jobs.length > this.shown ? html`<button @click=${() => (this.shown += PAGE_ROWS)}>Show more of ${count(jobs.length)}</button>` : nothing}
       ${this.dialog()}`;
+  }
+
+  /** @param {Job[]} jobs */
+  list(jobs) {
+    if (jobs.length === 0) return html`<p class="empty">${this.filter ? 'No job matches the filter.' : 'No job has run yet.'}</p>`;
+    return jobTable(jobs.slice(0, this.shown), this.session.mayOperate() ? this.open.bind(this) : null);
   }
 }
 

@@ -49,11 +49,9 @@ export function memberTable(group) {
 /** @param {Group} group @param {Member} member @param {{from: number, to: number}} scale */
 function row(group, member, scale) {
   const seen = member.role !== 'unknown';
-  const leads = member.node_id === group.leader;
   return html`<tr role="row" class=${seen ? '' : 'dim'}>
     <th role="rowheader" scope="row">${member.node_id}</th>
-    <td role="cell" data-label="Role">${leads ? html`<span class="leader">${icon('leader')}leader</span>`
-      : member.state === 'up' ? html`<span class="role">${member.learner ? 'learner' : member.role}</span>` : badge(member.state)}</td>
+    <td role="cell" data-label="Role">${role(group, member)}</td>
     <td role="cell" class="lane-cell">${lane(member, scale)}</td>
     <td role="cell" data-label="Match" class="num">${figure(member.match_index)}</td>
     <td role="cell" data-label="Commit" class="num">${seen ? count(member.committed_index) : '–'}</td>
@@ -61,6 +59,13 @@ function row(group, member, scale) {
     <td role="cell" data-label="Lag" class="num">${seen || member.match_index > 0 ? count(member.lag_entries) : '–'}</td>
     <td role="cell" data-label="Checksum">${seen ? checksum(group, member) : '–'}</td>
   </tr>`;
+}
+
+/** @param {Group} group @param {Member} member */
+function role(group, member) {
+  if (member.node_id === group.leader) return html`<span class="leader">${icon('leader')}leader</span>`;
+  if (member.state !== 'up') return badge(member.state);
+  return html`<span class="role">${member.learner ? 'learner' : member.role}</span>`;
 }
 
 /** Only a leader knows a match; 0 is "unknown". @param {number} index */

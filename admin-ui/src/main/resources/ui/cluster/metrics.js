@@ -7,7 +7,7 @@ import { request } from '../api/api.js';
 import { bytes, clock, count, latency, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { skeleton, table } from '../components/parts.js';
+import { table } from '../components/parts.js';
 import './chart.js';
 
 /** @typedef {{at: number, words: string}} Mark something that happened, in seconds since 1970 */
@@ -81,22 +81,40 @@ class MetricsPage extends Page {
         <div class="maker" role="group" aria-label="Range">${RANGES.map((range) => html`<a class="button" href="${ROOT}/ui/metrics?range=${range}"
           aria-current=${range === this.range() ? 'true' : nothing}>${range}</a>`)}</div></div>
       ${this.notices()}
-      ${!metrics ? this.problem ? nothing : skeleton('Loading the metrics') : html`
-        ${metrics.unanswered.length > 0 ? html`<p class="notice off">${icon('unknown')}<span>${list(metrics.unanswered)} did not respond in time, and is not shown.</span></p>` : nothing}
-        ${this.marks.length > 0 ? html`<p class="facts-line">Dashed lines mark <a href="#marks">jobs and node starts</a>.</p>` : nothing}
-        <div class="charts">${CHARTS.map(([title, names, format], index) => {
+      ${metrics ? this.content(metrics) : this.loading('Loading the metrics')}`;
+  }
+
+  /** @param {Api['Metrics']} metrics */
+  content(metrics) {
+    const hasMarks = this.marks.length > 0;
+    return html`${metrics.unanswered.length > 0 ? html`<p class="notice off">${icon('unknown')}<span>${list(metrics.unanswered)} did not respond in time, and is not shown.</span></p>` : nothing}
+      ${hasMarks ? html`<p class="facts-line">Dashed lines mark <a href="#marks">jobs and node starts</a>.</p>` : nothing}
+      <div class="charts">${this.charts(metrics)}</div>
+      ${this.tenants.length > 0 ? this.busiest() : nothing}
+      ${hasMarks ? this.events() : nothing}`;
+  }
+
+  /** @param {Api['Metrics']} metrics */
+  charts(metrics) {
+    return CHARTS.map(([title, names, format], index) => {
           const series = metrics.series.filter((one) => names.includes(one.name) && (one.source === 'gateway') === (index < OF_GATEWAY));
           return html`<q-chart .heading=${title} .from=${Date.parse(metrics.from) / 1000} .step=${metrics.step_ms / 1000} .format=${format} .marks=${this.marks}
             .series=${series.map((one) => ({ name: index < OF_GATEWAY ? one.name.replace(/_ms$/, '').replace('_', ' ') : one.source, values: one.values }))}></q-chart>`;
-        })}</div>
-        ${this.tenants.length > 0 ? html`<section><h2 id="by-tenant">Busiest tenants now</h2>${table('by-tenant', [
+        });
+  }
+
+  busiest() {
+    return html`<section><h2 id="by-tenant">Busiest tenants now</h2>${table('by-tenant', [
           ['Tenant', ({ name }) => html`<a href="${ROOT}/ui/tenants/${name}">${name}</a>`],
           ['Requests a second', (tenant) => count(tenant.requests_per_second), 'num'],
           ['Data a second', (tenant) => bytes(tenant.bytes_per_second), 'num'],
           ['Size', (tenant) => (tenant.settled ? bytes(tenant.bytes) : '–'), 'num'],
-        ], this.tenants)}</section>` : nothing}
-        ${this.marks.length > 0 ? html`<section aria-labelledby="marks"><h2 id="marks">Events</h2>
-          <ol class="changes">${[...this.marks].sort((a, b) => b.at - a.at).map((mark) => html`<li><time>${clock(new Date(1000 * mark.at))}</time>${mark.words}</li>`)}</ol></section>` : nothing}`}`;
+        ], this.tenants)}</section>`;
+  }
+
+  events() {
+    return html`<section aria-labelledby="marks"><h2 id="marks">Events</h2>
+          <ol class="changes">${[...this.marks].sort((a, b) => b.at - a.at).map((mark) => html`<li><time>${clock(new Date(1000 * mark.at))}</time>${mark.words}</li>`)}</ol></section>`;
   }
 }
 

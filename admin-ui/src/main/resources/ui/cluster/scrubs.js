@@ -7,7 +7,7 @@ import { asApiError, request } from '../api/api.js';
 import { bytes, dateTime, duration, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { asCommands, badge, refusal, skeleton, table } from '../components/parts.js';
+import { asCommands, badge, refusal, table } from '../components/parts.js';
 import { scrubCommands } from './actions.js';
 
 const REFRESH_MS = 2_000;
@@ -97,7 +97,7 @@ class Scrubs extends Page {
   }
 
   list() {
-    if (!this.scrubs) return this.problem ? nothing : skeleton('Loading the scrubs', 2);
+    if (!this.scrubs) return this.loading('Loading the scrubs', 2);
     if (this.scrubs.items.length === 0) return nothing;
     return table('scrubs', [
       ['Node', (scrub) => scrub.node_id],

@@ -7,6 +7,19 @@ import { parseSize, zonedTime } from './format.js';
 /** @typedef {import('./change.js').Action} Action */
 /** @typedef {import('./change.js').Field} Field */
 
+/** @param {Field} field @param {string} text */
+function parsed({ kind }, text) {
+  switch (kind) {
+    case 'number': return Number(text);
+    case 'check': return true;
+    case 'time': return zonedTime(text);
+    case 'size': return parseSize(text);
+    case 'grants': return JSON.parse(text);
+    case 'list': return text.split(',').map((one) => one.trim()).filter((one) => one);
+    default: return text;
+  }
+}
+
 /**
  * What fields say, as the API wants it: a member that is a path, such as `quota.max_bytes`, is one of an object.
  * @param {Field[]} fields @param {(field: Field) => string} text
@@ -18,9 +31,7 @@ export function membersOf(fields, text) {
     const given = text(field);
     if (!given) continue;
     const [outer, inner] = field.member.split('.');
-    const value = field.kind === 'number' ? Number(given) : field.kind === 'check' ? true : field.kind === 'time' ? zonedTime(given)
-      : field.kind === 'size' ? parseSize(given) : field.kind === 'grants' ? JSON.parse(given)
-      : field.kind === 'list' ? given.split(',').map((one) => one.trim()).filter((one) => one) : given;
+    const value = parsed(field, given);
     if (inner) members[outer] = { ...members[outer], [inner]: value };
     else members[outer] = value;
   }

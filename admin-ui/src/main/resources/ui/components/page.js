@@ -6,7 +6,7 @@ import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { asApiError, isPassing, request } from '../api/api.js';
 import { restoredState } from './format.js';
 import { icon } from './icons.js';
-import { refusal } from './parts.js';
+import { refusal, skeleton } from './parts.js';
 import { progressBar } from './progress.js';
 import './change.js';
 
@@ -142,11 +142,17 @@ export class Page extends LitElement {
 
   /** What the page has to say about what was done last. */
   notices() {
+    const progress = this.followed && !this.overview ? progressBar(this.followed) : nothing;
     return html`<div role="status">
-        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${this.followed && !this.overview ? progressBar(this.followed) : nothing}</span></p>` : nothing}
+        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${progress}</span></p>` : nothing}
       </div>
       ${this.failures.map((failure) => html`<p role="alert" class="notice bad">${icon('stop')}<span>${failure}</span></p>`)}
       ${this.problem ? refusal(this.problem) : nothing}`;
+  }
+
+  /** Stands for content that is being read, unless that has failed. @param {string} words @param {number} [rows] */
+  loading(words, rows) {
+    return this.problem ? nothing : skeleton(words, rows);
   }
 
   dialog() {

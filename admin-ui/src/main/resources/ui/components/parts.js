@@ -120,13 +120,16 @@ export function asCommands(commands) {
  * @param {(row: T) => boolean} [isDim]
  */
 export function table(labelledBy, columns, rows, isDim = () => false) {
+  const heads = columns.map(([name, , kind]) => html`<th role="columnheader" scope="col"
+    class=${kind === 'num' ? 'num' : ''}>${kind === 'actions' ? html`<span class="sr">${name}</span>` : name}</th>`);
+  const cells = (/** @type {T} */ row) => columns.map(([name, value, kind], index) => {
+    if (index === 0) return html`<th role="rowheader" scope="row"><span class="name">${value(row)}</span></th>`;
+    if (kind === 'actions') return html`<td role="cell" class="actions">${value(row)}</td>`;
+    return html`<td role="cell" data-label=${name} class=${kind ?? ''}>${kind ? value(row) : wrapped(value(row))}</td>`;
+  });
   return html`<table class="stack" role="table" aria-labelledby=${labelledBy}>
-    <thead role="rowgroup"><tr role="row">${columns.map(([name, , kind]) => html`<th role="columnheader" scope="col"
-      class=${kind === 'num' ? 'num' : ''}>${kind === 'actions' ? html`<span class="sr">${name}</span>` : name}</th>`)}</tr></thead>
-    <tbody role="rowgroup">${rows.map((row) => html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>${columns.map(([name, value, kind], index) =>
-      index === 0 ? html`<th role="rowheader" scope="row"><span class="name">${value(row)}</span></th>`
-      : kind === 'actions' ? html`<td role="cell" class="actions">${value(row)}</td>`
-      : html`<td role="cell" data-label=${name} class=${kind ?? ''}>${kind ? value(row) : wrapped(value(row))}</td>`)}</tr>`)}</tbody>
+    <thead role="rowgroup"><tr role="row">${heads}</tr></thead>
+    <tbody role="rowgroup">${rows.map((row) => html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>${cells(row)}</tr>`)}</tbody>
   </table>`;
 }
 

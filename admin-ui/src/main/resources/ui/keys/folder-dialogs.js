@@ -81,6 +81,17 @@ class DeleteFolder extends FolderDialog {
     if (deletion) this.close();
   }
 
+  /** @param {string} keys their number in words */
+  effect(keys) {
+    const { plan } = this;
+    if (!plan) return 'Counting the keys…';
+    if (plan.keys === 0) return 'This folder is empty.';
+    const expiring = `${plan.keys > SAMPLED_KEYS ? 'at least ' : ''}${count(plan.expiring)}`;
+    return html`This deletes ${keys}: ${firstNames(plan.names)}
+      <ul><li>You can undo this within the history window, except for keys with a TTL or a lease.</li>
+        ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${expiring}</li>` : nothing}</ul>`;
+  }
+
   render() {
     const { plan, folder } = this;
     const path = `/v1/kv?prefix=${escaped(folder)}&confirm=${escaped(folder)}`;
@@ -89,9 +100,7 @@ class DeleteFolder extends FolderDialog {
     const hasFailed = this.wasSent && this.problem;
     return this.frame(`Delete ${label(folder)}`, html`
       <div role="status" class="plan">${hasFailed ? 'Some keys may have been deleted. Revert… brings them back.'
-        : !plan ? 'Counting the keys…' : plan.keys === 0 ? 'This folder is empty.' : html`This deletes ${keys}: ${firstNames(plan.names)}
-          <ul><li>You can undo this within the history window, except for keys with a TTL or a lease.</li>
-            ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${plan.keys > SAMPLED_KEYS ? 'at least ' : ''}${count(plan.expiring)}</li>` : nothing}</ul>`}</div>
+        : this.effect(keys)}</div>
       <label>Type ${word} to confirm <input autocomplete="off" autocapitalize="none" spellcheck="false"
         @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}></label>
       ${asCommands({ cli: `quorate kv delete ${prefixOption(folder)}`, curl: curl('DELETE', path) })}`,
@@ -164,11 +173,17 @@ class WriteDialog extends FolderDialog {
     });
     return this.frame(title, html`
       <fieldset ?disabled=${busy || !!result} @input=${() => (this.plan = null)}>${field}</fieldset>
-      <div role="status">${result ? this.summary(result) : plan ? this.effects(plan) : busy ? 'Comparing the keys…' : nothing}</div>
+      <div role="status">${this.status()}</div>
       ${!result && plan?.writes.some(({ revision }) => revision) ? html`<label class="check"><input type="checkbox" .checked=${this.overwrites}
         ?disabled=${busy} @change=${() => (this.overwrites = !this.overwrites)}> Overwrite keys that have other values</label>` : nothing}`,
     result ? null : html`<button ?disabled=${busy || !!plan}>Preview</button>
       <button type="button" class="primary" ?disabled=${busy || writes.length === 0} @click=${() => this.write(writes)}>Write ${plan ? plural(writes.length, 'key') : 'keys'}</button>`, preview);
+  }
+
+  status() {
+    if (this.result) return this.summary(this.result);
+    if (this.plan) return this.effects(this.plan);
+    return this.busy ? 'Comparing the keys…' : nothing;
   }
 
   /** @param {WritePlan} plan */

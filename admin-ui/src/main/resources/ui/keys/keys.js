@@ -10,7 +10,7 @@ import { grantedParts, isGranted, ownGrants, rangeOf } from '../api/rights.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { crumbs, skeleton } from '../components/parts.js';
+import { crumbs } from '../components/parts.js';
 import { LISTED_ROWS, listedPages } from './listing.js';
 import './folder-dialogs.js';
 import './key.js';
@@ -225,15 +225,18 @@ class Keys extends Page {
   /** @param {Uint8Array} prefix @param {Uint8Array | null} open */
   entryList(prefix, open) {
     const { entries } = this;
-    if (!entries) return this.problem ? nothing : skeleton('Loading the keys');
-    if (entries.length === 0) {
-      const words = grantedParts(this.grants ?? [], 'read', rangeOf(prefix)).length === 0 ? 'Your roles allow you to read no keys here.'
-        : this.search() ? 'No key name contains this text.' : prefix.length > 0 ? 'This folder is empty.' : 'This tenant has no keys yet.';
-      return this.rest ? nothing : html`<p class="empty">${words}</p>`;
-    }
+    if (!entries) return this.loading('Loading the keys');
+    if (entries.length === 0) return this.rest ? nothing : html`<p class="empty">${this.whyEmpty(prefix)}</p>`;
     return html`<ul class="tree" aria-labelledby="keys">${entries.map(({ key, isFolder }) => html`<li>
       <a href=${isFolder ? this.address(key) : this.here(key)} aria-current=${open && !isFolder && !differs(open, key) ? 'true' : nothing}>${
         icon(isFolder ? 'folder' : 'key')}<span>${label(key.slice(prefix.length)) || label(key)}</span></a></li>`)}</ul>`;
+  }
+
+  /** @param {Uint8Array} prefix */
+  whyEmpty(prefix) {
+    if (grantedParts(this.grants ?? [], 'read', rangeOf(prefix)).length === 0) return 'Your roles allow you to read no keys here.';
+    if (this.search()) return 'No key name contains this text.';
+    return prefix.length > 0 ? 'This folder is empty.' : 'This tenant has no keys yet.';
   }
 
   /** @param {Uint8Array} prefix */

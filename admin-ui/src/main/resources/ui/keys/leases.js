@@ -8,7 +8,7 @@ import { bytesOf, differs, escaped, label, textOf } from '../api/bytes.js';
 import { plainAction } from '../components/actions.js';
 import { count, duration } from '../components/format.js';
 import { Page } from '../components/page.js';
-import { skeleton, table } from '../components/parts.js';
+import { table } from '../components/parts.js';
 import { scanPage } from './kv.js';
 
 /**
@@ -82,36 +82,48 @@ class Leases extends Page {
     const show = async () => (this.attached = await this.attempt(() => request('GET', `/v1/leases/${id}?keys=true`)));
     if (this.attached?.id !== id) return html`<button class="link" aria-label="Show keys of ${id}" @click=${show}>Show keys</button>`;
     const keys = (this.attached.keys ?? []).map((key) => bytesOf(key));
+    if (keys.length === 0) return 'None';
     return html`${keys.slice(0, SHOWN_KEYS).map((key) => html`<div><a href="${ROOT}/ui/keys?key=${escaped(key)}">${label(key)}</a></div>`)}${
-      keys.length === 0 ? 'None' : keys.length > SHOWN_KEYS ? 'and more' : ''}`;
+      keys.length > SHOWN_KEYS ? 'and more' : ''}`;
   }
 
   render() {
     const { read } = this;
-    const holder = (/** @type {Row} */ { lease, value }) => html`${label(bytesOf(value)).slice(0, 100)} <small>lease ${lease ?? '–'}</small>`;
     return html`<h1>Locks and leases</h1>${this.notices()}
-      ${!read ? this.problem ? nothing : skeleton('Loading the locks and leases') : html`
-        <section><h2 id="locks">Locks and elections</h2>
-          ${read.isPartial ? html`<p class="notice off">Only the first ones are shown. <a href="${ROOT}/ui/keys">The key browser</a> has all.</p>` : nothing}
-          ${read.queues.length > 0 ? table('locks', [
+      ${read ? html`${this.locks(read)} ${this.leases(read)}` : this.loading('Loading the locks and leases')}
+      ${this.dialog()}`;
+  }
+
+  /** @param {{queues: Queue[], isPartial: boolean}} read */
+  locks({ queues, isPartial }) {
+    const holder = (/** @type {Row} */ { lease, value }) => html`${label(bytesOf(value)).slice(0, 100)} <small>lease ${lease ?? '–'}</small>`;
+    const list = table('locks', [
             ['Name', ({ name }) => label(name)],
             ['Kind', ({ kind }) => kind],
             ['Holder', ({ places }) => holder(places[0]), 'whole'],
             ['Fencing token', ({ places }) => places[0].create_revision, 'num'],
             ['Waiting', ({ places }) => count(places.length - 1), 'num'],
             ['Actions', ({ places }) => this.revokeButton(places[0].lease), 'actions'],
-          ], read.queues) : read.isPartial ? nothing : html`<p class="empty">No lock is held. The locks of etcd's clients are among the keys of their leases.</p>`}</section>
-        <section><div class="section-head"><h2 id="leases">Leases</h2><div class="maker">
-            ${this.token ? html`<button class="small" @click=${() => this.load('')}>First page</button>` : nothing}
-            ${read.next ? html`<button class="small" @click=${() => this.load(read.next)}>Next page</button>` : nothing}</div></div>
-          ${read.leases.length === 0 ? html`<p class="empty">There are no leases.</p>` : table('leases', [
+          ], queues);
+    const none = isPartial ? nothing : html`<p class="empty">No lock is held. The locks of etcd's clients are among the keys of their leases.</p>`;
+    return html`<section><h2 id="locks">Locks and elections</h2>
+      ${isPartial ? html`<p class="notice off">Only the first ones are shown. <a href="${ROOT}/ui/keys">The key browser</a> has all.</p>` : nothing}
+      ${queues.length > 0 ? list : none}</section>`;
+  }
+
+  /** @param {{leases: Lease[], next?: string}} read */
+  leases({ leases, next }) {
+    const list = table('leases', [
             ['Lease', ({ id }) => id],
             ['TTL', (lease) => duration(lease.ttl_ms), 'num'],
             ['Expires in', (lease) => duration(lease.remaining_ms), 'num'],
             ['Keys', (lease) => this.keysOf(lease), 'whole'],
             ['Actions', ({ id }) => this.revokeButton(id), 'actions'],
-          ], read.leases)}</section>`}
-      ${this.dialog()}`;
+          ], leases);
+    return html`<section><div class="section-head"><h2 id="leases">Leases</h2><div class="maker">
+        ${this.token ? html`<button class="small" @click=${() => this.load('')}>First page</button>` : nothing}
+        ${next ? html`<button class="small" @click=${() => this.load(next)}>Next page</button>` : nothing}</div></div>
+      ${leases.length > 0 ? list : html`<p class="empty">There are no leases.</p>`}</section>`;
   }
 }
 

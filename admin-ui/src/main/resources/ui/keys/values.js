@@ -107,10 +107,12 @@ export function difference(from, to) {
   if (before.text === after.text) return cut || html`<p>The values differ only in white space.</p>`;
   const changes = diffLines(before.text, after.text, { timeout: DIFF_MS })
     ?? [{ value: before.text, removed: true, added: false }, { value: after.text, removed: false, added: true }];
-  return html`<pre class="differences" tabindex="0" role="group" aria-label="Differences">${changes.map(({ value, added, removed }) => {
+  const parts = changes.map(({ value, added, removed }) => {
     const lines = value.replace(/\n$/, '').split('\n');
     if (!added && !removed && lines.length > 3 * CONTEXT_LINES) lines.splice(CONTEXT_LINES, lines.length - 2 * CONTEXT_LINES, '…');
-    const text = visible(lines.map((line) => `${added ? '+' : removed ? '−' : ' '} ${line}\n`).join(''));
-    return added ? html`<ins>${text}</ins>` : removed ? html`<del>${text}</del>` : text;
-  })}</pre>${cut}`;
+    const marked = (/** @type {string} */ sign) => visible(lines.map((line) => `${sign} ${line}\n`).join(''));
+    if (added) return html`<ins>${marked('+')}</ins>`;
+    return removed ? html`<del>${marked('−')}</del>` : marked(' ');
+  });
+  return html`<pre class="differences" tabindex="0" role="group" aria-label="Differences">${parts}</pre>${cut}`;
 }

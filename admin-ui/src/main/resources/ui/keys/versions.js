@@ -78,8 +78,14 @@ class Versions extends Page {
     const whole = valueView(value, syntaxOf(label(this.key), textOf(value)));
     return html`${this.current ? html`<p><small>Changes from the current value to this version:</small></p>${difference(bytesOf(this.current.value), value)}
         <details class="commands"><summary>Show the whole value</summary>${whole}</details>` : whole}
-      ${!this.mayRestore ? nothing : !this.current && (record.lease || ttlOf(record)) ? html`<p>This version had a TTL or a lease, so it is not restored.</p>`
-        : html`<div class="buttons"><button @click=${() => this.dispatchEvent(new CustomEvent('restore', { detail: record }))}>Restore revision ${record.mod_revision}</button></div>`}`;
+      ${this.mayRestore ? this.restoreButton(record) : nothing}`;
+  }
+
+  /** @param {Row} record */
+  restoreButton(record) {
+    if (!this.current && (record.lease || ttlOf(record))) return html`<p>This version had a TTL or a lease, so it is not restored.</p>`;
+    const restore = () => this.dispatchEvent(new CustomEvent('restore', { detail: record }));
+    return html`<div class="buttons"><button @click=${restore}>Restore revision ${record.mod_revision}</button></div>`;
   }
 }
 

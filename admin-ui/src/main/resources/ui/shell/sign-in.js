@@ -8,6 +8,14 @@ import { icon, mark } from '../components/icons.js';
 
 const TENANT_KEY = 'quorate.tenant';
 
+/** @param {import('../api/api.js').ApiError} problem */
+function reasonOf({ code, status, message }) {
+  if (code === 'password_change_needed') return 'That was a one-time password. Choose one of your own.';
+  if (status === 401) return 'Tenant, user name or password is wrong.';
+  if (status === 429) return 'Too many sign-ins. Wait half a minute and try again.';
+  return message;
+}
+
 class SignIn extends LitElement {
   static properties = {
     session: { attribute: false },
@@ -129,12 +137,7 @@ class SignIn extends LitElement {
 
   /** @param {import('../api/api.js').ApiError} problem */
   refusal(problem) {
-    const words =
-      problem.code === 'password_change_needed' ? 'That was a one-time password. Choose one of your own.'
-      : problem.status === 401 ? 'Tenant, user name or password is wrong.'
-      : problem.status === 429 ? 'Too many sign-ins. Wait half a minute and try again.'
-      : problem.message;
-    return html`<div role="alert" class="notice bad">${icon('stop')}<span>${words}
+    return html`<div role="alert" class="notice bad">${icon('stop')}<span>${reasonOf(problem)}
       ${problem.requestId ? html`<span class="request-id">Request <code>${problem.requestId}</code></span>` : nothing}
     </span></div>`;
   }

@@ -8,7 +8,7 @@ import { testResult } from '../backups/backup-state.js';
 import { dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { skeleton, tiles } from '../components/parts.js';
+import { tiles } from '../components/parts.js';
 import { readReport, tenantState, usageSections } from './usage.js';
 
 const REFRESH_MS = 5_000;
@@ -38,7 +38,7 @@ class Home extends Page {
       ${this.notices()}
       ${report?.usage?.quota_state === 'exceeded' ? html`<p class="notice bad">${icon('stop')}<span>Writes that add to the full quota are rejected.
         Delete keys, or ask an operator to raise the quota.</span></p>` : nothing}
-      ${report ? usageSections(report) : this.problem ? nothing : skeleton('Loading the usage')}
+      ${report ? usageSections(report) : this.loading('Loading the usage')}
       ${this.session.isOwner() ? html`<q-last-backup></q-last-backup>` : nothing}`;
   }
 }
@@ -74,7 +74,7 @@ class LastBackup extends Page {
         ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
         ['Its test restore', last ? testResult(last, lists.restores) : '–'],
         ['Next backup', next ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due')) : 'Not scheduled'],
-      ]) : this.problem ? nothing : skeleton('Loading the backups', 1)}</section>`;
+      ]) : this.loading('Loading the backups', 1)}</section>`;
   }
 }
 

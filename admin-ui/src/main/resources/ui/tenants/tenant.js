@@ -7,7 +7,7 @@ import { request } from '../api/api.js';
 import { plainAction } from '../components/actions.js';
 import { bytes, count, dateTime, duration, exactSize } from '../components/format.js';
 import { Page } from '../components/page.js';
-import { crumbs, face, skeleton, tiles } from '../components/parts.js';
+import { crumbs, face, tiles } from '../components/parts.js';
 import { readReport, tenantState, usageSections } from './usage.js';
 import '../access/access.js';
 import '../cluster/moves.js';
@@ -15,6 +15,13 @@ import '../cluster/moves.js';
 /** @typedef {Api['Tenant']} Tenant */
 
 const REFRESH_MS = 2_000;
+
+/** @param {Tenant} tenant @returns {[words: string, effect: string, verb: string]} */
+function nextState({ state }) {
+  if (state === 'deleted') return ['Undelete', 'Its users can sign in again.', 'undelete'];
+  if (state === 'suspended') return ['Resume', 'It is served again.', 'resume'];
+  return ['Suspend', 'Its data stays, and nobody can read or write it.', 'suspend'];
+}
 
 class TenantPage extends Page {
   static properties = { ...Page.properties, name: { attribute: false }, report: { state: true }, clusterWindow: { state: true } };
@@ -90,6 +97,13 @@ class TenantPage extends Page {
   }
 
   /** @param {Tenant} tenant */
+  askToShareGroups(tenant) {
+    this.open(plainAction(`Share the groups of ${tenant.name}`,
+      `Other tenants can get shards in ${tenant.allowed_groups.join(', ')} again. Its shards stay where they are.`,
+      'POST', this.path(':share-groups'), `tenant share-groups ${tenant.name}`, { body: {} }));
+  }
+
+  /** @param {Tenant} tenant */
   actions(tenant) {
     const simple = (/** @type {string} */ words, /** @type {string} */ effect, /** @type {string} */ verb) => html`<button @click=${() =>
       this.open(plainAction(`${words} ${tenant.name}`, effect, 'POST', this.path(`:${verb}`), `tenant ${verb} ${tenant.name}`, { body: {} }))}>${words}…</button>`;
@@ -97,12 +111,8 @@ class TenantPage extends Page {
       ${tenant.state === 'active' ? html`<a class="button" href="${ROOT}/ui/keys?tenant=${tenant.name}">Browse keys</a>` : nothing}
       <button @click=${() => this.limit(tenant)}>Set limits…</button>
       ${tenant.lost_shards ? html`<button @click=${() => this.askToAcceptLoss(tenant)}>Accept the loss…</button>` : nothing}
-      ${tenant.allowed_groups.length > 0 ? html`<button @click=${() => this.open(plainAction(`Share the groups of ${tenant.name}`,
-        `Other tenants can get shards in ${tenant.allowed_groups.join(', ')} again. Its shards stay where they are.`,
-        'POST', this.path(':share-groups'), `tenant share-groups ${tenant.name}`, { body: {} }))}>Share its groups…</button>` : nothing}
-      ${tenant.state === 'deleted' ? simple('Undelete', 'Its users can sign in again.', 'undelete')
-        : tenant.state === 'suspended' ? simple('Resume', 'It is served again.', 'resume')
-        : simple('Suspend', 'Its data stays, and nobody can read or write it.', 'suspend')}
+      ${tenant.allowed_groups.length > 0 ? html`<button @click=${() => this.askToShareGroups(tenant)}>Share its groups…</button>` : nothing}
+      ${simple(...nextState(tenant))}
       ${tenant.state === 'deleted' ? nothing : html`<button @click=${() => this.askToDelete(tenant)}>Delete…</button>`}
     </div>`;
   }
@@ -111,7 +121,7 @@ class TenantPage extends Page {
     const { report } = this;
     const above = crumbs([[`${ROOT}/ui/tenants`, 'Tenants']], this.name);
     if (!report) {
-      if (this.problem?.status !== 404) return html`${above}<h1>${this.name}</h1>${this.notices()}${this.problem ? nothing : skeleton('Loading the tenant')}`;
+      if (this.problem?.status !== 404) return html`${above}<h1>${this.name}</h1>${this.notices()}${this.loading('Loading the tenant')}`;
       return face(`There is no tenant ${this.name}`, 'The catalog does not know it.', { action: html`<a class="button" href="${ROOT}/ui/tenants">Go to the tenants</a>` });
     }
     const { tenant } = report;

@@ -7,7 +7,7 @@ import { request } from '../api/api.js';
 import { plainAction } from '../components/actions.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
-import { filterField, meter, skeleton, table } from '../components/parts.js';
+import { filterField, meter, table } from '../components/parts.js';
 import { tenantState } from './usage.js';
 
 /** @typedef {Api['Tenant']} Tenant */
@@ -58,13 +58,19 @@ class Tenants extends Page {
     const order = new Map([...this.activity.keys()].map((name, index) => [name, index]));
     const at = (/** @type {Tenant} */ tenant) => order.get(tenant.name) ?? order.size;
     const tenants = this.tenants?.filter(({ name }) => name.includes(this.filter)).sort((a, b) => at(a) - at(b));
-    const active = (/** @type {Tenant} */ tenant) => this.activity.get(tenant.name);
-    const settled = (/** @type {Tenant} */ tenant) => (active(tenant)?.settled ? active(tenant) : undefined);
     return html`<div class="section-head"><h1 id="tenants">Tenants</h1>
         ${this.session.mayAdminister() ? html`<button @click=${() => this.create()}>Create a tenant…</button>` : nothing}</div>
       ${this.notices()}
       ${filterField('Filter by name', (text) => (this.filter = text))}
-      ${!tenants ? this.problem ? nothing : skeleton('Loading the tenants') : table('tenants', [
+      ${tenants ? this.list(tenants) : this.loading('Loading the tenants')}
+      ${this.dialog()}`;
+  }
+
+  /** @param {Tenant[]} tenants */
+  list(tenants) {
+    const active = (/** @type {Tenant} */ tenant) => this.activity.get(tenant.name);
+    const settled = (/** @type {Tenant} */ tenant) => (active(tenant)?.settled ? active(tenant) : undefined);
+    return table('tenants', [
         ['Tenant', (tenant) => html`<a href="${ROOT}/ui/tenants/${tenant.name}">${tenant.name}</a>`],
         ['State', (tenant) => tenantState(tenant, settled(tenant)?.quota_state)],
         ['Requests/s', (tenant) => meter(active(tenant)?.requests_per_second, null, count), 'num'],
@@ -72,8 +78,7 @@ class Tenants extends Page {
         ['Size', (tenant) => meter(settled(tenant)?.bytes, tenant.quota?.max_bytes, bytes), 'num'],
         ['Shards', (tenant) => tenant.shards || '–', 'num'],
         ['Created', (tenant) => dateTime(tenant.created_at).split(' ')[0]],
-      ], tenants, (tenant) => tenant.state !== 'active')}
-      ${this.dialog()}`;
+      ], tenants, (tenant) => tenant.state !== 'active');
   }
 }
 
