@@ -44,7 +44,15 @@ const LATER = {
 };
 
 class App extends LitElement {
-  static properties = { path: { state: true }, query: { state: true }, finding: { state: true }, changesPassword: { state: true }, switchesTenant: { state: true }, menu: { state: true }, isOutdated: { state: true } };
+  static properties = {
+    path: { state: true },
+    query: { state: true },
+    finding: { state: true },
+    changesPassword: { state: true },
+    switchesTenant: { state: true },
+    menu: { state: true },
+    isOutdated: { state: true },
+  };
 
   constructor() {
     super();
@@ -106,7 +114,16 @@ class App extends LitElement {
   follow(event) {
     const link = event.target instanceof Element ? event.target.closest('a') : null;
     const plain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
-    if (!link || !plain || link.hash || link.download || link.origin !== location.origin || !link.pathname.startsWith(ROOT + BASE)) return;
+    if (
+      !link ||
+      !plain ||
+      link.hash ||
+      link.download ||
+      link.origin !== location.origin ||
+      !link.pathname.startsWith(ROOT + BASE)
+    ) {
+      return;
+    }
     event.preventDefault();
     this.go(link.pathname + link.search);
   }
@@ -131,8 +148,10 @@ class App extends LitElement {
 
   updated() {
     const overview = this.live.overview;
-    const page = !this.session.user ? 'Sign in' : this.named() ?? pagesFor(this.session).find((one) => one.path === this.path)?.name ?? 'Quorate';
-    document.title = `${page} · ${overview ? overview.cluster.name : this.session.user?.tenant ?? 'Quorate'}`;
+    const page = !this.session.user
+      ? 'Sign in'
+      : (this.named() ?? pagesFor(this.session).find((one) => one.path === this.path)?.name ?? 'Quorate');
+    document.title = `${page} · ${overview ? overview.cluster.name : (this.session.user?.tenant ?? 'Quorate')}`;
     const dialog = /** @type {HTMLDialogElement | null} */ (this.querySelector('dialog.renewal, dialog.once'));
     if (dialog && !dialog.open) dialog.showModal();
   }
@@ -145,26 +164,45 @@ class App extends LitElement {
 
   render() {
     if (!this.session.user) return html`<main class="alone" tabindex="-1">${this.stranger()}</main>`;
-    return html`
-      <a class="skip" href="#main">Skip to the page</a>
+    return html` <a class="skip" href="#main">Skip to the page</a>
       ${this.header()}
       <div class="frame ${localStorage.getItem(FOLDED_KEY) === 'yes' ? 'folded' : ''}">
         ${this.navigation()}
-        <main id="main" tabindex="-1">${this.staleNotice()}${repeat([this.path], (path) => path, () => this.page())}</main>
+        <main id="main" tabindex="-1">
+          ${this.staleNotice()}${repeat(
+            [this.path],
+            (path) => path,
+            () => this.page(),
+          )}
+        </main>
       </div>
-      ${this.footer()}
-      ${this.dialogs()}`;
+      ${this.footer()} ${this.dialogs()}`;
   }
 
   /** The other dialogs wait while a secret is shown, because they would cover it. */
   dialogs() {
     const { session } = this;
     if (session.secret) return secretDialog(session.secret, () => session.showSecret(null));
-    return html`${this.finding ? html`<q-palette .overview=${this.live.overview} .session=${session}
-        @closed=${() => (this.finding = false)}></q-palette>` : nothing}
-      ${this.changesPassword ? html`<q-password .session=${session} @closed=${() => (this.changesPassword = false)}></q-password>` : nothing}
-      ${this.switchesTenant ? html`<q-switch-tenant .session=${session} @closed=${() => (this.switchesTenant = false)}></q-switch-tenant>` : nothing}
-      ${session.expired ? this.renewal() : nothing}`;
+    return html`${
+      this.finding
+        ? html`<q-palette
+            .overview=${this.live.overview}
+            .session=${session}
+            @closed=${() => (this.finding = false)}
+          ></q-palette>`
+        : nothing
+    }
+    ${
+      this.changesPassword
+        ? html`<q-password .session=${session} @closed=${() => (this.changesPassword = false)}></q-password>`
+        : nothing
+    }
+    ${
+      this.switchesTenant
+        ? html`<q-switch-tenant .session=${session} @closed=${() => (this.switchesTenant = false)}></q-switch-tenant>`
+        : nothing
+    }
+    ${session.expired ? this.renewal() : nothing}`;
   }
 
   stranger() {
@@ -178,8 +216,14 @@ class App extends LitElement {
 
   header() {
     return html`<header>
-      <button class="quiet small menu" aria-expanded=${this.menu} aria-controls="navigation"
-        @click=${() => (this.menu = !this.menu)}>${icon('list')}Menu</button>
+      <button
+        class="quiet small menu"
+        aria-expanded=${this.menu}
+        aria-controls="navigation"
+        @click=${() => (this.menu = !this.menu)}
+      >
+        ${icon('list')}Menu
+      </button>
       <a class="brand" href=${ROOT + BASE}>${mark()}<span>Quorate</span></a>
       ${this.live.overview ? html`<span class="cluster-name">${this.live.overview.cluster.name}</span>` : nothing}
       <div class="spacer"></div>
@@ -194,10 +238,15 @@ class App extends LitElement {
       localStorage.setItem(FOLDED_KEY, localStorage.getItem(FOLDED_KEY) === 'yes' ? 'no' : 'yes');
       this.requestUpdate();
     };
-    const isHere = (/** @type {string} */ path) => this.path === path || (path !== BASE && this.path.startsWith(path + '/'));
+    const isHere = (/** @type {string} */ path) =>
+      this.path === path || (path !== BASE && this.path.startsWith(path + '/'));
     return html`<nav id="navigation" class=${this.menu ? 'open' : ''} aria-label="Pages">
-      ${pagesFor(this.session).map(({ path, name, icon: sign }) => html`<a href=${ROOT + path} title=${name}
-        aria-current=${isHere(path) ? 'page' : nothing}>${icon(sign)}<span>${name}</span></a>`)}
+      ${pagesFor(this.session).map(
+        ({ path, name, icon: sign }) =>
+          html`<a href=${ROOT + path} title=${name} aria-current=${isHere(path) ? 'page' : nothing}
+            >${icon(sign)}<span>${name}</span></a
+          >`,
+      )}
       <button class="quiet small fold" @click=${fold}>${icon('fold')}<span>Collapse</span></button>
     </nav>`;
   }
@@ -217,7 +266,9 @@ class App extends LitElement {
     return html`<div class="freshness ${status}">
       <span class="pulse" aria-hidden="true"></span>
       <span class="freshness-words">${words}</span>
-      <button class="quiet small" @click=${toggle}>${icon(paused ? 'play' : 'pause')}${paused ? 'Resume' : 'Pause'}</button>
+      <button class="quiet small" @click=${toggle}>
+        ${icon(paused ? 'play' : 'pause')}${paused ? 'Resume' : 'Pause'}
+      </button>
     </div>`;
   }
 
@@ -225,8 +276,16 @@ class App extends LitElement {
     const user = this.session.user;
     return html`<div class="user">
       <span class="who">${user?.subject}<span class="tenant">@${user?.tenant}</span></span>
-      ${this.session.tenants.length > 1 ? html`<button class="quiet small" @click=${() => (this.switchesTenant = true)}>Switch tenant…</button>` : nothing}
-      ${this.session.issuer() || this.session.isReadOnly() ? nothing : html`<button class="quiet small" @click=${() => (this.changesPassword = true)}>Change password…</button>`}
+      ${
+        this.session.tenants.length > 1
+          ? html`<button class="quiet small" @click=${() => (this.switchesTenant = true)}>Switch tenant…</button>`
+          : nothing
+      }
+      ${
+        this.session.issuer() || this.session.isReadOnly()
+          ? nothing
+          : html`<button class="quiet small" @click=${() => (this.changesPassword = true)}>Change password…</button>`
+      }
       <button class="quiet small" @click=${() => this.session.signOut()}>Sign out</button>
     </div>`;
   }
@@ -235,9 +294,17 @@ class App extends LitElement {
     const { status, checkedAt, problem, overview } = this.live;
     const since = checkedAt ? clock(checkedAt) : '';
     const stale = status === 'stale' && overview;
-    return html`<div role="status">${stale ? html`<p class="notice warn">${icon('clock')}<span>
-      <strong>Stale since ${since}.</strong> ${problem?.message ?? ''} Reconnecting…
-      </span></p>` : nothing}</div>`;
+    return html`<div role="status">
+      ${
+        stale
+          ? html`<p class="notice warn">
+              ${icon('clock')}<span>
+                <strong>Stale since ${since}.</strong> ${problem?.message ?? ''} Reconnecting…
+              </span>
+            </p>`
+          : nothing
+      }
+    </div>`;
   }
 
   page() {
@@ -255,30 +322,69 @@ class App extends LitElement {
       return this.forbidden();
     } else if (!overview) {
       return html`<h1 class="sr">Loading</h1>
-        ${problem && problem.status !== 401 ? html`<p class="notice bad">${icon('stop')}<span>${problem.message}
-          ${problem.requestId ? html` Request <code>${problem.requestId}</code>.` : nothing} Trying again…</span></p>` : nothing}
+        ${
+          problem && problem.status !== 401
+            ? html`<p class="notice bad">
+                ${icon('stop')}<span
+                  >${problem.message} ${problem.requestId ? html` Request <code>${problem.requestId}</code>.` : nothing}
+                  Trying again…</span
+                >
+              </p>`
+            : nothing
+        }
         ${skeleton('Loading the cluster', 6)}`;
     } else {
       const group = this.named('groups');
-      if (group) return this.later('q-group', html`<q-group .overview=${overview} .session=${session} .groupId=${group}></q-group>`);
+      if (group) {
+        return this.later(
+          'q-group',
+          html`<q-group .overview=${overview} .session=${session} .groupId=${group}></q-group>`,
+        );
+      }
       const node = this.named('nodes');
-      if (node) return this.later('q-node', html`<q-node .overview=${overview} .session=${session} .nodeId=${node}></q-node>`);
+      if (node) {
+        return this.later('q-node', html`<q-node .overview=${overview} .session=${session} .nodeId=${node}></q-node>`);
+      }
       const tenant = this.named('tenants');
-      if (tenant) return this.later('q-tenant', html`<q-tenant .overview=${overview} .session=${session} .name=${tenant}></q-tenant>`);
-      if (this.path === BASE) return html`<q-overview .overview=${overview} .session=${session} .status=${status}></q-overview>`;
+      if (tenant) {
+        return this.later(
+          'q-tenant',
+          html`<q-tenant .overview=${overview} .session=${session} .name=${tenant}></q-tenant>`,
+        );
+      }
+      if (this.path === BASE) {
+        return html`<q-overview .overview=${overview} .session=${session} .status=${status}></q-overview>`;
+      }
     }
     if (isOpen) {
       switch (this.path) {
-        case '/ui/leases': return this.later('q-leases', html`<q-leases .session=${session}></q-leases>`);
-        case '/ui/nodes': return html`<q-nodes .overview=${overview} .session=${session}></q-nodes>`;
-        case '/ui/groups': return html`<q-groups .overview=${overview} .session=${session} .query=${this.query}></q-groups>`;
-        case '/ui/tenants': return this.later('q-tenants', html`<q-tenants .session=${session}></q-tenants>`);
-        case '/ui/access': return this.later('q-access', html`<h1>Users and API keys</h1><q-access .session=${session}></q-access>`);
-        case '/ui/backups': return this.later('q-backups', html`<q-backups .overview=${overview} .session=${session}></q-backups>`);
-        case '/ui/jobs': return this.later('q-jobs', html`<q-jobs .overview=${overview} .session=${session}></q-jobs>`);
-        case '/ui/metrics': return this.later('q-metrics', html`<q-metrics .overview=${overview} .session=${session} .query=${this.query}></q-metrics>`);
-        case '/ui/audit': return this.later('q-audit', html`<q-audit .session=${session} .query=${this.query}></q-audit>`);
-        case '/ui/settings': return this.later('q-settings', html`<q-settings .overview=${overview} .session=${session}></q-settings>`);
+        case '/ui/leases':
+          return this.later('q-leases', html`<q-leases .session=${session}></q-leases>`);
+        case '/ui/nodes':
+          return html`<q-nodes .overview=${overview} .session=${session}></q-nodes>`;
+        case '/ui/groups':
+          return html`<q-groups .overview=${overview} .session=${session} .query=${this.query}></q-groups>`;
+        case '/ui/tenants':
+          return this.later('q-tenants', html`<q-tenants .session=${session}></q-tenants>`);
+        case '/ui/access':
+          return this.later(
+            'q-access',
+            html`<h1>Users and API keys</h1>
+              <q-access .session=${session}></q-access>`,
+          );
+        case '/ui/backups':
+          return this.later('q-backups', html`<q-backups .overview=${overview} .session=${session}></q-backups>`);
+        case '/ui/jobs':
+          return this.later('q-jobs', html`<q-jobs .overview=${overview} .session=${session}></q-jobs>`);
+        case '/ui/metrics':
+          return this.later(
+            'q-metrics',
+            html`<q-metrics .overview=${overview} .session=${session} .query=${this.query}></q-metrics>`,
+          );
+        case '/ui/audit':
+          return this.later('q-audit', html`<q-audit .session=${session} .query=${this.query}></q-audit>`);
+        case '/ui/settings':
+          return this.later('q-settings', html`<q-settings .overview=${overview} .session=${session}></q-settings>`);
       }
     }
     const home = html`<a class="button" href=${ROOT + BASE}>Go to the first page</a>`;
@@ -290,10 +396,17 @@ class App extends LitElement {
     if (customElements.get(element)) return page;
     if (this.isOutdated) {
       const again = html`<button class="primary" @click=${() => location.reload()}>Reload the page</button>`;
-      return face('This page could not be loaded', 'The gateway may have been upgraded meanwhile.', { tone: 'warn', action: again });
+      return face('This page could not be loaded', 'The gateway may have been upgraded meanwhile.', {
+        tone: 'warn',
+        action: again,
+      });
     }
-    LATER[element]().then(() => this.requestUpdate(), () => (this.isOutdated = true));
-    return html`<h1 class="sr">Loading</h1>${skeleton('Loading the page')}`;
+    LATER[element]().then(
+      () => this.requestUpdate(),
+      () => (this.isOutdated = true),
+    );
+    return html`<h1 class="sr">Loading</h1>
+      ${skeleton('Loading the page')}`;
   }
 
   forbidden() {
@@ -316,14 +429,22 @@ class App extends LitElement {
     const version = this.live.overview?.cluster.version;
     return html`<footer>
       <span>Quorate ${version ?? ''}</span>
-      <span>Times are ${zone() === 'UTC' ? 'UTC' : 'local'}. <button class="link" @click=${toggle}>Show ${other}</button>
-        ${this.session.isReadOnly() ? 'Read-only.' : ''} <button class="link" @click=${() => this.session.switchReadOnly()}>${
-          this.session.isReadOnly() ? 'Allow changes' : 'Make read-only'}</button></span>
+      <span
+        >Times are ${zone() === 'UTC' ? 'UTC' : 'local'}.
+        <button class="link" @click=${toggle}>Show ${other}</button> ${this.session.isReadOnly() ? 'Read-only.' : ''}
+        <button class="link" @click=${() => this.session.switchReadOnly()}>
+          ${this.session.isReadOnly() ? 'Allow changes' : 'Make read-only'}
+        </button></span
+      >
     </footer>`;
   }
 
   renewal() {
-    return html`<dialog class="renewal" aria-labelledby="renewal-title" @cancel=${(/** @type {Event} */ e) => e.preventDefault()}>
+    return html`<dialog
+      class="renewal"
+      aria-labelledby="renewal-title"
+      @cancel=${(/** @type {Event} */ e) => e.preventDefault()}
+    >
       <q-sign-in .session=${this.session} .user=${this.session.user}></q-sign-in>
     </dialog>`;
   }

@@ -18,11 +18,25 @@ import './etcd.js';
 
 const PAGE_ROWS = 1_000;
 const MOST = 10_000;
-const TENANT_ROLES = [['owner', 'all keys, users and backups'], ['writer', 'read and write all keys'], ['reader', 'read all keys']];
-const STAFF_ROLES = [['admin', 'everything'], ['operator', 'nodes, groups and backups'], ['viewer', 'view the cluster'], ['backup', 'create backups']];
+const TENANT_ROLES = [
+  ['owner', 'all keys, users and backups'],
+  ['writer', 'read and write all keys'],
+  ['reader', 'read all keys'],
+];
+const STAFF_ROLES = [
+  ['admin', 'everything'],
+  ['operator', 'nodes, groups and backups'],
+  ['viewer', 'view the cluster'],
+  ['backup', 'create backups'],
+];
 
 /** @param {Role['grants']} grants @returns {import('../components/change.js').Field} */
-const grantsField = (grants) => ({ label: 'Access and prefix', member: 'grants', kind: 'grants', value: JSON.stringify(grants) });
+const grantsField = (grants) => ({
+  label: 'Access and prefix',
+  member: 'grants',
+  kind: 'grants',
+  value: JSON.stringify(grants),
+});
 
 const COPIES = ' Any tenants that the user has restored from backups are deleted.';
 
@@ -47,8 +61,15 @@ async function allPages(read) {
 }
 
 class Access extends Page {
-  static properties = { ...Page.properties, tenant: { attribute: false }, users: { state: true }, roles: { state: true }, keys: { state: true }, sessions: { state: true },
-    grants: { state: true } };
+  static properties = {
+    ...Page.properties,
+    tenant: { attribute: false },
+    users: { state: true },
+    roles: { state: true },
+    keys: { state: true },
+    sessions: { state: true },
+    grants: { state: true },
+  };
 
   constructor() {
     super();
@@ -108,16 +129,25 @@ class Access extends Page {
   }
 
   addUser() {
-    this.open(plainAction('Create a user', 'Leave the password empty to generate a one-time password, which the user changes at the first sign-in.', 'POST', this.path('users'), `user create USER --role ROLE${this.of()}`, {
-      body: {},
-      warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
-      fields: [
-        { label: 'User name', member: 'username', required: true },
-        this.rolesField([]),
-        { label: 'Password', member: 'password', kind: 'password' },
-        { label: 'Service account, which signs in with API keys', member: 'service_account', kind: 'check' },
-      ],
-    }));
+    this.open(
+      plainAction(
+        'Create a user',
+        'Leave the password empty to generate a one-time password, which the user changes at the first sign-in.',
+        'POST',
+        this.path('users'),
+        `user create USER --role ROLE${this.of()}`,
+        {
+          body: {},
+          warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
+          fields: [
+            { label: 'User name', member: 'username', required: true },
+            this.rolesField([]),
+            { label: 'Password', member: 'password', kind: 'password' },
+            { label: 'Service account, which signs in with API keys', member: 'service_account', kind: 'check' },
+          ],
+        },
+      ),
+    );
   }
 
   /** @param {{username: string}} user */
@@ -128,42 +158,81 @@ class Access extends Page {
 
   /** @param {User} user */
   changeUser(user) {
-    this.open(plainAction(`Change the roles of ${user.username}`, 'They apply at once.', 'PATCH', this.path(`users/${encodeURIComponent(user.username)}`),
-      `user update ${user.username} --role ROLE${this.of()}`, {
-        body: {},
-        fields: [this.rolesField(user.roles)],
-        warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
-        shape: (members) => ({ roles: members.roles ?? [] }),
-      }));
+    this.open(
+      plainAction(
+        `Change the roles of ${user.username}`,
+        'They apply at once.',
+        'PATCH',
+        this.path(`users/${encodeURIComponent(user.username)}`),
+        `user update ${user.username} --role ROLE${this.of()}`,
+        {
+          body: {},
+          fields: [this.rolesField(user.roles)],
+          warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
+          shape: (members) => ({ roles: members.roles ?? [] }),
+        },
+      ),
+    );
   }
 
   /** @param {User} user */
   userActions(user) {
     const path = `users/${encodeURIComponent(user.username)}`;
-    const button = (/** @type {string} */ words, /** @type {() => void} */ act) => html`<button class="small" aria-label="${words} ${user.username}" @click=${act}>${words.split(' ')[0]}…</button>`;
+    const button = (/** @type {string} */ words, /** @type {() => void} */ act) =>
+      html`<button class="small" aria-label="${words} ${user.username}" @click=${act}>${words.split(' ')[0]}…</button>`;
     // The other actions could end the user's own access, so they are left to another administrator.
-    if (this.isOwn(user)) return button('Password of', () => this.dispatchEvent(new Event('change-password', { bubbles: true })));
+    if (this.isOwn(user)) {
+      return button('Password of', () => this.dispatchEvent(new Event('change-password', { bubbles: true })));
+    }
     const turn = user.disabled ? 'Enable' : 'Disable';
     const turning = button(turn, () => this.setDisabled(user.username, !user.disabled));
     if (isExternal(user.username)) return turning;
-    const reset = () => this.open(plainAction(`New password for ${user.username}`,
-      'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.' + COPIES, 'POST', this.path(`${path}/password`), `user password ${user.username}${this.of()}`, { body: {} }));
-    const remove = () => this.open(plainAction(`Delete ${user.username}`, 'Its sessions and API keys are revoked.' + COPIES, 'DELETE', this.path(path), `user delete ${user.username}${this.of()}`, { word: user.username }));
+    const reset = () =>
+      this.open(
+        plainAction(
+          `New password for ${user.username}`,
+          'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.' + COPIES,
+          'POST',
+          this.path(`${path}/password`),
+          `user password ${user.username}${this.of()}`,
+          { body: {} },
+        ),
+      );
+    const remove = () =>
+      this.open(
+        plainAction(
+          `Delete ${user.username}`,
+          'Its sessions and API keys are revoked.' + COPIES,
+          'DELETE',
+          this.path(path),
+          `user delete ${user.username}${this.of()}`,
+          { word: user.username },
+        ),
+      );
     return html`${button('Roles of', () => this.changeUser(user))}
-      ${user.service_account ? nothing : button('Password of', reset)}
-      ${turning}
-      ${button('Delete', remove)}`;
+    ${user.service_account ? nothing : button('Password of', reset)} ${turning} ${button('Delete', remove)}`;
   }
 
   /** @param {string} username @param {boolean} disabled */
   setDisabled(username, disabled) {
     const turn = disabled ? 'Disable' : 'Enable';
     const copies = isExternal(username) ? '' : COPIES;
-    this.open(plainAction(`${turn} ${username}`, disabled ? `The user is signed out everywhere, and can not sign in.${copies}` : 'The user can sign in again.',
-      'PATCH', this.path(`users/${encodeURIComponent(username)}`), `user ${turn.toLowerCase()} ${quoted(username)}${this.of()}`, { body: { disabled } }));
+    this.open(
+      plainAction(
+        `${turn} ${username}`,
+        disabled ? `The user is signed out everywhere, and can not sign in.${copies}` : 'The user can sign in again.',
+        'PATCH',
+        this.path(`users/${encodeURIComponent(username)}`),
+        `user ${turn.toLowerCase()} ${quoted(username)}${this.of()}`,
+        { body: { disabled } },
+      ),
+    );
   }
 
-  /** A user of an issuer has no row before the first sign-in, so the name is typed. @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+  /**
+   * A user of an issuer has no row before the first sign-in, so the name is typed.
+   * @param {SubmitEvent & {currentTarget: HTMLFormElement}} event
+   */
   disableByName(event) {
     event.preventDefault();
     this.setDisabled(String(new FormData(event.currentTarget).get('user')).trim(), true);
@@ -172,62 +241,119 @@ class Access extends Page {
   /** @param {string[]} chosen @returns {import('../components/change.js').Field} */
   rolesField(chosen) {
     const custom = this.roles.map((role) => [role.name, role.grants.map((grant) => grantText(grant)).join('; ')]);
-    return { label: 'Roles', member: 'roles', kind: 'list', value: chosen.join(), choices: this.tenant === 'system' ? STAFF_ROLES : [...TENANT_ROLES, ...custom] };
+    return {
+      label: 'Roles',
+      member: 'roles',
+      kind: 'list',
+      value: chosen.join(),
+      choices: this.tenant === 'system' ? STAFF_ROLES : [...TENANT_ROLES, ...custom],
+    };
   }
 
   addRole() {
-    this.open(plainAction('Create a role', 'A role gives access to the keys that begin with its prefixes.', 'POST', this.path('roles'),
-      `role create ROLE --read PREFIX${this.of()}`, {
-        body: {},
-        fields: [{ label: 'Name', member: 'name', required: true }, grantsField([])],
-      }));
+    this.open(
+      plainAction(
+        'Create a role',
+        'A role gives access to the keys that begin with its prefixes.',
+        'POST',
+        this.path('roles'),
+        `role create ROLE --read PREFIX${this.of()}`,
+        {
+          body: {},
+          fields: [{ label: 'Name', member: 'name', required: true }, grantsField([])],
+        },
+      ),
+    );
   }
 
   /** @param {Role} role */
   editRole({ name, grants }) {
-    this.open(plainAction(`Edit the role ${name}`, 'The change applies to all its users within about a second.', 'PUT',
-      this.path(`roles/${encodeURIComponent(name)}`), `role update ${name} --read PREFIX${this.of()}`, { body: {}, act: 'Save the role', fields: [grantsField(grants)] }));
+    this.open(
+      plainAction(
+        `Edit the role ${name}`,
+        'The change applies to all its users within about a second.',
+        'PUT',
+        this.path(`roles/${encodeURIComponent(name)}`),
+        `role update ${name} --read PREFIX${this.of()}`,
+        { body: {}, act: 'Save the role', fields: [grantsField(grants)] },
+      ),
+    );
   }
 
   /** @param {Role} role */
   deleteRole({ name }) {
-    this.open(plainAction(`Delete ${name}`, 'Only a role that no user has can be deleted.', 'DELETE', this.path(`roles/${encodeURIComponent(name)}`), `role delete ${name}${this.of()}`));
+    this.open(
+      plainAction(
+        `Delete ${name}`,
+        'Only a role that no user has can be deleted.',
+        'DELETE',
+        this.path(`roles/${encodeURIComponent(name)}`),
+        `role delete ${name}${this.of()}`,
+      ),
+    );
   }
 
   addKey() {
-    this.open(plainAction('Create an API key', 'It is shown to you once, and has the rights of its user.', 'POST', this.path('api-keys'), `api-key create NAME --user USER${this.of()}`, {
-      body: {},
-      fields: [
-        { label: 'What it is for', member: 'name', required: true },
-        { label: 'User', member: 'username', choices: this.users?.filter(({ username }) => !isExternal(username)).map(({ username }) => [username, username]),
-          value: this.users?.find((user) => user.service_account)?.username ?? this.session.user?.subject },
-        { label: 'Expires in', member: 'expires_in', hint: '90d, or never' },
-      ],
-    }));
+    this.open(
+      plainAction(
+        'Create an API key',
+        'It is shown to you once, and has the rights of its user.',
+        'POST',
+        this.path('api-keys'),
+        `api-key create NAME --user USER${this.of()}`,
+        {
+          body: {},
+          fields: [
+            { label: 'What it is for', member: 'name', required: true },
+            {
+              label: 'User',
+              member: 'username',
+              choices: this.users
+                ?.filter(({ username }) => !isExternal(username))
+                .map(({ username }) => [username, username]),
+              value: this.users?.find((user) => user.service_account)?.username ?? this.session.user?.subject,
+            },
+            { label: 'Expires in', member: 'expires_in', hint: '90d, or never' },
+          ],
+        },
+      ),
+    );
   }
 
   /** @param {Api['ApiKey']} key */
   revokeKey({ id, name }) {
-    this.open(plainAction(`Revoke ${name}`, 'Programs that use it are signed out within five seconds.', 'DELETE', this.path(`api-keys/${id}`), `api-key revoke ${id}${this.of()}`));
+    this.open(
+      plainAction(
+        `Revoke ${name}`,
+        'Programs that use it are signed out within five seconds.',
+        'DELETE',
+        this.path(`api-keys/${id}`),
+        `api-key revoke ${id}${this.of()}`,
+      ),
+    );
   }
 
   /** @param {Api['Session']} session */
   signOut({ id, username }) {
-    this.open(plainAction(`Sign out ${username}`, 'This session ends within five seconds.', 'DELETE', this.path('sessions', `user=${encodeURIComponent(username)}&session=${id}`), `session revoke ${quoted(username)} ${id}${this.of()}`));
+    this.open(
+      plainAction(
+        `Sign out ${username}`,
+        'This session ends within five seconds.',
+        'DELETE',
+        this.path('sessions', `user=${encodeURIComponent(username)}&session=${id}`),
+        `session revoke ${quoted(username)} ${id}${this.of()}`,
+      ),
+    );
   }
 
   render() {
     const { users } = this;
     if (!users) return html`${this.notices()}${this.loading('Loading the users')}`;
     const isSystem = this.tenant === 'system';
-    return html`${this.notices()}
-      ${this.usersSection(users)}
-      ${this.grants.length === 0 ? nothing : this.grantsSection()}
-      ${isSystem ? nothing : this.rolesSection()}
-      ${this.keysSection()}
-      ${this.sessionsSection()}
-      ${isSystem ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
-      ${this.dialog()}`;
+    return html`${this.notices()} ${this.usersSection(users)}
+    ${this.grants.length === 0 ? nothing : this.grantsSection()} ${isSystem ? nothing : this.rolesSection()}
+    ${this.keysSection()} ${this.sessionsSection()}
+    ${isSystem ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`} ${this.dialog()}`;
   }
 
   /** Controls that change something are hidden while the browser is read-only. @param {unknown} controls */
@@ -235,75 +361,126 @@ class Access extends Page {
     return this.session.isReadOnly() ? nothing : controls;
   }
 
-  /** @param {string} id @param {string} words @param {number} number @param {unknown} action @param {unknown} content */
+  /**
+   * @param {string} id
+   * @param {string} words
+   * @param {number} number
+   * @param {unknown} action
+   * @param {unknown} content
+   */
   section(id, words, number, action, content) {
-    return html`<section><div class="section-head"><h2 id=${id}>${words} <span class="number">${count(number)}</span></h2>${this.changing(action)}</div>
-      ${content}</section>`;
+    return html`<section>
+      <div class="section-head">
+        <h2 id=${id}>${words} <span class="number">${count(number)}</span></h2>
+        ${this.changing(action)}
+      </div>
+      ${content}
+    </section>`;
   }
 
   /** @param {User[]} users */
   usersSection(users) {
     const create = html`<button @click=${() => this.addUser()}>Create a user…</button>`;
-    const list = table('users', [
-      ['User', (user) => user.username],
-      ['Roles', (user) => (isExternal(user.username) ? 'by grants' : user.roles.join(', ') || 'none'), 'whole'],
-      ['State', userState],
-      ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
-      ['Actions', (user) => this.changing(this.userActions(user)), 'actions'],
-    ], users, (user) => user.disabled);
+    const list = table(
+      'users',
+      [
+        ['User', (user) => user.username],
+        ['Roles', (user) => (isExternal(user.username) ? 'by grants' : user.roles.join(', ') || 'none'), 'whole'],
+        ['State', userState],
+        ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
+        ['Actions', (user) => this.changing(this.userActions(user)), 'actions'],
+      ],
+      users,
+      (user) => user.disabled,
+    );
     return this.section('users', 'Users', users.length, create, list);
   }
 
   grantsSection() {
-    const list = table('grants', [
-      ['Value', (grant) => grant.value, 'whole'],
-      ['Claim', (grant) => grant.claim],
-      ['Issuer', (grant) => grant.issuer],
-      ['Roles', (grant) => grant.roles.join(', '), 'whole'],
-    ], this.grants);
+    const list = table(
+      'grants',
+      [
+        ['Value', (grant) => grant.value, 'whole'],
+        ['Claim', (grant) => grant.claim],
+        ['Issuer', (grant) => grant.issuer],
+        ['Roles', (grant) => grant.roles.join(', '), 'whole'],
+      ],
+      this.grants,
+    );
     const form = html`<form class="inline" @submit=${this.disableByName}>
-      <label>User of an issuer <input name="user" required pattern="[^:]+:.+" placeholder="${this.grants[0].issuer}:NAME"
-        title="The issuer's name, a colon, and the user's name" autocomplete="off" autocapitalize="none" spellcheck="false"></label>
+      <label
+        >User of an issuer
+        <input
+          name="user"
+          required
+          pattern="[^:]+:.+"
+          placeholder="${this.grants[0].issuer}:NAME"
+          title="The issuer's name, a colon, and the user's name"
+          autocomplete="off"
+          autocapitalize="none"
+          spellcheck="false"
+      /></label>
       <button>Disable this user…</button>
     </form>`;
-    const content = html`<p class="sub">Users of these issuers have access without being listed above. Only the cluster's staff can change grants.</p>
+    const content = html`<p class="sub">
+        Users of these issuers have access without being listed above. Only the cluster's staff can change grants.
+      </p>
       ${list} ${this.changing(form)}`;
     return this.section('grants', 'Grants of issuers', this.grants.length, nothing, content);
   }
 
   rolesSection() {
     const create = html`<button @click=${() => this.addRole()}>Create a role…</button>`;
-    const actions = (/** @type {Role} */ role) => html`${rowButton('Edit', role.name, () => this.editRole(role))}
+    const actions = (/** @type {Role} */ role) =>
+      html`${rowButton('Edit', role.name, () => this.editRole(role))}
       ${rowButton('Delete', role.name, () => this.deleteRole(role))}`;
-    const list = table('roles', [
-      ['Role', (role) => role.name],
-      ['Allows', (role) => role.grants.map((grant) => html`<div>${grantText(grant)}</div>`), 'whole'],
-      ['Actions', (role) => this.changing(actions(role)), 'actions'],
-    ], this.roles);
+    const list = table(
+      'roles',
+      [
+        ['Role', (role) => role.name],
+        ['Allows', (role) => role.grants.map((grant) => html`<div>${grantText(grant)}</div>`), 'whole'],
+        ['Actions', (role) => this.changing(actions(role)), 'actions'],
+      ],
+      this.roles,
+    );
     const none = html`<p class="empty">Only the built-in ones: owner, writer and reader.</p>`;
-    return this.section('roles', 'Roles of this tenant', this.roles.length, create, this.roles.length > 0 ? list : none);
+    return this.section(
+      'roles',
+      'Roles of this tenant',
+      this.roles.length,
+      create,
+      this.roles.length > 0 ? list : none,
+    );
   }
 
   keysSection() {
     const create = html`<button @click=${() => this.addKey()}>Create an API key…</button>`;
-    const list = table('api-keys', [
-      ['Key', (key) => key.name],
-      ['User', (key) => key.username],
-      ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
-      ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
-      ['Actions', (key) => this.changing(rowButton('Revoke', key.name, () => this.revokeKey(key))), 'actions'],
-    ], this.keys);
+    const list = table(
+      'api-keys',
+      [
+        ['Key', (key) => key.name],
+        ['User', (key) => key.username],
+        ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
+        ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
+        ['Actions', (key) => this.changing(rowButton('Revoke', key.name, () => this.revokeKey(key))), 'actions'],
+      ],
+      this.keys,
+    );
     const none = html`<p class="empty">Programs sign in by API keys. There is none yet.</p>`;
     return this.section('api-keys', 'API keys', this.keys.length, create, this.keys.length > 0 ? list : none);
   }
 
   sessionsSection() {
-    const list = table('sessions', [
-      ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
-      ['From', (one) => one.address ?? '–'],
-      ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
-      ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],
-    ], this.sessions);
+    const list = table(
+      'sessions',
+      [
+        ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
+        ['From', (one) => one.address ?? '–'],
+        ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
+        ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],
+      ],
+      this.sessions,
+    );
     const none = html`<p class="empty">Nobody is signed in.</p>`;
     return this.section('sessions', 'Signed in', this.sessions.length, nothing, this.sessions.length > 0 ? list : none);
   }
@@ -314,7 +491,7 @@ class Access extends Page {
     const { username } = one;
     const mayDisable = isExternal(username) && !this.isOwn(one);
     return html`${rowButton('Sign out', username, () => this.signOut(one))}
-      ${mayDisable ? rowButton('Disable', username, () => this.setDisabled(username, true)) : nothing}`;
+    ${mayDisable ? rowButton('Disable', username, () => this.setDisabled(username, true)) : nothing}`;
   }
 }
 

@@ -18,9 +18,15 @@ function valueText(name, value) {
   return grant ? `${grant[4]} in ${grant[3]}, for ${grant[1]} = ${grant[2]}` : value;
 }
 
-/** @param {string} name @param {Record<string, unknown>} details a name with several values has a list @returns {string[]} */
+/**
+ * @param {string} name
+ * @param {Record<string, unknown>} details a name with several values has a list
+ * @returns {string[]}
+ */
 function lines(name, details) {
-  const [now, before] = [name, OLD + name].map((member) => [details[member] ?? []].flat().map((value) => valueText(name, String(value))));
+  const [now, before] = [name, OLD + name].map((member) =>
+    [details[member] ?? []].flat().map((value) => valueText(name, String(value))),
+  );
   const words = name.replaceAll('_', ' ');
   if (now.length > 1 || before.length > 1) {
     return [
@@ -37,5 +43,12 @@ export function auditDetails(details) {
   const all = [...names].flatMap((name) => lines(name, details));
   const further = all.slice(SHOWN_LINES);
   return html`${all.slice(0, SHOWN_LINES).map((line) => html`<small class="sub">${line}</small>`)}
-    ${further.length > 0 ? html`<details><summary><small>${plural(further.length, 'more line')}</small></summary><small class="sub lines">${further.join('\n')}</small></details>` : nothing}`;
+  ${
+    further.length > 0
+      ? html`<details>
+          <summary><small>${plural(further.length, 'more line')}</small></summary>
+          <small class="sub lines">${further.join('\n')}</small>
+        </details>`
+      : nothing
+  }`;
 }

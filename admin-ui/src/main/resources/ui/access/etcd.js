@@ -15,7 +15,11 @@ import { copyButton, table } from '../components/parts.js';
  */
 
 /** @param {ClientCa[]} authorities @param {ClientCa} [removed] */
-const pemWithout = (authorities, removed) => authorities.map(({ pem }) => pem).filter((pem) => pem !== removed?.pem).join('');
+const pemWithout = (authorities, removed) =>
+  authorities
+    .map(({ pem }) => pem)
+    .filter((pem) => pem !== removed?.pem)
+    .join('');
 
 class Etcd extends Page {
   static properties = { ...Page.properties, tenant: { attribute: false }, access: { state: true } };
@@ -41,7 +45,9 @@ class Etcd extends Page {
    * @param {Path} path
    */
   path(path) {
-    return /** @type {`/admin/v1/${Path}`} */ (`/admin/v1/${path}${this.tenant && `?tenant=${encodeURIComponent(this.tenant)}`}`);
+    return /** @type {`/admin/v1/${Path}`} */ (
+      `/admin/v1/${path}${this.tenant && `?tenant=${encodeURIComponent(this.tenant)}`}`
+    );
   }
 
   /** The end of a CLI command of staff. */
@@ -68,45 +74,93 @@ class Etcd extends Page {
 
   /** @param {ClientCa[]} present */
   trust(present) {
-    this.open(plainAction('Trust an authority', 'A certificate that it has issued signs in as the user that its common name names.', 'PUT', this.path('etcd/client-cas'),
-      `etcd trust --add FILE${this.of()}`, {
-        body: {},
-        fields: [
-          { label: 'Its certificate in PEM form, without the private key', member: 'pem', kind: 'lines', required: true },
-          this.session.isStaff()
-            ? { label: 'Take it over from a tenant that has removed it', member: 'take_over', kind: 'check' }
-            : { label: `Proof of its key: a certificate from it with the common name ${this.access?.proof_name}`, member: 'proof', kind: 'lines', required: true },
-        ],
-        commands: { cli: `quorate etcd trust --add FILE${this.of()}`, curl: curl('PUT', this.path('etcd/client-cas'), { pem: `${pemWithout(present)}PEM` }) },
-        send: ({ pem, ...others }) => this.replaceAuthorities((current) => pemWithout(current) + pem, others),
-      }));
+    this.open(
+      plainAction(
+        'Trust an authority',
+        'A certificate that it has issued signs in as the user that its common name names.',
+        'PUT',
+        this.path('etcd/client-cas'),
+        `etcd trust --add FILE${this.of()}`,
+        {
+          body: {},
+          fields: [
+            {
+              label: 'Its certificate in PEM form, without the private key',
+              member: 'pem',
+              kind: 'lines',
+              required: true,
+            },
+            this.session.isStaff()
+              ? { label: 'Take it over from a tenant that has removed it', member: 'take_over', kind: 'check' }
+              : {
+                  label: `Proof of its key: a certificate from it with the common name ${this.access?.proof_name}`,
+                  member: 'proof',
+                  kind: 'lines',
+                  required: true,
+                },
+          ],
+          commands: {
+            cli: `quorate etcd trust --add FILE${this.of()}`,
+            curl: curl('PUT', this.path('etcd/client-cas'), { pem: `${pemWithout(present)}PEM` }),
+          },
+          send: ({ pem, ...others }) => this.replaceAuthorities((current) => pemWithout(current) + pem, others),
+        },
+      ),
+    );
   }
 
   /** @param {ClientCa} removed @param {ClientCa[]} present */
   distrust(removed, present) {
     const pem = pemWithout(present, removed);
-    this.open(plainAction('Remove the authority', `Clients with a certificate from ${removed.subject} lose their access at once.`, 'PUT', this.path('etcd/client-cas'),
-      `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`, {
-        body: pem ? { pem } : {},
-        send: () => this.replaceAuthorities((current) => pemWithout(current, removed)),
-      }));
+    this.open(
+      plainAction(
+        'Remove the authority',
+        `Clients with a certificate from ${removed.subject} lose their access at once.`,
+        'PUT',
+        this.path('etcd/client-cas'),
+        `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`,
+        {
+          body: pem ? { pem } : {},
+          send: () => this.replaceAuthorities((current) => pemWithout(current, removed)),
+        },
+      ),
+    );
   }
 
   /** @param {boolean} etcd */
   turn(etcd) {
-    this.open(plainAction(`Turn etcd's API ${etcd ? 'on' : 'off'}`, etcd ? 'The etcd port then serves this tenant.' : 'Its clients of that API lose their access. Its keys stay.',
-      'PATCH', `/admin/v1/tenants/${this.tenant}`, `tenant update ${this.tenant} --${etcd ? '' : 'no-'}etcd`, { body: { etcd } }));
+    this.open(
+      plainAction(
+        `Turn etcd's API ${etcd ? 'on' : 'off'}`,
+        etcd ? 'The etcd port then serves this tenant.' : 'Its clients of that API lose their access. Its keys stay.',
+        'PATCH',
+        `/admin/v1/tenants/${this.tenant}`,
+        `tenant update ${this.tenant} --${etcd ? '' : 'no-'}etcd`,
+        { body: { etcd } },
+      ),
+    );
   }
 
-  /** Names and command lines. Private keys stay with their owner, so the CLI issues certificates. @param {EtcdAccess} access */
+  /**
+   * Names and command lines. Private keys stay with their owner, so the CLI issues certificates.
+   * @param {EtcdAccess} access
+   */
   commands({ tenant, port, tls, advertise_urls: advertised }) {
     const urls = advertised.join(',') || `${tls ? 'https' : 'http'}://${location.hostname}:${port}`;
     const files = `${tenant}-etcd/etcd-client`;
-    return tls ? [
-      ['Certificate', `quorate etcd client etcd-client${this.of()}`],
-      ['etcdctl', `etcdctl --endpoints=${urls} --cacert=CA_FILE --cert=${files}.pem --key=${files}.key get / --prefix`],
-      ['Kubernetes', `kube-apiserver --etcd-servers=${urls} --etcd-cafile=CA_FILE --etcd-certfile=${files}.pem --etcd-keyfile=${files}.key`],
-    ] : [['etcdctl', `etcdctl --endpoints=${urls} --user=${tenant}/USER get / --prefix`]];
+    return tls
+      ? [
+          ['Certificate', `quorate etcd client etcd-client${this.of()}`],
+          [
+            'etcdctl',
+            `etcdctl --endpoints=${urls} --cacert=CA_FILE --cert=${files}.pem --key=${files}.key get / --prefix`,
+          ],
+          [
+            'Kubernetes',
+            `kube-apiserver --etcd-servers=${urls} --etcd-cafile=CA_FILE --etcd-certfile=${files}.pem --etcd-keyfile=${files}.key`,
+          ],
+        ]
+      : [['etcdctl', `etcdctl --endpoints=${urls} --user=${tenant}/USER get / --prefix`]];
   }
 
   render() {
@@ -115,26 +169,72 @@ class Etcd extends Page {
     const isChanging = !this.session.isReadOnly();
     const cas = access.client_cas;
     return html`<section>
-      <div class="section-head"><h2 id="etcd">Access by etcd's API</h2>
-        <span>${this.session.mayAdminister() ? html`<button @click=${() => this.turn(!access.enabled)}>Turn ${access.enabled ? 'off' : 'on'}…</button>` : nothing}
-          ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</span></div>
-      ${this.notices()}
-      ${this.usage(access)}
-      ${cas.length === 0 ? nothing : table('etcd', [
-        ['Authority', (ca) => ca.subject],
-        ['Expires', (ca) => dateTime(ca.expires_at)],
-        ['SHA-256', (ca) => html`<code title=${ca.fingerprint}>${ca.fingerprint.slice(0, 16)}…</code>`],
-        ['Actions', (ca) => (isChanging ? html`<button class="small" aria-label="Remove ${ca.subject}" @click=${() => this.distrust(ca, cas)}>Remove…</button>` : nothing), 'actions'],
-      ], cas)}
-    </section>${this.dialog()}`;
+        <div class="section-head">
+          <h2 id="etcd">Access by etcd's API</h2>
+          <span
+            >${
+              this.session.mayAdminister()
+                ? html`<button @click=${() => this.turn(!access.enabled)}>
+                    Turn ${access.enabled ? 'off' : 'on'}…
+                  </button>`
+                : nothing
+            }
+            ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</span
+          >
+        </div>
+        ${this.notices()} ${this.usage(access)}
+        ${
+          cas.length === 0
+            ? nothing
+            : table(
+                'etcd',
+                [
+                  ['Authority', (ca) => ca.subject],
+                  ['Expires', (ca) => dateTime(ca.expires_at)],
+                  ['SHA-256', (ca) => html`<code title=${ca.fingerprint}>${ca.fingerprint.slice(0, 16)}…</code>`],
+                  [
+                    'Actions',
+                    (ca) =>
+                      isChanging
+                        ? html`<button
+                            class="small"
+                            aria-label="Remove ${ca.subject}"
+                            @click=${() => this.distrust(ca, cas)}
+                          >
+                            Remove…
+                          </button>`
+                        : nothing,
+                    'actions',
+                  ],
+                ],
+                cas,
+              )
+        }
+      </section>
+      ${this.dialog()}`;
   }
 
   /** @param {EtcdAccess} access */
   usage(access) {
     if (!access.enabled) return html`<p class="empty">etcd's API is off for this tenant. Staff can turn it on.</p>`;
-    if (access.port === null) return html`<p class="empty">This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.</p>`;
-    return html`${this.commands(access).map(([name, line]) => html`<div class="command"><span>${name}</span><code>${line}</code>${copyButton(`${name} command`, line)}</div>`)}
-      <p>${access.tls ? "CA_FILE holds the authority of the gateway's certificate." : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'}</p>`;
+    if (access.port === null) {
+      return html`<p class="empty">
+        This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.
+      </p>`;
+    }
+    return html`${this.commands(access).map(
+        ([name, line]) =>
+          html`<div class="command">
+            <span>${name}</span><code>${line}</code>${copyButton(`${name} command`, line)}
+          </div>`,
+      )}
+      <p>
+        ${
+          access.tls
+            ? "CA_FILE holds the authority of the gateway's certificate."
+            : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'
+        }
+      </p>`;
   }
 }
 

@@ -27,20 +27,49 @@ const grantText = ({ claim, value, tenant, roles }) => `${claim}=${value}:${tena
 
 /** @param {Issuer} [issuer] @returns {import('../components/change.js').Field[]} */
 const settingFields = (issuer) => [
-  { label: 'Issuer URL', member: 'url', value: issuer?.url, hint: 'https://login.example.com/realms/corp', required: true },
+  {
+    label: 'Issuer URL',
+    member: 'url',
+    value: issuer?.url,
+    hint: 'https://login.example.com/realms/corp',
+    required: true,
+  },
   { label: 'Audience (the client id)', member: 'audience', value: issuer?.audience ?? 'quorate', required: true },
-  { label: 'Claim with the user name', member: 'username_claim', value: issuer?.username_claim ?? 'sub', required: true },
-  { label: 'Scopes besides openid', member: 'scopes', kind: 'list', value: issuer?.scopes?.join(', '), hint: 'Default: profile, email' },
-  { label: 'Offer it on the sign-in page', member: 'single_sign_on', kind: 'check', value: !issuer || issuer.single_sign_on ? 'true' : '' },
+  {
+    label: 'Claim with the user name',
+    member: 'username_claim',
+    value: issuer?.username_claim ?? 'sub',
+    required: true,
+  },
+  {
+    label: 'Scopes besides openid',
+    member: 'scopes',
+    kind: 'list',
+    value: issuer?.scopes?.join(', '),
+    hint: 'Default: profile, email',
+  },
+  {
+    label: 'Offer it on the sign-in page',
+    member: 'single_sign_on',
+    kind: 'check',
+    value: !issuer || issuer.single_sign_on ? 'true' : '',
+  },
 ];
 
 /** A field that was cleared must be sent too. @param {Record<string, any>} members */
 const settings = (members) => ({ scopes: [], single_sign_on: false, ...members });
 
 /** @param {Record<string, any>} members */
-const settingOptions = ({ url = 'URL', audience = 'AUDIENCE', username_claim: claim = 'CLAIM', scopes, single_sign_on: isOffered }) =>
+const settingOptions = ({
+  url = 'URL',
+  audience = 'AUDIENCE',
+  username_claim: claim = 'CLAIM',
+  scopes,
+  single_sign_on: isOffered,
+}) =>
   `--issuer-url ${quoted(url)} --audience ${quoted(audience)} --username-claim ${quoted(claim)}${
-    scopes ? ` --scope ${quoted(scopes.join())}` : ''}${isOffered ? ' --single-sign-on' : ''}`;
+    scopes ? ` --scope ${quoted(scopes.join())}` : ''
+  }${isOffered ? ' --single-sign-on' : ''}`;
 
 /** @returns {Action} */
 function createAction() {
@@ -55,7 +84,10 @@ function createAction() {
     taken: (name) => `The issuer ${name} exists. Choose another name, or edit that issuer.`,
     input: { label: 'Name' },
     fields: settingFields(),
-    commands: (members) => ({ cli: `quorate issuer create NAME ${settingOptions(members)}`, curl: curl('PUT', `${PATH}/NAME`, members, headers) }),
+    commands: (members) => ({
+      cli: `quorate issuer create NAME ${settingOptions(members)}`,
+      curl: curl('PUT', `${PATH}/NAME`, members, headers),
+    }),
   };
 }
 
@@ -72,7 +104,10 @@ function editAction(issuer) {
     headers,
     fields: settingFields(issuer),
     shape: settings,
-    warning: ({ url }) => (url && url !== issuer.url && issuer.grants.length > 0 ? `The users of the new URL get ${plural(issuer.grants.length, 'grant')}.` : ''),
+    warning: ({ url }) =>
+      url && url !== issuer.url && issuer.grants.length > 0
+        ? `The users of the new URL get ${plural(issuer.grants.length, 'grant')}.`
+        : '',
     commands: (members) => ({
       cli: `quorate issuer update ${issuer.name} ${settingOptions(members)}${members.single_sign_on ? '' : ' --no-single-sign-on'}`,
       curl: curl('PATCH', path, settings(members), headers),
@@ -96,24 +131,42 @@ function grantAction({ name }) {
       { label: 'Roles, with commas between them', member: 'roles', kind: 'list', value: 'reader', required: true },
     ],
     shape: (grant) => ({ add_grants: [grant] }),
-    warning: ({ tenant }) => (tenant === 'system' ? 'Roles in the tenant system apply to the whole cluster. They are admin, operator, viewer and backup.' : ''),
+    warning: ({ tenant }) =>
+      tenant === 'system'
+        ? 'Roles in the tenant system apply to the whole cluster. They are admin, operator, viewer and backup.'
+        : '',
     commands: (members) => {
       const grant = { claim: 'CLAIM', value: 'VALUE', tenant: 'TENANT', roles: ['ROLE'], ...members };
-      return { cli: `quorate issuer update ${name} --add-grant ${quoted(grantText(grant))}`, curl: curl('PATCH', path, { add_grants: [grant] }) };
+      return {
+        cli: `quorate issuer update ${name} --add-grant ${quoted(grantText(grant))}`,
+        curl: curl('PATCH', path, { add_grants: [grant] }),
+      };
     },
   };
 }
 
 /** @param {Issuer} issuer @param {IssuerGrant} grant */
 function revokeAction({ name }, grant) {
-  return plainAction(`Remove a grant from ${name}`, `Users with ${grant.claim} ${grant.value} no longer get ${grant.roles.join(', ')} in ${grant.tenant}.`,
-    'PATCH', `${PATH}/${name}`, `issuer update ${name} --remove-grant ${quoted(grantText(grant))}`, { act: 'Remove the grant', body: { remove_grants: [grant] } });
+  return plainAction(
+    `Remove a grant from ${name}`,
+    `Users with ${grant.claim} ${grant.value} no longer get ${grant.roles.join(', ')} in ${grant.tenant}.`,
+    'PATCH',
+    `${PATH}/${name}`,
+    `issuer update ${name} --remove-grant ${quoted(grantText(grant))}`,
+    { act: 'Remove the grant', body: { remove_grants: [grant] } },
+  );
 }
 
 /** The condition keeps the number of grants true. @param {Issuer} issuer */
 function deleteAction({ name, grants, etag }) {
-  return plainAction(`Delete the issuer ${name}`, `This also deletes its ${plural(grants.length, 'grant')}. Its users can no longer sign in.`,
-    'DELETE', `${PATH}/${name}`, `issuer delete ${name}`, { word: name, headers: ifMatch(etag) });
+  return plainAction(
+    `Delete the issuer ${name}`,
+    `This also deletes its ${plural(grants.length, 'grant')}. Its users can no longer sign in.`,
+    'DELETE',
+    `${PATH}/${name}`,
+    `issuer delete ${name}`,
+    { word: name, headers: ifMatch(etag) },
+  );
 }
 
 class Issuers extends Page {
@@ -140,54 +193,107 @@ class Issuers extends Page {
   render() {
     const { issuers } = this;
     const isFiltered = this.filter || issuers?.some(({ grants }) => grants.length > UNFILTERED_GRANTS);
-    return html`<section><div class="section-head"><h2>Single sign-on</h2>
-        ${this.session.mayAdminister() ? html`<button @click=${() => this.open(createAction())}>Add an issuer…</button>` : nothing}</div>
-      ${this.notices()}
-      ${isFiltered ? filterField('Filter grants', (text) => (this.filter = text)) : nothing}
-      ${this.list()}</section>
+    return html`<section>
+        <div class="section-head">
+          <h2>Single sign-on</h2>
+          ${
+            this.session.mayAdminister()
+              ? html`<button @click=${() => this.open(createAction())}>Add an issuer…</button>`
+              : nothing
+          }
+        </div>
+        ${this.notices()} ${isFiltered ? filterField('Filter grants', (text) => (this.filter = text)) : nothing}
+        ${this.list()}
+      </section>
       ${this.dialog()}`;
   }
 
   list() {
     if (!this.issuers) return this.loading('Loading the issuers', 2);
-    if (this.issuers.length === 0) return html`<p class="empty">Users sign in with their passwords. Add an issuer to let them use your OpenID Connect provider.</p>`;
+    if (this.issuers.length === 0) {
+      return html`<p class="empty">
+        Users sign in with their passwords. Add an issuer to let them use your OpenID Connect provider.
+      </p>`;
+    }
     return this.issuers.map((issuer) => this.issuer(issuer));
   }
 
   /** @param {string} words @param {string} label @param {() => Action} action */
   button(words, label, action) {
-    return this.session.mayAdminister() ? html`<button class="small" aria-label=${label} @click=${() => this.open(action())}>${words}…</button>` : nothing;
+    return this.session.mayAdminister()
+      ? html`<button class="small" aria-label=${label} @click=${() => this.open(action())}>${words}…</button>`
+      : nothing;
   }
 
   /** @param {Issuer} issuer */
   issuer(issuer) {
     const { name, scopes } = issuer;
     return html`<div class="issuer">
-      <div class="section-head"><h3 id="issuer-${name}">${name}</h3>
-        <div>${this.button('Add a grant', `Add a grant to ${name}`, () => grantAction(issuer))}
+      <div class="section-head">
+        <h3 id="issuer-${name}">${name}</h3>
+        <div>
+          ${this.button('Add a grant', `Add a grant to ${name}`, () => grantAction(issuer))}
           ${this.button('Edit', `Edit ${name}`, () => editAction(issuer))}
-          ${this.button('Delete', `Delete ${name}`, () => deleteAction(issuer))}</div></div>
-      <p class="facts-line"><code>${issuer.url}</code>, for the audience <code>${issuer.audience}</code>. The claim <code>${issuer.username_claim}</code> names users.
-        ${issuer.single_sign_on ? `It is on the sign-in page, with the scopes openid, ${scopes?.join(', ') ?? 'profile, email'}.` : 'It is not on the sign-in page.'}</p>
-      ${issuer.warning ? html`<p class="notice warn">${icon('warn')}<span>Its users can't sign in: ${issuer.warning}.</span></p>` : nothing}
-      ${this.grants(issuer)}</div>`;
+          ${this.button('Delete', `Delete ${name}`, () => deleteAction(issuer))}
+        </div>
+      </div>
+      <p class="facts-line">
+        <code>${issuer.url}</code>, for the audience <code>${issuer.audience}</code>. The claim
+        <code>${issuer.username_claim}</code> names users.
+        ${
+          issuer.single_sign_on
+            ? `It is on the sign-in page, with the scopes openid, ${scopes?.join(', ') ?? 'profile, email'}.`
+            : 'It is not on the sign-in page.'
+        }
+      </p>
+      ${
+        issuer.warning
+          ? html`<p class="notice warn">${icon('warn')}<span>Its users can't sign in: ${issuer.warning}.</span></p>`
+          : nothing
+      }
+      ${this.grants(issuer)}
+    </div>`;
   }
 
   /** @param {Issuer} issuer */
   grants(issuer) {
-    if (issuer.grants.length === 0) return html`<p class="empty">It has no grants, so none of its users can sign in.</p>`;
+    if (issuer.grants.length === 0) {
+      return html`<p class="empty">It has no grants, so none of its users can sign in.</p>`;
+    }
     const words = this.filter.split(/\s+/);
-    const matching = issuer.grants.filter((grant) => words.every((word) => grantText(grant).toLowerCase().includes(word)));
+    const matching = issuer.grants.filter((grant) =>
+      words.every((word) => grantText(grant).toLowerCase().includes(word)),
+    );
     const shown = matching.slice(0, SHOWN_GRANTS);
     const advice = shown.length < matching.length ? ' Filter by claim, value, tenant or role to find others.' : '';
-    return html`${shown.length === 0 ? nothing : table(`issuer-${issuer.name}`, [
-        ['Users with', (grant) => `${grant.claim} = ${grant.value}`],
-        ['Tenant', (grant) => grant.tenant],
-        ['Roles', (grant) => grant.roles.join(', '), 'whole'],
-        ['Actions', (grant) => this.button('Remove', `Remove ${grantText(grant)} from ${issuer.name}`, () => revokeAction(issuer, grant)), 'actions'],
-      ], shown)}
-      <p class="facts-line" role="status">${shown.length === issuer.grants.length ? nothing
-        : `Showing ${count(shown.length)} of ${plural(issuer.grants.length, 'grant')}.${advice}`}</p>`;
+    return html`${
+        shown.length === 0
+          ? nothing
+          : table(
+              `issuer-${issuer.name}`,
+              [
+                ['Users with', (grant) => `${grant.claim} = ${grant.value}`],
+                ['Tenant', (grant) => grant.tenant],
+                ['Roles', (grant) => grant.roles.join(', '), 'whole'],
+                [
+                  'Actions',
+                  (grant) =>
+                    this.button('Remove', `Remove ${grantText(grant)} from ${issuer.name}`, () =>
+                      revokeAction(issuer, grant),
+                    ),
+                  'actions',
+                ],
+              ],
+              shown,
+            )
+      }
+      <p class="facts-line" role="status">
+        ${
+          shown.length === issuer.grants.length
+            ? nothing
+            : `Showing ${count(shown.length)} of ${plural(issuer.grants.length, 'grant')}.${advice}`
+        }
+      </p>`;
   }
 }
 

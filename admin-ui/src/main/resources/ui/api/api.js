@@ -34,7 +34,10 @@ export function asApiError(failure) {
   throw failure;
 }
 
-/** Whether the same request may succeed in a moment: a gateway restarts, or a group elects its leader. @param {ApiError} problem */
+/**
+ * Whether the same request may succeed in a moment: a gateway restarts, or a group elects its leader.
+ * @param {ApiError} problem
+ */
 export const isPassing = ({ status }) => status === 0 || status === 429 || status >= 500;
 
 /** @type {(sentAt: number) => Promise<boolean>} */
@@ -42,7 +45,8 @@ let reauthenticate = async () => false;
 
 /**
  * Sets what to do when the session has expired: ask for the password over the page.
- * @param {(sentAt: number) => Promise<boolean>} handler whether the request that was sent at this `performance.now()` is worth repeating
+ * @param {(sentAt: number) => Promise<boolean>} handler whether the request that was sent at this `performance.now()`
+ *   is worth repeating
  */
 export function onExpired(handler) {
   reauthenticate = handler;
@@ -68,12 +72,16 @@ export async function request(method, path, body, headers) {
     response = await once();
   }
   if (!response.ok) throw await errorOf(response);
-  return response.text().then((text) => (text ? JSON.parse(text) : null)).catch(cutOff);
+  return response
+    .text()
+    .then((text) => (text ? JSON.parse(text) : null))
+    .catch(cutOff);
 }
 
 /**
  * One request whose body and response are bytes, or a stream. Also 404 and 412 are answers.
- * @typedef {(method: string, path: string, more?: {headers?: Record<string, string>, body?: BodyInit, signal?: AbortSignal}) => Promise<Response>} Exchange
+ * @typedef {(method: string, path: string, more?: {headers?: Record<string, string>, body?: BodyInit, signal?:
+ *   AbortSignal}) => Promise<Response>} Exchange
  */
 
 /** By this page's session, which is renewed in place when it has expired. @type {Exchange} */
@@ -85,13 +93,21 @@ export async function exchange(method, path, more = {}) {
   return accepted(response);
 }
 
-/** By access tokens instead. @param {() => Promise<string>} issue gives one, also when the last one has expired @returns {Exchange} */
+/**
+ * By access tokens instead.
+ * @param {() => Promise<string>} issue gives one, also when the last one has expired
+ * @returns {Exchange}
+ */
 export function exchangeBy(issue) {
   let token = '';
   return async (method, path, more = {}) => {
     const once = async () => {
       token ||= await issue();
-      return answer(method, path, { ...more, credentials: 'omit', headers: { Authorization: `Bearer ${token}`, ...more.headers } });
+      return answer(method, path, {
+        ...more,
+        credentials: 'omit',
+        headers: { Authorization: `Bearer ${token}`, ...more.headers },
+      });
     };
     let response = await once();
     if (response.status === 401) {
@@ -127,7 +143,12 @@ function cutOff() {
   throw new ApiError(0, 'no_answer', 'The connection to the gateway broke. Try again.', '');
 }
 
-/** @param {string} method @param {string} path @param {object | undefined} body @param {Record<string, string>} headers */
+/**
+ * @param {string} method
+ * @param {string} path
+ * @param {object | undefined} body
+ * @param {Record<string, string>} headers
+ */
 function send(method, path, body, headers) {
   if (body) headers['Content-Type'] = 'application/json';
   const credentials = headers.Authorization ? 'omit' : 'same-origin';

@@ -1,5 +1,6 @@
 // @ts-check
-// Keys and values are bytes. In JSON they are text, or base64 where they are no UTF-8; in addresses each byte is escaped.
+// Keys and values are bytes. In JSON they are text, or base64 where they are no UTF-8; in addresses each byte is
+// escaped.
 
 import { quoted } from './commands.js';
 
@@ -9,7 +10,9 @@ const SLASH = 0x2f;
 
 /** @param {Text} text */
 export function bytesOf(text) {
-  return typeof text === 'string' ? new TextEncoder().encode(text) : Uint8Array.from(atob(text.base64), (c) => c.charCodeAt(0));
+  return typeof text === 'string'
+    ? new TextEncoder().encode(text)
+    : Uint8Array.from(atob(text.base64), (c) => c.charCodeAt(0));
 }
 
 /** As the store orders keys. @param {Uint8Array} a @param {Uint8Array} b */
@@ -19,7 +22,11 @@ export function compareBytes(a, b) {
   return a.length - b.length;
 }
 
-/** Whether a property's bytes have changed, so that Lit renders again. @param {Uint8Array} a @param {Uint8Array | undefined} b */
+/**
+ * Whether a property's bytes have changed, so that Lit renders again.
+ * @param {Uint8Array} a
+ * @param {Uint8Array | undefined} b
+ */
 export function differs(a, b) {
   return !b || compareBytes(a, b) !== 0;
 }
@@ -31,7 +38,9 @@ export function shown(text) {
 
 /** What a person can read and write; null for other bytes, such as numbers in binary. @param {Uint8Array} bytes */
 export function textOf(bytes) {
-  if (bytes.some((byte) => byte === 0x7f || (byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d))) return null;
+  if (bytes.some((byte) => byte === 0x7f || (byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d))) {
+    return null;
+  }
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
@@ -82,15 +91,20 @@ export function argument(key) {
 
 /** For an address. @param {Uint8Array} bytes */
 export function escaped(bytes) {
-  return [...bytes].map((byte) => {
-    const char = String.fromCharCode(byte);
-    return /[A-Za-z0-9_~-]/.test(char) ? char : `%${byte.toString(16).padStart(2, '0')}`;
-  }).join('');
+  return [...bytes]
+    .map((byte) => {
+      const char = String.fromCharCode(byte);
+      return /[A-Za-z0-9_~-]/.test(char) ? char : `%${byte.toString(16).padStart(2, '0')}`;
+    })
+    .join('');
 }
 
 /** A parameter of an address; null when it has none. @param {string} query @param {string} name */
 export function parameter(query, name) {
-  const found = query.slice(1).split('&').find((part) => part.startsWith(`${name}=`));
+  const found = query
+    .slice(1)
+    .split('&')
+    .find((part) => part.startsWith(`${name}=`));
   if (found === undefined) return null;
   const text = found.slice(name.length + 1);
   /** @type {number[]} */
@@ -116,7 +130,11 @@ export function endOf(prefix) {
   return end;
 }
 
-/** The key up to and including the first slash after the prefix; null if there is no such slash. @param {Uint8Array} key @param {number} from */
+/**
+ * The key up to and including the first slash after the prefix; null if there is no such slash.
+ * @param {Uint8Array} key
+ * @param {number} from
+ */
 export function folderOf(key, from) {
   const at = key.indexOf(SLASH, from);
   return at < 0 ? null : key.slice(0, at + 1);

@@ -10,12 +10,16 @@ export function quoted(text) {
 
 /** The members of a body as the CLI's options of the same names. @param {Record<string, string>} members */
 export function options(members) {
-  return Object.entries(members).map(([name, value]) => ` --${name}=${quoted(value)}`).join('');
+  return Object.entries(members)
+    .map(([name, value]) => ` --${name}=${quoted(value)}`)
+    .join('');
 }
 
 /** @param {string} method @param {string} path @param {object} [body] @param {Record<string, string>} [headers] */
 export function curl(method, path, body, headers = {}) {
-  const more = Object.entries(headers).map(([name, value]) => ` -H ${quoted(`${name}: ${value}`)}`).join('');
+  const more = Object.entries(headers)
+    .map(([name, value]) => ` -H ${quoted(`${name}: ${value}`)}`)
+    .join('');
   const data = body ? ` -H 'Content-Type: application/json' -d ${quoted(JSON.stringify(body))}` : '';
   return `curl -X ${method} -H "Authorization: Bearer $TOKEN"${more}${data} ${quoted(location.origin + ROOT + path)}`;
 }

@@ -1,5 +1,6 @@
 // @ts-check
-// The keys that the signed-in user may read or write. The gateway enforces them; the UI only avoids offering what would fail.
+// The keys that the signed-in user may read or write. The gateway enforces them; the UI only avoids offering what would
+// fail.
 
 import { request } from './api.js';
 import { bytesOf, compareBytes, differs, endOf, label } from './bytes.js';
@@ -14,7 +15,10 @@ import { bytesOf, compareBytes, differs, endOf, label } from './bytes.js';
 export async function ownGrants(session) {
   if (session.isStaff()) return [{ verbs: ['read'], prefix: '' }];
   if (session.has(['owner', 'writer'])) return [{ verbs: ['read', 'write'], prefix: '' }];
-  return (await request('GET', '/v1/auth/whoami')).grants ?? (session.has(['reader']) ? [{ verbs: ['read'], prefix: '' }] : []);
+  return (
+    (await request('GET', '/v1/auth/whoami')).grants ??
+    (session.has(['reader']) ? [{ verbs: ['read'], prefix: '' }] : [])
+  );
 }
 
 /** @param {Uint8Array} prefix @returns {Range} */
@@ -22,10 +26,19 @@ export function rangeOf(prefix) {
   return { start: prefix, end: endOf(prefix) };
 }
 
-/** The granted parts of a range, in order. @param {Grant[]} grants disjoint for each verb @param {Verb} verb @param {Range} range @returns {Range[]} */
+/**
+ * The granted parts of a range, in order.
+ * @param {Grant[]} grants disjoint for each verb
+ * @param {Verb} verb
+ * @param {Range} range
+ * @returns {Range[]}
+ */
 export function grantedParts(grants, verb, range) {
-  return grants.filter((grant) => grant.verbs.includes(verb))
-    .map(({ prefix, start = '', end }) => (prefix === undefined ? { start: bytesOf(start), end: end ? bytesOf(end) : null } : rangeOf(bytesOf(prefix))))
+  return grants
+    .filter((grant) => grant.verbs.includes(verb))
+    .map(({ prefix, start = '', end }) =>
+      prefix === undefined ? { start: bytesOf(start), end: end ? bytesOf(end) : null } : rangeOf(bytesOf(prefix)),
+    )
     .map(({ start, end }) => ({
       start: compareBytes(start, range.start) > 0 ? start : range.start,
       end: end && (!range.end || compareBytes(end, range.end) < 0) ? end : range.end,
@@ -45,7 +58,11 @@ export function isGranted(grants, verb, range) {
 
 /** @param {Grant} grant */
 export function grantText({ verbs, prefix, start = '', end }) {
-  const keys = prefix === '' ? 'all keys' : prefix ? `keys that begin with ${label(bytesOf(prefix))}`
-    : `keys from ${label(bytesOf(start)) || 'the first'}${end ? ` to before ${label(bytesOf(end))}` : ' on'}`;
+  const keys =
+    prefix === ''
+      ? 'all keys'
+      : prefix
+        ? `keys that begin with ${label(bytesOf(prefix))}`
+        : `keys from ${label(bytesOf(start)) || 'the first'}${end ? ` to before ${label(bytesOf(end))}` : ' on'}`;
   return `${verbs.join(' and ')} ${keys}`;
 }

@@ -7,7 +7,9 @@ import { finishSignOn } from './sign-on.js';
 
 /** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
 /** @typedef {Pick<SignedIn, 'subject' | 'tenant' | 'roles'>} User */
-/** @typedef {{what: string, text: string}} Secret a password, an API key or a token that the gateway returns only once */
+/**
+ * @typedef {{what: string, text: string}} Secret a password, an API key or a token that the gateway returns only once
+ */
 
 const MIN_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 30_000;
@@ -78,7 +80,12 @@ export class Session extends EventTarget {
     this.changed();
   }
 
-  /** @param {string} tenant @param {string} username @param {string} password @param {string} [chosen] a new password */
+  /**
+   * @param {string} tenant
+   * @param {string} username
+   * @param {string} password
+   * @param {string} [chosen] a new password
+   */
   async signIn(tenant, username, password, chosen) {
     const answer = await request('POST', '/ui/session', { tenant, username, password, new_password: chosen });
     this.tabs.postMessage(answer);
@@ -109,7 +116,10 @@ export class Session extends EventTarget {
     this.changed();
   }
 
-  /** Replaces the session in all tabs. The page is loaded again, because all that it shows is the old tenant's. @param {string} tenant */
+  /**
+   * Replaces the session in all tabs. The page is loaded again, because all that it shows is the old tenant's.
+   * @param {string} tenant
+   */
   async switchTo(tenant) {
     clearTimeout(this.timer);
     const sentAt = performance.now();
@@ -129,7 +139,11 @@ export class Session extends EventTarget {
     location.assign(`${ROOT}/ui/`);
   }
 
-  /** A change of grants revokes cookies whose sessions continue. @param {number} sentAt @returns {Promise<boolean>} whether there is a new one */
+  /**
+   * A change of grants revokes cookies whose sessions continue.
+   * @param {number} sentAt
+   * @returns {Promise<boolean>} whether there is a new one
+   */
   async renewCookie(sentAt) {
     if (this.signedInAt > sentAt) return true;
     try {
@@ -142,7 +156,8 @@ export class Session extends EventTarget {
   }
 
   /**
-   * Takes over a new cookie, unless it is another user's or tenant's: this page would then show one tenant and change another.
+   * Takes over a new cookie, unless it is another user's or tenant's: this page would then show one tenant and change
+   * another.
    * @param {SignedIn} answer
    */
   adopt(answer) {
@@ -162,7 +177,10 @@ export class Session extends EventTarget {
     await change;
   }
 
-  /** Whether a request had the cookie of an earlier sign-in, so that its rejection does not count. @param {number} sentAt */
+  /**
+   * Whether a request had the cookie of an earlier sign-in, so that its rejection does not count.
+   * @param {number} sentAt
+   */
   async isReplacedSince(sentAt) {
     await this.cookieChange;
     return this.signedInAt > sentAt;
@@ -182,7 +200,11 @@ export class Session extends EventTarget {
     this.changed();
   }
 
-  /** Asks for the password over the page. Resolves when that was given, or not. @param {number} sentAt @returns {Promise<boolean>} */
+  /**
+   * Asks for the password over the page. Resolves when that was given, or not.
+   * @param {number} sentAt
+   * @returns {Promise<boolean>}
+   */
   async renewInPlace(sentAt) {
     if (await this.isReplacedSince(sentAt)) return true;
     if (!this.user) return false;
@@ -258,7 +280,7 @@ export class Session extends EventTarget {
   /** @param {number} expiresInSeconds of a new cookie */
   refreshBefore(expiresInSeconds) {
     this.lifetimeMs = expiresInSeconds * 1_000;
-    this.refreshIn(this.lifetimeMs * 2 / 3);
+    this.refreshIn((this.lifetimeMs * 2) / 3);
   }
 
   /** Leaves room for ten attempts in the last third of the cookie's lifetime. */

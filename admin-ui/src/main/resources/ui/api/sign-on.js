@@ -1,5 +1,6 @@
 // @ts-check
-// Single sign-on. The browser visits the identity provider, and returns to /ui/callback. Meanwhile, only this tab knows the verifier.
+// Single sign-on. The browser visits the identity provider, and returns to /ui/callback. Meanwhile, only this tab knows
+// the verifier.
 
 import { ROOT } from './address.js';
 import { ApiError, request } from './api.js';
@@ -21,7 +22,10 @@ if (response) {
 export async function startSignOn(issuer, tenant) {
   const started = await request('POST', '/v1/auth/sso/start', { issuer, redirect_uri: location.origin + CALLBACK });
   const page = location.pathname + location.search;
-  sessionStorage.setItem(PENDING_KEY, JSON.stringify({ issuer, tenant, verifier: started.code_verifier, state: started.state, page }));
+  sessionStorage.setItem(
+    PENDING_KEY,
+    JSON.stringify({ issuer, tenant, verifier: started.code_verifier, state: started.state, page }),
+  );
   location.assign(started.url);
 }
 
@@ -30,10 +34,22 @@ export async function finishSignOn() {
   if (!response) return null;
   const { code, state, iss, error, error_description: reason } = Object.fromEntries(response);
   response = null;
-  if (!pending || state !== pending.state) throw new ApiError(401, 'unauthenticated', 'That response belongs to another sign-in. Sign in again.', '');
-  if (error) throw new ApiError(401, 'unauthenticated', `The provider has rejected the sign-in: ${reason ?? error}`, '');
+  if (!pending || state !== pending.state) {
+    throw new ApiError(401, 'unauthenticated', 'That response belongs to another sign-in. Sign in again.', '');
+  }
+  if (error) {
+    throw new ApiError(401, 'unauthenticated', `The provider has rejected the sign-in: ${reason ?? error}`, '');
+  }
   const { issuer, tenant, verifier } = pending;
-  return request('POST', '/ui/session/sso', { issuer, tenant, code, state, iss, code_verifier: verifier, redirect_uri: location.origin + CALLBACK });
+  return request('POST', '/ui/session/sso', {
+    issuer,
+    tenant,
+    code,
+    state,
+    iss,
+    code_verifier: verifier,
+    redirect_uri: location.origin + CALLBACK,
+  });
 }
 
 /** The choices of a user who has access to several tenants. @param {ApiError | null} problem of the sign-on */

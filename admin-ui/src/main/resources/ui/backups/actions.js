@@ -18,7 +18,8 @@ export function backUpAction(tenant) {
     method: 'POST',
     path: path + encodeURIComponent(tenant ?? ''),
     effect: `The tenant is served meanwhile. The backup is listed once it is complete.${
-      tenant ? '' : ' The tenant system stands for the whole cluster.'}`,
+      tenant ? '' : ' The tenant system stands for the whole cluster.'
+    }`,
     ...(tenant ? {} : { input: { label: 'Tenant' } }),
     fields: [priorityField(tenant !== undefined)],
     commands: (members) => ({
@@ -39,8 +40,19 @@ export function scheduleAction(owned, tenant, present) {
   const path = '/admin/v1/backup-schedules/';
   /** @type {Record<string, string>} */
   const headers = present ? ifMatch(present.etag) : { 'If-None-Match': '*' };
-  /** @param {string} label @param {'keep' | 'keep_days' | 'keep_weeks' | 'keep_months'} member @param {string} hint @returns {Field} */
-  const kept = (label, member, hint) => ({ label, member, value: String(present?.[member] || ''), hint, kind: 'number' });
+  /**
+   * @param {string} label
+   * @param {'keep' | 'keep_days' | 'keep_weeks' | 'keep_months'} member
+   * @param {string} hint
+   * @returns {Field}
+   */
+  const kept = (label, member, hint) => ({
+    label,
+    member,
+    value: String(present?.[member] || ''),
+    hint,
+    kind: 'number',
+  });
   // Only staff can change this rule.
   const within = owned && present?.keep_within ? { keep_within: present.keep_within } : {};
   return {
@@ -54,20 +66,51 @@ export function scheduleAction(owned, tenant, present) {
     effect: `Backups that the schedule does not keep are deleted.${tenant ? '' : ' The tenant system stands for the whole cluster.'}`,
     ...(tenant ? {} : { input: { label: 'Tenant' } }),
     fields: [
-      { label: 'Minute, hour, day of month, month, day of week', member: 'cron', value: present?.cron ?? '0 3 * * *', required: true },
+      {
+        label: 'Minute, hour, day of month, month, day of week',
+        member: 'cron',
+        value: present?.cron ?? '0 3 * * *',
+        required: true,
+      },
       { label: 'Time zone', member: 'time_zone', value: present?.time_zone, hint: 'UTC' },
       kept('Backups to keep', 'keep', 'Default: 7'),
       kept('Also keep one a day, for this many days', 'keep_days', '0'),
       kept('Also keep one a week, for this many weeks', 'keep_weeks', '0'),
       kept('Also keep one a month, for this many months', 'keep_months', '0'),
-      ...(owned ? [] : [{ label: 'Also keep all that are younger than', member: 'keep_within', value: present?.keep_within ?? '', hint: 'Such as 30d' }]),
-      { label: 'Test-restore each backup of a tenant', member: 'trial', kind: 'check', value: present?.trial ? 'true' : '' },
+      ...(owned
+        ? []
+        : [
+            {
+              label: 'Also keep all that are younger than',
+              member: 'keep_within',
+              value: present?.keep_within ?? '',
+              hint: 'Such as 30d',
+            },
+          ]),
+      {
+        label: 'Test-restore each backup of a tenant',
+        member: 'trial',
+        kind: 'check',
+        value: present?.trial ? 'true' : '',
+      },
       priorityField(owned, present?.priority),
     ],
     commands: (members) => {
       // The command keeps the rules that it does not name.
-      const defaults = present ? { time_zone: 'UTC', keep: 7, keep_days: 0, keep_weeks: 0, keep_months: 0, ...(owned ? {} : { keep_within: '0d' }), priority: 'normal' } : {};
-      const rules = Object.entries({ ...defaults, ...members }).filter(([name]) => name !== 'trial').map(([name, value]) => [name.replace('_', '-'), String(value)]);
+      const defaults = present
+        ? {
+            time_zone: 'UTC',
+            keep: 7,
+            keep_days: 0,
+            keep_weeks: 0,
+            keep_months: 0,
+            ...(owned ? {} : { keep_within: '0d' }),
+            priority: 'normal',
+          }
+        : {};
+      const rules = Object.entries({ ...defaults, ...members })
+        .filter(([name]) => name !== 'trial')
+        .map(([name, value]) => [name.replace('_', '-'), String(value)]);
       return {
         cli: `quorate backup schedule ${tenant ?? 'TENANT'}${options(Object.fromEntries(rules))} --${members.trial ? '' : 'no-'}try`,
         curl: curl('PUT', path + (tenant ?? 'TENANT'), { ...within, ...members }, headers),
@@ -106,14 +149,22 @@ export function backupAction(kind, backup, of, owned) {
         method: 'POST',
         path: '/admin/v1/restores',
         body: { backup },
-        preview: { path: `${path}:plan-restore`, body: ({ priority: _, ...members }) => (of !== 'system' || members.source ? members : null) },
+        preview: {
+          path: `${path}:plan-restore`,
+          body: ({ priority: _, ...members }) => (of !== 'system' || members.source ? members : null),
+        },
         effect: owned
           ? 'A new tenant gets the keys, with you as its owner. Your tenant stays as it is: compare the two, and copy over what you miss. The new one is deleted after a week.'
           : 'The new tenant is suspended until it has all keys. It has no users: create one afterwards.',
         ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
         fields: [
           ...(of === 'system' ? [{ label: 'Tenant in the backup', member: 'source', value: 'default' }] : []),
-          { label: 'As of (a later moment, if changes are archived)', member: 'at', kind: 'time', hint: `${timeHint()}, or latest` },
+          {
+            label: 'As of (a later moment, if changes are archived)',
+            member: 'at',
+            kind: 'time',
+            hint: `${timeHint()}, or latest`,
+          },
           { label: 'Only keys that begin with', member: 'prefix' },
           priorityField(owned),
         ],
@@ -131,12 +182,19 @@ export function backupAction(kind, backup, of, owned) {
         body: of === 'system' ? {} : { target: of },
         preview: {
           path: `${path}:plan-restore`,
-          body: ({ priority: _, ...members }, typed) => (of !== 'system' || typed ? { ...members, target: of === 'system' ? typed : of } : null),
+          body: ({ priority: _, ...members }, typed) =>
+            of !== 'system' || typed ? { ...members, target: of === 'system' ? typed : of } : null,
         },
-        effect: 'The present keys are backed up first, so that this can be undone. Then keys that differ are written, and those that the backup lacks are deleted, while the tenant is served.',
+        effect:
+          'The present keys are backed up first, so that this can be undone. Then keys that differ are written, and those that the backup lacks are deleted, while the tenant is served.',
         ...(of === 'system' ? { input: { label: 'Tenant whose keys are replaced', member: 'target' } } : { word: of }),
         fields: [
-          { label: 'As of (a later moment, if changes are archived)', member: 'at', kind: 'time', hint: `${timeHint()}, or latest` },
+          {
+            label: 'As of (a later moment, if changes are archived)',
+            member: 'at',
+            kind: 'time',
+            hint: `${timeHint()}, or latest`,
+          },
           { label: 'Only keys that begin with', member: 'prefix' },
           priorityField(owned),
         ],

@@ -1,6 +1,6 @@
 // @ts-check
-// Backups: the list in the nodes' backup store, and what can be done with them. Staff see all, a tenant's owner its own,
-// with the tenants that were restored from them.
+// Backups: the list in the nodes' backup store, and what can be done with them. Staff see all, a tenant's owner its
+// own, with the tenants that were restored from them.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
@@ -26,8 +26,15 @@ function rangeText({ tenant, archive, earliest }) {
 }
 
 class BackupsPage extends Page {
-  static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true }, range: { state: true },
-    restores: { state: true }, filter: { state: true } };
+  static properties = {
+    ...Page.properties,
+    backups: { state: true },
+    restored: { state: true },
+    schedules: { state: true },
+    range: { state: true },
+    restores: { state: true },
+    filter: { state: true },
+  };
 
   constructor() {
     super();
@@ -70,12 +77,20 @@ class BackupsPage extends Page {
     });
     // Gateways learn of it a moment after the job has ended.
     if (this.restored.some((tenant) => tenant.name === this.expected)) this.expected = '';
-    else if (this.expected && this.isConnected && (!this.problem || isPassing(this.problem))) setTimeout(() => this.load(), FOLLOW_MS);
+    else if (this.expected && this.isConnected && (!this.problem || isPassing(this.problem))) {
+      setTimeout(() => this.load(), FOLLOW_MS);
+    }
   }
 
   /** The tenants that have a backup. */
   tenants() {
-    return [...new Set((this.backups ?? []).filter((backup) => !backup.group).flatMap((backup) => backup.tenants.map(({ name }) => name)))].sort();
+    return [
+      ...new Set(
+        (this.backups ?? [])
+          .filter((backup) => !backup.group)
+          .flatMap((backup) => backup.tenants.map(({ name }) => name)),
+      ),
+    ].sort();
   }
 
   /** @param {string | undefined} tenant */
@@ -95,14 +110,29 @@ class BackupsPage extends Page {
     const owned = this.session.isOwner() ? this.session.user?.tenant : undefined;
     return html`<div class="section-head">
         <h1 id="backups">Backups</h1>
-        ${this.session.maySnapshot() || this.session.mayOwn() ? html`<button @click=${() => this.open(backUpAction(owned))}>${icon('camera')}Back up ${owned ?? 'a tenant'}…</button>` : nothing}
+        ${
+          this.session.maySnapshot() || this.session.mayOwn()
+            ? html`<button @click=${() => this.open(backUpAction(owned))}>
+                ${icon('camera')}Back up ${owned ?? 'a tenant'}…
+              </button>`
+            : nothing
+        }
       </div>
       ${this.notices()}
-      <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.description}, ${job.progress}${progressBar(job)}</span></p>`)}</div>
-      ${this.list()}
-      ${this.times()}
-      ${this.schedule(owned)}
-      ${repeat(this.restored, (tenant) => tenant.name, (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`)}
+      <div role="status">
+        ${running.map(
+          (job) =>
+            html`<p class="notice off">
+              ${icon('clock')}<span>Job ${job.job_id}: ${job.description}, ${job.progress}${progressBar(job)}</span>
+            </p>`,
+        )}
+      </div>
+      ${this.list()} ${this.times()} ${this.schedule(owned)}
+      ${repeat(
+        this.restored,
+        (tenant) => tenant.name,
+        (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`,
+      )}
       ${this.dialog()}`;
   }
 
@@ -111,12 +141,30 @@ class BackupsPage extends Page {
     const { tenant, archive, earliest } = this.range;
     const words = rangeText(this.range);
     const mayRestore = earliest && (this.session.mayAdminister() || this.session.mayOwn());
-    const choose = (/** @type {Event & {target: HTMLSelectElement}} */ event) => this.attempt(() => this.loadRange(event.target.value));
-    return html`<div class="section-head"><h2>Points in time</h2>
-        ${mayRestore ? html`<button @click=${() => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()))}>${icon('clock')}Choose a time…</button>` : nothing}
+    const choose = (/** @type {Event & {target: HTMLSelectElement}} */ event) =>
+      this.attempt(() => this.loadRange(event.target.value));
+    return html`<div class="section-head">
+        <h2>Points in time</h2>
+        ${
+          mayRestore
+            ? html`<button @click=${() => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()))}>
+                ${icon('clock')}Choose a time…
+              </button>`
+            : nothing
+        }
       </div>
-      ${archive && this.tenants().length > 1 ? html`<form class="inline"><label>Times of <select @change=${choose}>${
-        this.tenants().map((name) => html`<option .selected=${name === tenant}>${name}</option>`)}</select></label></form>` : nothing}
+      ${
+        archive && this.tenants().length > 1
+          ? html`<form class="inline">
+              <label
+                >Times of
+                <select @change=${choose}>
+                  ${this.tenants().map((name) => html`<option .selected=${name === tenant}>${name}</option>`)}
+                </select></label
+              >
+            </form>`
+          : nothing
+      }
       <p>${words}</p>`;
   }
 
@@ -125,50 +173,101 @@ class BackupsPage extends Page {
     const mayChange = this.session.mayOperate() || this.session.mayOwn();
     return html`<div class="section-head">
         <h2 id="schedules">Schedules</h2>
-        ${mayChange && !this.schedules.some((one) => one.tenant === owned) ? html`<button @click=${() => this.open(scheduleAction(this.session.isOwner(), owned))}>${icon('clock')}Schedule…</button>` : nothing}
+        ${
+          mayChange && !this.schedules.some((one) => one.tenant === owned)
+            ? html`<button @click=${() => this.open(scheduleAction(this.session.isOwner(), owned))}>
+                ${icon('clock')}Schedule…
+              </button>`
+            : nothing
+        }
       </div>
-      ${this.schedules.length === 0 ? html`<p class="empty">No tenant is backed up regularly.</p>` : table('schedules', [
-        ['Tenant', (one) => one.tenant],
-        ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
-        ['Next', (one) => dateTime(one.next_at)],
-        ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
-        ['Priority', (one) => one.priority ?? 'normal'],
-        ['Actions', (one) => (mayChange ? html`<button class="small" aria-label="Edit the schedule of ${one.tenant}"
-            @click=${() => this.open(scheduleAction(this.session.isOwner(), one.tenant, one))}>Edit…</button>
-          <button class="small" aria-label="End the schedule of ${one.tenant}"
-            @click=${() => this.open(unscheduleAction(one.tenant))}>End…</button>` : nothing), 'actions'],
-      ], this.schedules)}`;
+      ${
+        this.schedules.length === 0
+          ? html`<p class="empty">No tenant is backed up regularly.</p>`
+          : table(
+              'schedules',
+              [
+                ['Tenant', (one) => one.tenant],
+                ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
+                ['Next', (one) => dateTime(one.next_at)],
+                ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
+                ['Priority', (one) => one.priority ?? 'normal'],
+                [
+                  'Actions',
+                  (one) =>
+                    mayChange
+                      ? html`<button
+                            class="small"
+                            aria-label="Edit the schedule of ${one.tenant}"
+                            @click=${() => this.open(scheduleAction(this.session.isOwner(), one.tenant, one))}
+                          >
+                            Edit…
+                          </button>
+                          <button
+                            class="small"
+                            aria-label="End the schedule of ${one.tenant}"
+                            @click=${() => this.open(unscheduleAction(one.tenant))}
+                          >
+                            End…
+                          </button>`
+                      : nothing,
+                  'actions',
+                ],
+              ],
+              this.schedules,
+            )
+      }`;
   }
 
   list() {
     if (!this.backups) return this.loading('Loading the backups');
     if (this.backups.length === 0) return html`<p class="empty">There is no backup yet.</p>`;
-    const of = (/** @type {Backup} */ backup) => backup.group ?? (backup.tenant === 'system' ? 'Whole cluster' : backup.tenant);
-    const matching = this.backups.filter((backup) => `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter));
-    return html`${filterField('Filter by name or kind', (text) => (this.filter = text))}${table('backups', [
-      ['Backup', (backup) => html`${of(backup)}<small class="sub">${backup.backup_id}</small>`],
-      ['Created', (backup) => dateTime(backup.created_at)],
-      ['Kind', (backup) => backupKind(backup, this.restores)],
-      ['Size', (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`, 'num'],
-      ['Tested', (backup) => testResult(backup, this.restores)],
-      ['Actions', (backup) => this.actions(backup), 'actions'],
-    ], matching)}`;
+    const of = (/** @type {Backup} */ backup) =>
+      backup.group ?? (backup.tenant === 'system' ? 'Whole cluster' : backup.tenant);
+    const matching = this.backups.filter((backup) =>
+      `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter),
+    );
+    return html`${filterField('Filter by name or kind', (text) => (this.filter = text))}${table(
+      'backups',
+      [
+        ['Backup', (backup) => html`${of(backup)}<small class="sub">${backup.backup_id}</small>`],
+        ['Created', (backup) => dateTime(backup.created_at)],
+        ['Kind', (backup) => backupKind(backup, this.restores)],
+        [
+          'Size',
+          (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`,
+          'num',
+        ],
+        ['Tested', (backup) => testResult(backup, this.restores)],
+        ['Actions', (backup) => this.actions(backup), 'actions'],
+      ],
+      matching,
+    )}`;
   }
 
   /** @param {Backup} backup */
   actions(backup) {
     const of = backup.group ?? backup.tenant;
     /** @param {'restore' | 'in-place' | 'verify' | 'try' | 'delete'} kind @param {string} words */
-    const button = (kind, words) => html`<button class="small" aria-label="${words} ${backup.backup_id}"
-      @click=${() => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner()))}>${words}…</button>`;
+    const button = (kind, words) =>
+      html`<button
+        class="small"
+        aria-label="${words} ${backup.backup_id}"
+        @click=${() => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner()))}
+      >
+        ${words}…
+      </button>`;
     const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
     if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;
-    return html`<details class="row-menu" name="backup"><summary aria-label="Actions for ${backup.backup_id}">Actions</summary><div>
-      ${mayRestore && !backup.group ? button('restore', 'Restore') : nothing}
-      ${mayRestore ? button('in-place', 'Restore in place') : nothing}
-      ${button('verify', 'Verify')}
-      ${backup.tenant !== 'system' ? button('try', 'Test') : nothing}
-      ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}</div></details>`;
+    return html`<details class="row-menu" name="backup">
+      <summary aria-label="Actions for ${backup.backup_id}">Actions</summary>
+      <div>
+        ${mayRestore && !backup.group ? button('restore', 'Restore') : nothing}
+        ${mayRestore ? button('in-place', 'Restore in place') : nothing} ${button('verify', 'Verify')}
+        ${backup.tenant !== 'system' ? button('try', 'Test') : nothing}
+        ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}
+      </div>
+    </details>`;
   }
 }
 

@@ -16,7 +16,12 @@ import { writeRecords } from '../keys/records.js';
 const PAGE_ROWS = 1000;
 const MAX_PENDING_BYTES = 1 << 20;
 
-/** All rows of a prefix in the order of their keys. @param {Exchange} send @param {string} prefix @returns {AsyncGenerator<Row, void>} */
+/**
+ * All rows of a prefix in the order of their keys.
+ * @param {Exchange} send
+ * @param {string} prefix
+ * @returns {AsyncGenerator<Row, void>}
+ */
 async function* rows(send, prefix) {
   for await (const page of scanPages(send, `prefix=${escaped(bytesOf(prefix))}&limit=${PAGE_ROWS}`)) yield* page.items;
 }
@@ -44,7 +49,8 @@ export async function* differences(here, there, prefix) {
 /**
  * Writes what is missing here as it is there, unless it was written meanwhile. What is only here stays.
  * @param {Exchange} here @param {Exchange} there @param {string} prefix
- * @param {boolean} replaces whether values that differ are written, too @returns {Promise<{copied: number, refused: number}>}
+ * @param {boolean} replaces whether values that differ are written, too
+ * @returns {Promise<{copied: number, refused: number}>}
  */
 export async function copyOver(here, there, prefix, replaces) {
   const done = { copied: 0, refused: 0 };

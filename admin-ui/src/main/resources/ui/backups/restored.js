@@ -67,13 +67,20 @@ class Restored extends LitElement {
   async open(form) {
     const tenant = this.tenant.name;
     if (this.needsPassword) {
-      const login = await request('POST', '/v1/auth/login', { tenant, username: this.session.user?.subject, password: form.get('password') });
+      const login = await request('POST', '/v1/auth/login', {
+        tenant,
+        username: this.session.user?.subject,
+        password: form.get('password'),
+      });
       return exchangeBy(async () => login.access_token);
     }
     return exchangeBy(async () => {
       try {
         const body = JSON.stringify({ tenant });
-        const response = await exchange('POST', '/v1/auth/switch', { headers: { 'Content-Type': 'application/json' }, body });
+        const response = await exchange('POST', '/v1/auth/switch', {
+          headers: { 'Content-Type': 'application/json' },
+          body,
+        });
         return /** @type {Reply<'POST', '/v1/auth/switch'>} */ (await jsonOf(response)).access_token;
       } catch (failure) {
         this.restored = null;
@@ -108,7 +115,8 @@ class Restored extends LitElement {
       const { copied, refused } = await copyOver(exchange, restored, this.scope, this.replaces);
       this.found = null;
       this.words = `${count(copied)} keys copied to ${this.session.user?.tenant}.${
-        refused ? ` ${count(refused)} were written meanwhile, or rejected, and stay as they are: compare again.` : ''}`;
+        refused ? ` ${count(refused)} were written meanwhile, or rejected, and stay as they are: compare again.` : ''
+      }`;
     });
   }
 
@@ -118,14 +126,24 @@ class Restored extends LitElement {
       <h2 id="restored-${name}">${name}</h2>
       <p>Restored at ${dateTime(created_at)}, deleted at ${dateTime(expires_at ?? '')}.</p>
       <form class="inline" @submit=${this.compare}>
-        <label>Keys that begin with <input name="prefix" autocomplete="off" autocapitalize="none" spellcheck="false"></label>
-        ${this.restored || !this.needsPassword ? nothing : html`<label>Your password <input name="password" type="password" required autocomplete="current-password"></label>`}
+        <label
+          >Keys that begin with <input name="prefix" autocomplete="off" autocapitalize="none" spellcheck="false"
+        /></label>
+        ${
+          this.restored || !this.needsPassword
+            ? nothing
+            : html`<label
+                >Your password <input name="password" type="password" required autocomplete="current-password"
+              /></label>`
+        }
         <button ?disabled=${this.busy}>Compare</button>
       </form>
       ${this.problem ? refusal(this.problem) : nothing}
-      <div role="status">${this.busy ? html`<p>Reading…</p>` : nothing}
+      <div role="status">
+        ${this.busy ? html`<p>Reading…</p>` : nothing}
         ${this.words ? html`<p class="notice ok">${icon('check')}<span>${this.words}</span></p>` : nothing}
-        ${this.found ? this.outcome(this.found) : nothing}</div>
+        ${this.found ? this.outcome(this.found) : nothing}
+      </div>
     </section>`;
   }
 
@@ -134,12 +152,32 @@ class Restored extends LitElement {
     const present = this.session.user?.tenant;
     const wanted = found.missing + (this.replaces ? found.changed : 0);
     const more = found.missing + found.changed + found.added - found.keys.length;
-    return html`<p>${count(found.missing)} keys are missing in ${present}, ${count(found.changed)} have other values,
-        ${count(found.added)} are only there and stay. Keys with a lease are left out.</p>
-      ${found.changed > 0 && this.session.mayOwn() ? html`<label class="check"><input type="checkbox" .checked=${this.replaces}
-        @change=${() => (this.replaces = !this.replaces)}> Replace present values that differ, too</label>` : nothing}
-      ${wanted > 0 && this.session.mayOwn() ? html`<button class="primary" ?disabled=${this.busy} @click=${this.copy}>Copy ${count(wanted)} keys to ${present}</button>` : nothing}
-      ${found.keys.length > 0 ? html`<ul>${found.keys.map(([key, kind]) => html`<li><code>${key}</code> ${kind}</li>`)}</ul>` : nothing}
+    return html`<p>
+        ${count(found.missing)} keys are missing in ${present}, ${count(found.changed)} have other values,
+        ${count(found.added)} are only there and stay. Keys with a lease are left out.
+      </p>
+      ${
+        found.changed > 0 && this.session.mayOwn()
+          ? html`<label class="check"
+              ><input type="checkbox" .checked=${this.replaces} @change=${() => (this.replaces = !this.replaces)} />
+              Replace present values that differ, too</label
+            >`
+          : nothing
+      }
+      ${
+        wanted > 0 && this.session.mayOwn()
+          ? html`<button class="primary" ?disabled=${this.busy} @click=${this.copy}>
+              Copy ${count(wanted)} keys to ${present}
+            </button>`
+          : nothing
+      }
+      ${
+        found.keys.length > 0
+          ? html`<ul>
+              ${found.keys.map(([key, kind]) => html`<li><code>${key}</code> ${kind}</li>`)}
+            </ul>`
+          : nothing
+      }
       ${more > 0 ? html`<p>And ${count(more)} more.</p>` : nothing}`;
   }
 }

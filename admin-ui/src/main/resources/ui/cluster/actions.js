@@ -14,10 +14,14 @@ export function priorityAction(job) {
     act: 'Change the priority',
     method: 'PATCH',
     path,
-    effect: 'All nodes follow it within seconds. On a cluster without requests, a job runs at full speed at any priority.',
+    effect:
+      'All nodes follow it within seconds. On a cluster without requests, a job runs at full speed at any priority.',
     body: { priority: 'normal' },
     fields: [priorityField(false, job.priority)],
-    commands: ({ priority = 'normal' }) => ({ cli: `quorate job priority ${job.job_id} ${priority}`, curl: curl('PATCH', path, { priority }) }),
+    commands: ({ priority = 'normal' }) => ({
+      cli: `quorate job priority ${job.job_id} ${priority}`,
+      curl: curl('PATCH', path, { priority }),
+    }),
   };
 }
 
@@ -58,7 +62,13 @@ export function memberAction(kind, group, node, spare) {
     case 'add':
     case 'learner': {
       const learner = kind === 'learner';
-      return copyAction(`Add ${node} to ${group}`, 'POST', members, { node, learner }, `add ${group} ${node}${learner ? ' --learner' : ''}`);
+      return copyAction(
+        `Add ${node} to ${group}`,
+        'POST',
+        members,
+        { node, learner },
+        `add ${group} ${node}${learner ? ' --learner' : ''}`,
+      );
     }
     case 'replace': {
       const cli = spare ? `replace ${node} ${spare} --group ${group}` : `drain ${node} --group ${group}`;
@@ -66,13 +76,37 @@ export function memberAction(kind, group, node, spare) {
       return { ...copyAction(`Replace ${node} in ${group}`, 'POST', `${member}:replace`, body, cli), word: node };
     }
     case 'remove':
-      return { ...action(`Remove ${node} from ${group}`, 'DELETE', member, undefined, `remove ${group} ${node}`), word: node };
+      return {
+        ...action(`Remove ${node} from ${group}`, 'DELETE', member, undefined, `remove ${group} ${node}`),
+        word: node,
+      };
     case 'repair':
-      return { ...copyAction(`Repair the replica of ${group} on ${node}`, 'POST', `${member}:repair`, {}, `repair ${node} ${group}`), word: node };
+      return {
+        ...copyAction(
+          `Repair the replica of ${group} on ${node}`,
+          'POST',
+          `${member}:repair`,
+          {},
+          `repair ${node} ${group}`,
+        ),
+        word: node,
+      };
     case 'promote':
-      return action(`Promote ${node} to a voter of ${group}`, 'POST', `${member}:promote`, {}, `promote ${group} ${node}`);
+      return action(
+        `Promote ${node} to a voter of ${group}`,
+        'POST',
+        `${member}:promote`,
+        {},
+        `promote ${group} ${node}`,
+      );
     case 'demote':
-      return action(`Demote ${node} to a learner of ${group}`, 'POST', `${member}:demote`, {}, `demote ${group} ${node}`);
+      return action(
+        `Demote ${node} to a learner of ${group}`,
+        'POST',
+        `${member}:demote`,
+        {},
+        `demote ${group} ${node}`,
+      );
   }
 }
 
@@ -83,16 +117,25 @@ export function addGroupAction() {
 
 /** @returns {Action} */
 export function restartAction() {
-  return plainAction('Restart nodes', 'One node after the other leads no groups until you have restarted it. The job names the one to restart now.',
-    'POST', '/admin/v1/rolling-restarts', 'cluster roll', {
+  return plainAction(
+    'Restart nodes',
+    'One node after the other leads no groups until you have restarted it. The job names the one to restart now.',
+    'POST',
+    '/admin/v1/rolling-restarts',
+    'cluster roll',
+    {
       body: {},
       fields: [{ label: 'Nodes in their order, such as n1, n2 (empty: all)', member: 'nodes', kind: 'list' }],
-    });
+    },
+  );
 }
 
 /** @param {string} node @returns {Action} */
 export function drainAction(node) {
-  return { ...copyAction(`Move the replicas of ${node}`, 'POST', `${nodePath(node)}:drain`, {}, `drain ${node}`), word: node };
+  return {
+    ...copyAction(`Move the replicas of ${node}`, 'POST', `${nodePath(node)}:drain`, {}, `drain ${node}`),
+    word: node,
+  };
 }
 
 /** @param {string} node @returns {Action} */
@@ -123,7 +166,8 @@ export function cancelAction(job) {
     method: 'POST',
     path: `/admin/v1/jobs/${job}:cancel`,
     body: {},
-    effect: 'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, and so do shards that have moved.',
+    effect:
+      'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, and so do shards that have moved.',
     commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
   };
 }
@@ -133,9 +177,22 @@ function nodePath(node) {
   return `/admin/v1/nodes/${encodeURIComponent(node)}`;
 }
 
-/** @param {string} title @param {string} method @param {string} path @param {object | undefined} body @param {string} cli */
+/**
+ * @param {string} title
+ * @param {string} method
+ * @param {string} path
+ * @param {object | undefined} body
+ * @param {string} cli
+ */
 function action(title, method, path, body, cli) {
-  return { title, act: title, method, path, body, commands: { cli: `quorate cluster ${cli}`, curl: curl(method, path, body) } };
+  return {
+    title,
+    act: title,
+    method,
+    path,
+    body,
+    commands: { cli: `quorate cluster ${cli}`, curl: curl(method, path, body) },
+  };
 }
 
 /**
@@ -147,6 +204,9 @@ function copyAction(title, method, path, body, cli) {
   return {
     ...action(title, method, path, body, cli),
     fields: [priorityField(false)],
-    commands: (members) => ({ cli: `quorate cluster ${cli}${options(members)}`, curl: curl(method, path, { ...body, ...members }) }),
+    commands: (members) => ({
+      cli: `quorate cluster ${cli}${options(members)}`,
+      curl: curl(method, path, { ...body, ...members }),
+    }),
   };
 }

@@ -13,8 +13,13 @@ const OWN = /^(node|peers|join|bootstrap)\.|^cluster\.master_key$/;
 
 /** @param {Record<string, any>} section @returns {string} */
 function yaml(section, indent = '') {
-  return Object.entries(section).map(([name, value]) => (typeof value === 'object' && !Array.isArray(value) ? `${indent}${name}:\n${yaml(value, `${indent}  `)}`
-    : `${indent}${name}: ${/^(0|[1-9]\d*|true|false)$/.test(value) ? value : JSON.stringify(value)}\n`)).join('');
+  return Object.entries(section)
+    .map(([name, value]) =>
+      typeof value === 'object' && !Array.isArray(value)
+        ? `${indent}${name}:\n${yaml(value, `${indent}  `)}`
+        : `${indent}${name}: ${/^(0|[1-9]\d*|true|false)$/.test(value) ? value : JSON.stringify(value)}\n`,
+    )
+    .join('');
 }
 
 /** @param {Record<string, unknown>} settings by their dotted keys */
@@ -41,8 +46,13 @@ function sharedSettings(all) {
 
 /** @param {string} name @param {string} text */
 function file(name, text) {
-  return html`<div class="section-head"><strong>${name}</strong><div class="maker">${copyButton(name, text)}
-      <button type="button" class="small" @click=${() => download(name, new Blob([text]))}>Download ${name}</button></div></div>
+  return html`<div class="section-head">
+      <strong>${name}</strong>
+      <div class="maker">
+        ${copyButton(name, text)}
+        <button type="button" class="small" @click=${() => download(name, new Blob([text]))}>Download ${name}</button>
+      </div>
+    </div>
     <pre tabindex="0" role="group" aria-label=${name}>${text}</pre>`;
 }
 
@@ -56,7 +66,10 @@ class AddNode extends Dialog {
     super();
     /** @type {import('../api/live.js').Overview} */
     this.overview;
-    /** @type {{id: string, source: string, shared: Record<string, string>, differing: string[], text: string, token: string, expiresAt: string} | null} */
+    /**
+     * @type {{id: string, source: string, shared: Record<string, string>, differing: string[], text: string, token:
+     *   string, expiresAt: string} | null}
+     */
     this.made = null;
   }
 
@@ -65,7 +78,9 @@ class AddNode extends Dialog {
     const own = Object.fromEntries([...form].map(([key, value]) => [key, String(value).trim()]));
     const { nodes } = this.overview;
     const same = nodes.find((node) => node.node_id === own['node.id'] || node.address === own['node.listen']);
-    if (same) throw new ApiError(409, 'conflict', `The node ${same.node_id} has that name or address. Choose another one.`, '');
+    if (same) {
+      throw new ApiError(409, 'conflict', `The node ${same.node_id} has that name or address. Choose another one.`, '');
+    }
     const processes = (await request('GET', '/admin/v1/configuration')).items;
     const model = processes.find(isNode);
     if (!model) throw new ApiError(503, 'unavailable', 'No node has reported its configuration. Try again.', '');
@@ -80,38 +95,79 @@ class AddNode extends Dialog {
 
   fields() {
     /** @type {(words: string, name: string, hint: string, pattern?: string) => unknown} */
-    const field = (words, name, hint, pattern) => html`<label>${words} <input name=${name} placeholder=${hint} title=${hint} pattern=${pattern ?? nothing}
-      ?required=${!!pattern} autocomplete="off" autocapitalize="none" spellcheck="false"></label>`;
+    const field = (words, name, hint, pattern) =>
+      html`<label
+        >${words}
+        <input
+          name=${name}
+          placeholder=${hint}
+          title=${hint}
+          pattern=${pattern ?? nothing}
+          ?required=${!!pattern}
+          autocomplete="off"
+          autocapitalize="none"
+          spellcheck="false"
+      /></label>`;
     return html`${field('Name', 'node.id', 'Such as n4', '[a-z][a-z0-9\\-]{0,31}')}
       ${field('Address', 'node.listen', 'Such as 10.0.0.4:7101', '\\S+:\\d+')}
       ${field('Metrics address', 'node.metrics_listen', 'Such as 10.0.0.4:7201', '\\S+:\\d+')}
-      <label>Data directory <input name="node.data_dir" required value="/var/lib/quorate" spellcheck="false"></label>
+      <label>Data directory <input name="node.data_dir" required value="/var/lib/quorate" spellcheck="false" /></label>
       ${field('Zone', 'node.zone', 'Optional, such as a rack')}`;
   }
 
   /** @param {NonNullable<AddNode['made']>} made */
   steps({ id, source, shared, differing, text, token, expiresAt }) {
-    const files = Object.entries(shared).filter(([key, value]) => value && /(_file|\.ca)$/.test(key)).map(([, path]) => path);
+    const files = Object.entries(shared)
+      .filter(([key, value]) => value && /(_file|\.ca)$/.test(key))
+      .map(([, path]) => path);
     const hidden = Object.keys(shared).filter((key) => shared[key] === '***');
     const hasJoined = this.overview.nodes.some((node) => node.node_id === id && node.state === 'up');
     return html`<ol class="steps">
-        <li>Install Quorate on the new machine, and save these two files where ${source} has its configuration (<code>/etc/quorate</code> with the package).
-          The token is valid until ${dateTime(expiresAt)}.
+        <li>
+          Install Quorate on the new machine, and save these two files where ${source} has its configuration (<code
+            >/etc/quorate</code
+          >
+          with the package). The token is valid until ${dateTime(expiresAt)}.
           ${differing.length > 0 ? `The nodes differ in ${list(differing)}. The file has the values of ${source}.` : ''}
-          ${file('node.yaml', text)}${file('join.token', token)}</li>
-        <li>Copy ${list(files)} from ${source}. Relative paths begin at <code>node.yaml</code>.
+          ${file('node.yaml', text)}${file('join.token', token)}
+        </li>
+        <li>
+          Copy ${list(files)} from ${source}. Relative paths begin at <code>node.yaml</code>.
           ${hidden.length > 0 ? `Also fill in its values of ${list(hidden)}.` : ''}
-          ${shared['backup.s3.bucket'] ? 'Give the node credentials for the backup bucket.' : shared['backup.directory'] ? `Mount the backup store at ${shared['backup.directory']}.` : ''}</li>
-        ${shared['tls.certificate'] ? html`<li>Issue a certificate with <code>quorate certs issue node ${id} --ip ADDRESS</code>, and save it as
-          <code>node.pem</code> and <code>node.key</code>.</li>` : nothing}
+          ${
+            shared['backup.s3.bucket']
+              ? 'Give the node credentials for the backup bucket.'
+              : shared['backup.directory']
+                ? `Mount the backup store at ${shared['backup.directory']}.`
+                : ''
+          }
+        </li>
+        ${
+          shared['tls.certificate']
+            ? html`<li>
+                Issue a certificate with <code>quorate certs issue node ${id} --ip ADDRESS</code>, and save it as
+                <code>node.pem</code> and <code>node.key</code>.
+              </li>`
+            : nothing
+        }
         <li>Run <code>systemctl enable --now quorate-node</code>, or <code>quorate node --config node.yaml</code>.</li>
       </ol>
-      <p role="status" class="notice ${hasJoined ? 'ok' : 'off'}">${hasJoined ? `${id} has joined. It gets replicas from the autopilot, or when you move some to it.` : `Waiting for ${id} to join…`}</p>`;
+      <p role="status" class="notice ${hasJoined ? 'ok' : 'off'}">
+        ${
+          hasJoined
+            ? `${id} has joined. It gets replicas from the autopilot, or when you move some to it.`
+            : `Waiting for ${id} to join…`
+        }
+      </p>`;
   }
 
   render() {
-    return this.frame('Add node', this.made ? this.steps(this.made) : this.fields(),
-      this.made ? null : html`<button class="primary" ?disabled=${this.busy}>Create the configuration</button>`, (form) => this.attempt(() => this.create(form)));
+    return this.frame(
+      'Add node',
+      this.made ? this.steps(this.made) : this.fields(),
+      this.made ? null : html`<button class="primary" ?disabled=${this.busy}>Create the configuration</button>`,
+      (form) => this.attempt(() => this.create(form)),
+    );
   }
 }
 

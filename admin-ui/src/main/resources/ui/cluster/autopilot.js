@@ -27,7 +27,9 @@ class Autopilot extends Page {
   }
 
   async load() {
-    const read = await this.attempt(() => Promise.all([request('GET', '/admin/v1/autopilot'), request('GET', '/admin/v1/autopilot/plan')]));
+    const read = await this.attempt(() =>
+      Promise.all([request('GET', '/admin/v1/autopilot'), request('GET', '/admin/v1/autopilot/plan')]),
+    );
     this.status = read?.[0] ?? null;
     this.moves = read?.[1].moves ?? [];
   }
@@ -35,39 +37,109 @@ class Autopilot extends Page {
   /** @param {boolean} isOn */
   toggle(isOn) {
     const [word, verb, effect] = isOn
-      ? ['off', 'disable', 'Failed nodes then wait for an operator, and new nodes stay empty. A job that has begun continues.']
-      : ['on', 'enable', 'It replaces replicas that stay down. Unless balancing is off, it also spreads replicas and shards.'];
-    return html`<button @click=${() => this.open(plainAction(`Turn the autopilot ${word}`, effect, 'POST', `/admin/v1/autopilot:${verb}`,
-      `cluster autopilot ${word}`))}>Turn ${word}…</button>`;
+      ? [
+          'off',
+          'disable',
+          'Failed nodes then wait for an operator, and new nodes stay empty. A job that has begun continues.',
+        ]
+      : [
+          'on',
+          'enable',
+          'It replaces replicas that stay down. Unless balancing is off, it also spreads replicas and shards.',
+        ];
+    return html`<button
+      @click=${() =>
+        this.open(
+          plainAction(
+            `Turn the autopilot ${word}`,
+            effect,
+            'POST',
+            `/admin/v1/autopilot:${verb}`,
+            `cluster autopilot ${word}`,
+          ),
+        )}
+    >
+      Turn ${word}…
+    </button>`;
   }
 
   /** @param {boolean} isOn */
   toggleBalancing(isOn) {
     const [word, verb, effect] = isOn
-      ? ['off', 'disable', 'The autopilot then only replaces replicas that stay down. New nodes stay empty, and full disks are not relieved.']
-      : ['on', 'enable', 'The autopilot spreads replicas over nodes and zones, and moves shards out of large or busy groups.'];
-    const action = plainAction(`Turn balancing ${word}`, effect, 'POST', `/admin/v1/autopilot/balancing:${verb}`, `cluster autopilot balancing ${word}`);
+      ? [
+          'off',
+          'disable',
+          'The autopilot then only replaces replicas that stay down. New nodes stay empty, and full disks are not relieved.',
+        ]
+      : [
+          'on',
+          'enable',
+          'The autopilot spreads replicas over nodes and zones, and moves shards out of large or busy groups.',
+        ];
+    const action = plainAction(
+      `Turn balancing ${word}`,
+      effect,
+      'POST',
+      `/admin/v1/autopilot/balancing:${verb}`,
+      `cluster autopilot balancing ${word}`,
+    );
     return html`<button @click=${() => this.open(action)}>${isOn ? 'Stop' : 'Resume'} balancing…</button>`;
   }
 
   render() {
     const { status, moves } = this;
     return html`<section aria-labelledby="autopilot">
-      <div class="section-head"><h2 id="autopilot">Autopilot</h2>${status && this.session.mayOperate() ? this.toggle(status.enabled) : nothing}</div>
-      ${this.notices()}
-      ${status && html`<p>${status.enabled ? html`<strong>On:</strong>` : html`<strong>Off.</strong> If it were on:`} ${status.reason}.</p>`}
-      ${status && this.session.mayOperate() ? html`<p>${this.toggleBalancing(!status.balancing_disabled)}</p>` : nothing}</section>
-      ${moves.length > 0 ? html`<section><h2 id="planned">Planned moves</h2>${table('planned', [
-        ['Move', (move) => `${move.group} from ${move.from} to ${move.to}`],
-        ['Size', (move) => bytes(move.size_bytes), 'num'],
-        ['Reason', (move) => move.reason, 'whole'],
-      ], moves)}</section>` : nothing}
-      ${status?.jobs.length ? html`<section><h2 id="moved">Recent moves</h2>${table('moved', [
-        ['Job', (job) => job.job_id],
-        ['Move and reason', (job) => job.description, 'whole'],
-        ['State', (job) => badge(job.state)],
-        ['Started', (job) => dateTime(job.started_at)],
-      ], status.jobs)}</section>` : nothing}
+        <div class="section-head">
+          <h2 id="autopilot">Autopilot</h2>
+          ${status && this.session.mayOperate() ? this.toggle(status.enabled) : nothing}
+        </div>
+        ${this.notices()}
+        ${
+          status &&
+          html`<p>
+            ${status.enabled ? html`<strong>On:</strong>` : html`<strong>Off.</strong> If it were on:`}
+            ${status.reason}.
+          </p>`
+        }
+        ${
+          status && this.session.mayOperate()
+            ? html`<p>${this.toggleBalancing(!status.balancing_disabled)}</p>`
+            : nothing
+        }
+      </section>
+      ${
+        moves.length > 0
+          ? html`<section>
+              <h2 id="planned">Planned moves</h2>
+              ${table(
+                'planned',
+                [
+                  ['Move', (move) => `${move.group} from ${move.from} to ${move.to}`],
+                  ['Size', (move) => bytes(move.size_bytes), 'num'],
+                  ['Reason', (move) => move.reason, 'whole'],
+                ],
+                moves,
+              )}
+            </section>`
+          : nothing
+      }
+      ${
+        status?.jobs.length
+          ? html`<section>
+              <h2 id="moved">Recent moves</h2>
+              ${table(
+                'moved',
+                [
+                  ['Job', (job) => job.job_id],
+                  ['Move and reason', (job) => job.description, 'whole'],
+                  ['State', (job) => badge(job.state)],
+                  ['Started', (job) => dateTime(job.started_at)],
+                ],
+                status.jobs,
+              )}
+            </section>`
+          : nothing
+      }
       ${this.dialog()}`;
   }
 }

@@ -19,7 +19,9 @@ document.head.append(sheet);
 function isolated(plot, series) {
   /** @type {(number | null)[]} */
   const values = plot.data[series];
-  return values.flatMap((value, index) => (value !== null && (values[index - 1] ?? values[index + 1] ?? null) === null ? index : []));
+  return values.flatMap((value, index) =>
+    value !== null && (values[index - 1] ?? values[index + 1] ?? null) === null ? index : [],
+  );
 }
 
 class Chart extends LitElement {
@@ -95,17 +97,46 @@ class Chart extends LitElement {
   options() {
     const style = getComputedStyle(this);
     const colour = (/** @type {string} */ name) => style.getPropertyValue(`--${name}`).trim();
-    const axis = { stroke: colour('ink-soft'), grid: { stroke: colour('line'), width: 1 }, ticks: { stroke: colour('line'), width: 1 }, font: `12px ${colour('sans')}` };
+    const axis = {
+      stroke: colour('ink-soft'),
+      grid: { stroke: colour('line'), width: 1 },
+      ticks: { stroke: colour('line'), width: 1 },
+      font: `12px ${colour('sans')}`,
+    };
     return {
       width: this.area().clientWidth,
       height: HEIGHT,
       legend: { show: false },
       cursor: { sync: { key: 'metrics' }, drag: { x: false, y: false } },
-      tzDate: (/** @type {number} */ seconds) => (zone() === 'UTC' ? uPlot.tzDate(new Date(1000 * seconds), 'Etc/UTC') : new Date(1000 * seconds)),
-      scales: { y: { range: (/** @type {any} */ _, /** @type {number} */ __, /** @type {number} */ most) => /** @type {[number, number]} */ ([0, most > 0 ? 1.1 * most : 1]) } },
-      series: [{}, ...this.series.map((line, index) => ({ label: line.name, stroke: colour(`chart-${(index % COLOURS) + 1}`), width: 1.5,
-        points: { show: true, size: 5, fill: colour(`chart-${(index % COLOURS) + 1}`), filter: isolated } }))],
-      axes: [{ ...axis, values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map((tick) => clock(new Date(1000 * tick)).slice(0, 5)) }, { ...axis, size: 70, values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map((tick) => this.format(tick)) }],
+      tzDate: (/** @type {number} */ seconds) =>
+        zone() === 'UTC' ? uPlot.tzDate(new Date(1000 * seconds), 'Etc/UTC') : new Date(1000 * seconds),
+      scales: {
+        y: {
+          range: (/** @type {any} */ _, /** @type {number} */ __, /** @type {number} */ most) =>
+            /** @type {[number, number]} */ ([0, most > 0 ? 1.1 * most : 1]),
+        },
+      },
+      series: [
+        {},
+        ...this.series.map((line, index) => ({
+          label: line.name,
+          stroke: colour(`chart-${(index % COLOURS) + 1}`),
+          width: 1.5,
+          points: { show: true, size: 5, fill: colour(`chart-${(index % COLOURS) + 1}`), filter: isolated },
+        })),
+      ],
+      axes: [
+        {
+          ...axis,
+          values: (/** @type {any} */ _, /** @type {number[]} */ ticks) =>
+            ticks.map((tick) => clock(new Date(1000 * tick)).slice(0, 5)),
+        },
+        {
+          ...axis,
+          size: 70,
+          values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map((tick) => this.format(tick)),
+        },
+      ],
       hooks: { draw: [(/** @type {any} */ plot) => this.drawMarks(plot, colour('line-strong'))] },
     };
   }
@@ -128,17 +159,31 @@ class Chart extends LitElement {
   }
 
   render() {
-    const text = (/** @type {number | null | undefined} */ value) => (value === null || value === undefined ? '–' : this.format(value));
+    const text = (/** @type {number | null | undefined} */ value) =>
+      value === null || value === undefined ? '–' : this.format(value);
     const id = `chart-${this.heading.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`;
     return html`<section aria-labelledby=${id}>
       <h2 id=${id}>${this.heading}</h2>
       <div class="plot" aria-hidden="true"></div>
-      <table aria-labelledby=${id}><thead><tr><th scope="col">Series</th><th scope="col" class="num">Now</th><th scope="col" class="num">Highest</th></tr></thead>
-        <tbody>${this.series.map((line, index) => {
-          const known = line.values.filter((value) => value !== null);
-          return html`<tr><th scope="row"><span class="swatch chart-${(index % COLOURS) + 1}"></span>${line.name}</th>
-            <td class="num">${text(line.values[line.values.length - 1])}</td><td class="num">${text(known.length > 0 ? Math.max(...known) : null)}</td></tr>`;
-        })}</tbody></table>
+      <table aria-labelledby=${id}>
+        <thead>
+          <tr>
+            <th scope="col">Series</th>
+            <th scope="col" class="num">Now</th>
+            <th scope="col" class="num">Highest</th>
+          </tr>
+        </thead>
+        <tbody>
+          ${this.series.map((line, index) => {
+            const known = line.values.filter((value) => value !== null);
+            return html`<tr>
+              <th scope="row"><span class="swatch chart-${(index % COLOURS) + 1}"></span>${line.name}</th>
+              <td class="num">${text(line.values[line.values.length - 1])}</td>
+              <td class="num">${text(known.length > 0 ? Math.max(...known) : null)}</td>
+            </tr>`;
+          })}
+        </tbody>
+      </table>
     </section>`;
   }
 }

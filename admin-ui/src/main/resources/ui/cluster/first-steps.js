@@ -31,15 +31,30 @@ class FirstSteps extends Page {
       const backups = await request('GET', '/admin/v1/backups').then((answer) => answer.items, storeMissing);
       const metrics = await request('GET', '/admin/v1/metrics?range=1m');
       this.steps = [
-        { done: users.filter((user) => user.roles.includes('admin')).length > 1,
-          words: html`<a href="${ROOT}/ui/tenants/system">Create a second administrator</a>, so that a lost password locks nobody out` },
-        { done: tenants.some((tenant) => !['system', 'default'].includes(tenant.name)),
-          words: html`<a href="${ROOT}/ui/tenants">Create a tenant</a> for each application` },
-        backups ? { done: backups.length > 0, words: html`<a href="${ROOT}/ui/backups">Make a first backup</a>` }
-          : { done: false, words: html`Give the nodes a backup store: <code>backup.directory</code> in their configuration` },
-        { done: schedules.some((schedule) => schedule.tenant === 'system'),
-          words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster` },
-        { done: metrics.scraped_at !== null, words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at <a href="${ROOT}/ui/settings"><code>metrics_listen</code></a>` },
+        {
+          done: users.filter((user) => user.roles.includes('admin')).length > 1,
+          words: html`<a href="${ROOT}/ui/tenants/system">Create a second administrator</a>, so that a lost password
+            locks nobody out`,
+        },
+        {
+          done: tenants.some((tenant) => !['system', 'default'].includes(tenant.name)),
+          words: html`<a href="${ROOT}/ui/tenants">Create a tenant</a> for each application`,
+        },
+        backups
+          ? { done: backups.length > 0, words: html`<a href="${ROOT}/ui/backups">Make a first backup</a>` }
+          : {
+              done: false,
+              words: html`Give the nodes a backup store: <code>backup.directory</code> in their configuration`,
+            },
+        {
+          done: schedules.some((schedule) => schedule.tenant === 'system'),
+          words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster`,
+        },
+        {
+          done: metrics.scraped_at !== null,
+          words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at
+            <a href="${ROOT}/ui/settings"><code>metrics_listen</code></a>`,
+        },
       ];
     });
   }
@@ -52,9 +67,19 @@ class FirstSteps extends Page {
       this.steps = [];
     };
     return html`<section class="first-steps" aria-labelledby="first-steps">
-      <div class="section-head"><h2 id="first-steps">First steps</h2><button class="quiet small" @click=${hide}>Don't show this again</button></div>
-      <ol>${this.steps.map((step) => html`<li class=${step.done ? 'done' : ''}>${icon(step.done ? 'check' : 'dot')}
-        <span>${step.done ? html`<span class="sr">Done: </span>` : nothing}${step.words}</span></li>`)}</ol>
+      <div class="section-head">
+        <h2 id="first-steps">First steps</h2>
+        <button class="quiet small" @click=${hide}>Don't show this again</button>
+      </div>
+      <ol>
+        ${this.steps.map(
+          (step) =>
+            html`<li class=${step.done ? 'done' : ''}>
+              ${icon(step.done ? 'check' : 'dot')}
+              <span>${step.done ? html`<span class="sr">Done: </span>` : nothing}${step.words}</span>
+            </li>`,
+        )}
+      </ol>
     </section>`;
   }
 }

@@ -58,7 +58,9 @@ class GroupPage extends LitElement {
     const group = this.group();
     if (group && this.previous) {
       const words = difference(this.previous, group);
-      if (words) this.changes = [{ at: new Date(this.overview.checked_at), words }, ...this.changes].slice(0, MAX_CHANGES);
+      if (words) {
+        this.changes = [{ at: new Date(this.overview.checked_at), words }, ...this.changes].slice(0, MAX_CHANGES);
+      }
     }
     this.previous = group;
   }
@@ -74,26 +76,52 @@ class GroupPage extends LitElement {
       return face(`There is no group ${this.groupId}`, 'The catalog does not know it.', { action: home });
     }
     const job = this.overview.jobs.find((one) => one.target === `group/${group.group_id}`);
-    return html`
-      ${crumbs([[`${ROOT}/ui/groups`, 'Groups']], group.group_id)}
-      <div class="title"><h1>${group.group_id}</h1>${badge(group.state)}</div>
+    return html` ${crumbs([[`${ROOT}/ui/groups`, 'Groups']], group.group_id)}
+      <div class="title">
+        <h1>${group.group_id}</h1>
+        ${badge(group.state)}
+      </div>
       ${facts(group)}
       <div role="status">
         ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}</span></p>` : nothing}
-        ${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span></p>` : nothing}
+        ${
+          job
+            ? html`<p class="notice off">
+                ${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span>
+              </p>`
+            : nothing
+        }
       </div>
-      ${group.findings.length > 0 ? html`<section aria-labelledby="findings">
-        <h2 id="findings">Needs attention <span class="number">${group.findings.length}</span></h2>
-        ${findingList(group.findings)}
-      </section>` : nothing}
+      ${
+        group.findings.length > 0
+          ? html`<section aria-labelledby="findings">
+              <h2 id="findings">Needs attention <span class="number">${group.findings.length}</span></h2>
+              ${findingList(group.findings)}
+            </section>`
+          : nothing
+      }
       <section aria-labelledby="replicas">
         <div class="section-head">
           <h2 id="replicas">Replicas <span class="number">${group.members.length}</span></h2>
-          ${this.session.mayOperate() ? html`<button ?disabled=${!group.leader} @click=${() => this.ask()}>${icon('swap')}Transfer leadership…</button>` : nothing}
+          ${
+            this.session.mayOperate()
+              ? html`<button ?disabled=${!group.leader} @click=${() => this.ask()}>
+                  ${icon('swap')}Transfer leadership…
+                </button>`
+              : nothing
+          }
         </div>
         ${memberTable(group)}
-        ${this.session.mayOperate() ? html`<q-members .group=${group} .nodes=${this.overview.nodes}
-          @done=${(/** @type {CustomEvent<Api['MembershipPlan']>} */ event) => (this.outcome = `Job ${event.detail.job?.job_id} has begun.`)}></q-members>` : nothing}
+        ${
+          this.session.mayOperate()
+            ? html`<q-members
+                .group=${group}
+                .nodes=${this.overview.nodes}
+                @done=${(/** @type {CustomEvent<Api['MembershipPlan']>} */ event) =>
+                  (this.outcome = `Job ${event.detail.job?.job_id} has begun.`)}
+              ></q-members>`
+            : nothing
+        }
         ${this.changes.length > 0 ? history(this.changes) : nothing}
       </section>
       <section aria-labelledby="snapshots">
@@ -103,8 +131,15 @@ class GroupPage extends LitElement {
         <q-scrubs .groupId=${group.group_id} .session=${this.session}></q-scrubs>
       </section>
       <q-group-removal .group=${group.group_id} .overview=${this.overview} .session=${this.session}></q-group-removal>
-      ${this.transferring ? html`<q-transfer .group=${group} @closed=${this.closed}
-        @done=${(/** @type {CustomEvent<string>} */ event) => this.transferred(event.detail)}></q-transfer>` : nothing}`;
+      ${
+        this.transferring
+          ? html`<q-transfer
+              .group=${group}
+              @closed=${this.closed}
+              @done=${(/** @type {CustomEvent<string>} */ event) => this.transferred(event.detail)}
+            ></q-transfer>`
+          : nothing
+      }`;
   }
 
   /** Opens a new dialog, even while the last one's closing has not been told yet. */
@@ -134,19 +169,34 @@ function facts(group) {
     ['Leader', group.leader ? html`<span class="leader">${icon('leader')}${group.leader}</span>` : 'none'],
     ['Term', count(group.term)],
     ['Failures tolerated', group.failures_tolerated],
-    ['Revision', html`${count(group.revision)}<small class="sub">readable from ${count(group.compact_revision)}</small>`],
+    [
+      'Revision',
+      html`${count(group.revision)}<small class="sub">readable from ${count(group.compact_revision)}</small>`,
+    ],
     ['Keys', count(group.keys)],
     ['Store files', bytes(group.size_bytes)],
-    ['Log', html`${bytes(group.log_bytes)}<small class="sub">${count(group.log_first_index)} to ${count(group.log_last_index)}</small>`],
-    ['Newest snapshot', group.snapshot_index ? html`${count(group.snapshot_index)}<small class="sub">log position</small>` : 'none'],
+    [
+      'Log',
+      html`${bytes(group.log_bytes)}<small class="sub"
+          >${count(group.log_first_index)} to ${count(group.log_last_index)}</small
+        >`,
+    ],
+    [
+      'Newest snapshot',
+      group.snapshot_index ? html`${count(group.snapshot_index)}<small class="sub">log position</small>` : 'none',
+    ],
   ];
   return tiles(pairs);
 }
 
 /** @param {Change[]} changes */
 function history(changes) {
-  return html`<div class="changes"><h3>While you were looking</h3>
-    <ol>${changes.map((change) => html`<li><time>${clock(change.at)}</time>${change.words}</li>`)}</ol></div>`;
+  return html`<div class="changes">
+    <h3>While you were looking</h3>
+    <ol>
+      ${changes.map((change) => html`<li><time>${clock(change.at)}</time>${change.words}</li>`)}
+    </ol>
+  </div>`;
 }
 
 /** What a person would want to have noticed. @param {Group} before @param {Group} after */
@@ -163,7 +213,9 @@ function difference(before, after) {
     else if (was.state !== member.state) words.push(`${member.node_id} is ${member.state}`);
   }
   const gone = before.members.filter((was) => !after.members.some((member) => member.node_id === was.node_id));
-  if (gone.length > 0) words.push(`${plural(gone.length, 'member')} left: ${gone.map((member) => member.node_id).join(', ')}`);
+  if (gone.length > 0) {
+    words.push(`${plural(gone.length, 'member')} left: ${gone.map((member) => member.node_id).join(', ')}`);
+  }
   return words.join('; ');
 }
 

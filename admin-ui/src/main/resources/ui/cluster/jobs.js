@@ -18,11 +18,19 @@ const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain|tenant\.mov
 
 /** @param {Job} job */
 function progress(job) {
-  if (job.ended_at) return job.error ?? `Took ${duration(Math.max(0, Date.parse(job.ended_at) - Date.parse(job.started_at)))}.${restoredState(job)}`;
+  if (job.ended_at) {
+    return (
+      job.error ??
+      `Took ${duration(Math.max(0, Date.parse(job.ended_at) - Date.parse(job.started_at)))}.${restoredState(job)}`
+    );
+  }
   return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
 }
 
-/** @param {Job[]} jobs @param {((action: import('../components/change.js').Action) => void) | null} open null: the user can't act on jobs */
+/**
+ * @param {Job[]} jobs
+ * @param {((action: import('../components/change.js').Action) => void) | null} open null: the user can't act on jobs
+ */
 export function jobTable(jobs, open) {
   /** @type {Parameters<typeof table<Job>>[1]} */
   const columns = [
@@ -34,9 +42,25 @@ export function jobTable(jobs, open) {
     ['Progress', progress, 'whole'],
   ];
   if (open) {
-    columns.push(['Actions', (job) => (job.state === 'running' ? html`<span class="stacked">
-      ${COPYING.test(job.kind) ? html`<button class="small" @click=${() => open(priorityAction(job))}>Prioritize job ${job.job_id}…</button>` : nothing}
-      <button class="small" @click=${() => open(cancelAction(job.job_id))}>Cancel job ${job.job_id}…</button></span>` : nothing), 'actions']);
+    columns.push([
+      'Actions',
+      (job) =>
+        job.state === 'running'
+          ? html`<span class="stacked">
+              ${
+                COPYING.test(job.kind)
+                  ? html`<button class="small" @click=${() => open(priorityAction(job))}>
+                      Prioritize job ${job.job_id}…
+                    </button>`
+                  : nothing
+              }
+              <button class="small" @click=${() => open(cancelAction(job.job_id))}>
+                Cancel job ${job.job_id}…
+              </button></span
+            >`
+          : nothing,
+      'actions',
+    ]);
   }
   return table('jobs', columns, jobs);
 }
@@ -56,7 +80,9 @@ class JobsPage extends Page {
 
   /** Loads the ended ones when one has begun or ended. */
   willUpdate() {
-    const running = this.running().map((job) => job.job_id).join();
+    const running = this.running()
+      .map((job) => job.job_id)
+      .join();
     if (running !== this.known) {
       this.known = running;
       this.load();
@@ -80,20 +106,37 @@ class JobsPage extends Page {
 
   render() {
     const live = new Map(this.running().map((job) => [job.job_id, job]));
-    const jobs = this.jobs?.map((job) => live.get(job.job_id) ?? job)
-      .filter((job) => [job.job_id, job.description, job.kind, job.target, job.subject, stateOf(job.state).words].join(' ').toLowerCase().includes(this.filter));
-    return html`<div class="section-head"><h1 id="jobs">Jobs</h1>
-        ${this.session.mayOperate() ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>` : nothing}</div>
-      ${this.notices()}
-      ${filterField('Filter by description, state or user', (text) => (this.filter = text))}
+    const jobs = this.jobs
+      ?.map((job) => live.get(job.job_id) ?? job)
+      .filter((job) =>
+        [job.job_id, job.description, job.kind, job.target, job.subject, stateOf(job.state).words]
+          .join(' ')
+          .toLowerCase()
+          .includes(this.filter),
+      );
+    return html`<div class="section-head">
+        <h1 id="jobs">Jobs</h1>
+        ${
+          this.session.mayOperate()
+            ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>`
+            : nothing
+        }
+      </div>
+      ${this.notices()} ${filterField('Filter by description, state or user', (text) => (this.filter = text))}
       ${jobs ? this.list(jobs) : this.loading('Loading the jobs')}
-      ${jobs && jobs.length > this.shown ? html`<button @click=${() => (this.shown += PAGE_ROWS)}>Show more of ${count(jobs.length)}</button>` : nothing}
+      ${
+        jobs && jobs.length > this.shown
+          ? html`<button @click=${() => (this.shown += PAGE_ROWS)}>Show more of ${count(jobs.length)}</button>`
+          : nothing
+      }
       ${this.dialog()}`;
   }
 
   /** @param {Job[]} jobs */
   list(jobs) {
-    if (jobs.length === 0) return html`<p class="empty">${this.filter ? 'No job matches the filter.' : 'No job has run yet.'}</p>`;
+    if (jobs.length === 0) {
+      return html`<p class="empty">${this.filter ? 'No job matches the filter.' : 'No job has run yet.'}</p>`;
+    }
     return jobTable(jobs.slice(0, this.shown), this.session.mayOperate() ? this.open.bind(this) : null);
   }
 }

@@ -18,7 +18,9 @@ const MIN_SPAN = 20;
 /** The stretch of the log that shows all replicas that are up, with some room behind the last. @param {Group} group */
 export function scaleOf(group) {
   const newest = Math.max(group.log_last_index, group.committed_index, ...group.members.map((m) => m.match_index));
-  const positions = group.members.filter((m) => m.state === 'up').map((m) => Math.min(m.applied_index, m.match_index || m.applied_index));
+  const positions = group.members
+    .filter((m) => m.state === 'up')
+    .map((m) => Math.min(m.applied_index, m.match_index || m.applied_index));
   const oldest = Math.min(newest, ...positions);
   const span = Math.max(MIN_SPAN, Math.ceil((newest - oldest) * 1.3));
   return { from: Math.max(0, newest - span), to: Math.max(newest, MIN_SPAN) };
@@ -28,22 +30,34 @@ export function scaleOf(group) {
 export function memberTable(group) {
   const scale = scaleOf(group);
   return html`<table class="stack lanes" role="table" aria-labelledby="replicas">
-    <thead role="rowgroup"><tr role="row">
-      <th role="columnheader" scope="col">Replica</th>
-      <th role="columnheader" scope="col">Role</th>
-      <th role="columnheader" scope="col" class="lane-head">
-        <span class="lane-scale"><span>${count(scale.from)}</span><span>log positions</span><span>${count(scale.to)}</span></span>
-      </th>
-      ${['Match', 'Commit', 'Applied', 'Lag'].map((name) => html`<th role="columnheader" scope="col" class="num">${name}</th>`)}
-      <th role="columnheader" scope="col">Checksum</th>
-    </tr></thead>
-    <tbody role="rowgroup">${repeat(group.members, (m) => m.node_id, (m) => row(group, m, scale))}</tbody>
-  </table>
-  <p class="legend" aria-hidden="true">
-    <span><i class="swatch in-log"></i>in the log</span>
-    <span><i class="swatch applied"></i>applied</span>
-    <span><i class="swatch commit"></i>committed</span>
-  </p>`;
+      <thead role="rowgroup">
+        <tr role="row">
+          <th role="columnheader" scope="col">Replica</th>
+          <th role="columnheader" scope="col">Role</th>
+          <th role="columnheader" scope="col" class="lane-head">
+            <span class="lane-scale"
+              ><span>${count(scale.from)}</span><span>log positions</span><span>${count(scale.to)}</span></span
+            >
+          </th>
+          ${['Match', 'Commit', 'Applied', 'Lag'].map(
+            (name) => html`<th role="columnheader" scope="col" class="num">${name}</th>`,
+          )}
+          <th role="columnheader" scope="col">Checksum</th>
+        </tr>
+      </thead>
+      <tbody role="rowgroup">
+        ${repeat(
+          group.members,
+          (m) => m.node_id,
+          (m) => row(group, m, scale),
+        )}
+      </tbody>
+    </table>
+    <p class="legend" aria-hidden="true">
+      <span><i class="swatch in-log"></i>in the log</span>
+      <span><i class="swatch applied"></i>applied</span>
+      <span><i class="swatch commit"></i>committed</span>
+    </p>`;
 }
 
 /** @param {Group} group @param {Member} member @param {{from: number, to: number}} scale */
@@ -56,7 +70,9 @@ function row(group, member, scale) {
     <td role="cell" data-label="Match" class="num">${figure(member.match_index)}</td>
     <td role="cell" data-label="Commit" class="num">${seen ? count(member.committed_index) : '–'}</td>
     <td role="cell" data-label="Applied" class="num">${seen ? count(member.applied_index) : '–'}</td>
-    <td role="cell" data-label="Lag" class="num">${seen || member.match_index > 0 ? count(member.lag_entries) : '–'}</td>
+    <td role="cell" data-label="Lag" class="num">
+      ${seen || member.match_index > 0 ? count(member.lag_entries) : '–'}
+    </td>
     <td role="cell" data-label="Checksum">${seen ? checksum(group, member) : '–'}</td>
   </tr>`;
 }
@@ -79,13 +95,21 @@ function lane(member, scale) {
     Math.max(0, Math.min(WIDTH, ((index - scale.from) / (scale.to - scale.from)) * WIDTH));
   const logEnd = Math.max(member.match_index, member.applied_index);
   const words = `${member.node_id}: log to ${count(logEnd)}, committed ${count(member.committed_index)}, applied ${count(member.applied_index)}`;
-  return html`<svg class="lane" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img" aria-label=${words}>
+  return html`<svg
+    class="lane"
+    viewBox="0 0 ${WIDTH} ${HEIGHT}"
+    preserveAspectRatio="none"
+    role="img"
+    aria-label=${words}
+  >
     ${svg`<rect class="track" width=${WIDTH} height=${HEIGHT}/>
     <rect class="in-log" width=${x(logEnd)} height=${HEIGHT}/>
     <rect class="applied" width=${x(member.applied_index)} y="8" height=${HEIGHT - 16}/>
-    ${member.committed_index > scale.from
-      ? svg`<rect class="commit" x=${Math.max(0, x(member.committed_index) - 5)} width="5" height=${HEIGHT}/>`
-      : nothing}`}
+    ${
+      member.committed_index > scale.from
+        ? svg`<rect class="commit" x=${Math.max(0, x(member.committed_index) - 5)} width="5" height=${HEIGHT}/>`
+        : nothing
+    }`}
   </svg>`;
 }
 
@@ -98,5 +122,7 @@ function checksum(group, member) {
   const words = `${member.checksum}; compared with the leader's up to revision ${count(member.verified_revision)}`;
   const short = html`<code title=${words}>${member.checksum.slice(0, 8)}</code>`;
   if (differs) return html`<span class="checksum bad">${icon('stop')}${short} differs</span>`;
-  return peers.length > 0 ? html`<span class="checksum ok">${icon('check')}${short}</span>` : html`<span class="checksum">${short}</span>`;
+  return peers.length > 0
+    ? html`<span class="checksum ok">${icon('check')}${short}</span>`
+    : html`<span class="checksum">${short}</span>`;
 }

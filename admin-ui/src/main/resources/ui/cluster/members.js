@@ -58,7 +58,9 @@ class MembersForm extends LitElement {
 
   outside() {
     return this.nodes
-      .filter((node) => node.state !== 'unreachable' && !this.group.members.some((member) => member.node_id === node.node_id))
+      .filter(
+        (node) => node.state !== 'unreachable' && !this.group.members.some((member) => member.node_id === node.node_id),
+      )
       .map((node) => node.node_id);
   }
 
@@ -78,20 +80,42 @@ class MembersForm extends LitElement {
 
   render() {
     return html`<form class="maker" @submit=${this.plan}>
-      ${choice('Change', Object.entries(KINDS), this.kind, (value) => (this.kind = /** @type {keyof typeof KINDS} */ (value)))}
-      ${choice('Node', this.candidates().map((id) => [id, id]), this.node, (value) => (this.node = value))}
-      ${this.kind === 'replace' ? choice('By', [['', 'the best node'], ...this.outside().map((id) => [id, id])], this.spare,
-        (value) => (this.spare = value)) : nothing}
-      <button ?disabled=${!this.node}>Plan the change…</button>
+        ${choice(
+          'Change',
+          Object.entries(KINDS),
+          this.kind,
+          (value) => (this.kind = /** @type {keyof typeof KINDS} */ (value)),
+        )}
+        ${choice(
+          'Node',
+          this.candidates().map((id) => [id, id]),
+          this.node,
+          (value) => (this.node = value),
+        )}
+        ${
+          this.kind === 'replace'
+            ? choice(
+                'By',
+                [['', 'the best node'], ...this.outside().map((id) => [id, id])],
+                this.spare,
+                (value) => (this.spare = value),
+              )
+            : nothing
+        }
+        <button ?disabled=${!this.node}>Plan the change…</button>
       </form>
-      ${this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing}`;
+      ${
+        this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing
+      }`;
   }
 }
 
 /** @param {string} label @param {string[][]} options @param {string} value @param {(value: string) => void} chosen */
 function choice(label, options, value, chosen) {
-  return html`<select aria-label=${label}
-    @change=${(/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) => chosen(event.currentTarget.value)}>
+  return html`<select
+    aria-label=${label}
+    @change=${(/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) => chosen(event.currentTarget.value)}
+  >
     ${options.map(([id, words]) => html`<option value=${id} .selected=${id === value}>${words}</option>`)}
   </select>`;
 }

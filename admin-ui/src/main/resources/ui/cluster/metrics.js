@@ -37,7 +37,13 @@ const CHARTS = [
 const OF_GATEWAY = 2;
 
 class MetricsPage extends Page {
-  static properties = { ...Page.properties, query: { attribute: false }, metrics: { state: true }, marks: { state: true }, tenants: { state: true } };
+  static properties = {
+    ...Page.properties,
+    query: { attribute: false },
+    metrics: { state: true },
+    marks: { state: true },
+    tenants: { state: true },
+  };
 
   constructor() {
     super();
@@ -68,53 +74,98 @@ class MetricsPage extends Page {
     const seenAt = Date.parse(this.overview?.checked_at ?? metrics.from);
     this.marks = [
       ...jobs.map((job) => ({ at: Date.parse(job.started_at) / 1000, words: `Job ${job.job_id}: ${job.description}` })),
-      ...(this.overview?.nodes ?? []).filter((node) => node.uptime_ms > 0)
+      ...(this.overview?.nodes ?? [])
+        .filter((node) => node.uptime_ms > 0)
         .map((node) => ({ at: (seenAt - node.uptime_ms) / 1000, words: `${node.node_id} was started` })),
     ].filter((mark) => mark.at >= Date.parse(metrics.from) / 1000);
     this.metrics = metrics;
-    this.tenants = (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items.slice(0, MAX_TENANTS) ?? [];
+    this.tenants =
+      (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items.slice(0, MAX_TENANTS) ?? [];
   }
 
   render() {
     const { metrics } = this;
-    return html`<div class="section-head"><h1>Metrics</h1>
-        <div class="maker" role="group" aria-label="Range">${RANGES.map((range) => html`<a class="button" href="${ROOT}/ui/metrics?range=${range}"
-          aria-current=${range === this.range() ? 'true' : nothing}>${range}</a>`)}</div></div>
-      ${this.notices()}
-      ${metrics ? this.content(metrics) : this.loading('Loading the metrics')}`;
+    return html`<div class="section-head">
+        <h1>Metrics</h1>
+        <div class="maker" role="group" aria-label="Range">
+          ${RANGES.map(
+            (range) =>
+              html`<a
+                class="button"
+                href="${ROOT}/ui/metrics?range=${range}"
+                aria-current=${range === this.range() ? 'true' : nothing}
+                >${range}</a
+              >`,
+          )}
+        </div>
+      </div>
+      ${this.notices()} ${metrics ? this.content(metrics) : this.loading('Loading the metrics')}`;
   }
 
   /** @param {Api['Metrics']} metrics */
   content(metrics) {
     const hasMarks = this.marks.length > 0;
-    return html`${metrics.unanswered.length > 0 ? html`<p class="notice off">${icon('unknown')}<span>${list(metrics.unanswered)} did not respond in time, and is not shown.</span></p>` : nothing}
-      ${hasMarks ? html`<p class="facts-line">Dashed lines mark <a href="#marks">jobs and node starts</a>.</p>` : nothing}
+    return html`${
+        metrics.unanswered.length > 0
+          ? html`<p class="notice off">
+              ${icon('unknown')}<span>${list(metrics.unanswered)} did not respond in time, and is not shown.</span>
+            </p>`
+          : nothing
+      }
+      ${
+        hasMarks
+          ? html`<p class="facts-line">Dashed lines mark <a href="#marks">jobs and node starts</a>.</p>`
+          : nothing
+      }
       <div class="charts">${this.charts(metrics)}</div>
-      ${this.tenants.length > 0 ? this.busiest() : nothing}
-      ${hasMarks ? this.events() : nothing}`;
+      ${this.tenants.length > 0 ? this.busiest() : nothing} ${hasMarks ? this.events() : nothing}`;
   }
 
   /** @param {Api['Metrics']} metrics */
   charts(metrics) {
     return CHARTS.map(([title, names, format], index) => {
-          const series = metrics.series.filter((one) => names.includes(one.name) && (one.source === 'gateway') === (index < OF_GATEWAY));
-          return html`<q-chart .heading=${title} .from=${Date.parse(metrics.from) / 1000} .step=${metrics.step_ms / 1000} .format=${format} .marks=${this.marks}
-            .series=${series.map((one) => ({ name: index < OF_GATEWAY ? one.name.replace(/_ms$/, '').replace('_', ' ') : one.source, values: one.values }))}></q-chart>`;
-        });
+      const series = metrics.series.filter(
+        (one) => names.includes(one.name) && (one.source === 'gateway') === index < OF_GATEWAY,
+      );
+      return html`<q-chart
+        .heading=${title}
+        .from=${Date.parse(metrics.from) / 1000}
+        .step=${metrics.step_ms / 1000}
+        .format=${format}
+        .marks=${this.marks}
+        .series=${series.map((one) => ({
+          name: index < OF_GATEWAY ? one.name.replace(/_ms$/, '').replace('_', ' ') : one.source,
+          values: one.values,
+        }))}
+      ></q-chart>`;
+    });
   }
 
   busiest() {
-    return html`<section><h2 id="by-tenant">Busiest tenants now</h2>${table('by-tenant', [
+    return html`<section>
+      <h2 id="by-tenant">Busiest tenants now</h2>
+      ${table(
+        'by-tenant',
+        [
           ['Tenant', ({ name }) => html`<a href="${ROOT}/ui/tenants/${name}">${name}</a>`],
           ['Requests a second', (tenant) => count(tenant.requests_per_second), 'num'],
           ['Data a second', (tenant) => bytes(tenant.bytes_per_second), 'num'],
           ['Size', (tenant) => (tenant.settled ? bytes(tenant.bytes) : '–'), 'num'],
-        ], this.tenants)}</section>`;
+        ],
+        this.tenants,
+      )}
+    </section>`;
   }
 
   events() {
-    return html`<section aria-labelledby="marks"><h2 id="marks">Events</h2>
-          <ol class="changes">${[...this.marks].sort((a, b) => b.at - a.at).map((mark) => html`<li><time>${clock(new Date(1000 * mark.at))}</time>${mark.words}</li>`)}</ol></section>`;
+    return html`<section aria-labelledby="marks">
+      <h2 id="marks">Events</h2>
+      <ol class="changes">
+        ${[...this.marks]
+          .sort((a, b) => b.at - a.at)
+          .map((mark) => html`<li><time>${clock(new Date(1000 * mark.at))}</time>${mark.words}</li>`)}
+      </ol>
+    </section>`;
   }
 }
 

@@ -22,10 +22,25 @@ function range({ first_shard: first, last_shard: last }) {
 
 /** @param {Api['MovePlan']} plan */
 function planned(plan) {
-  if (plan.total_moves === 0) return html`<ul><li>No shard needs to move.</li></ul>`;
+  if (plan.total_moves === 0) {
+    return html`<ul>
+      <li>No shard needs to move.</li>
+    </ul>`;
+  }
   return html`<ul>
-    ${plan.moves.slice(0, MAX_LISTED).map((move) => html`<li>${move.first_shard === move.last_shard
-      ? `Shard ${range(move)} of ${move.tenant} moves` : `Shards ${range(move)} of ${move.tenant} move`} from ${move.from} to ${move.to}.</li>`)}
+    ${plan.moves
+      .slice(0, MAX_LISTED)
+      .map(
+        (move) =>
+          html`<li>
+            ${
+              move.first_shard === move.last_shard
+                ? `Shard ${range(move)} of ${move.tenant} moves`
+                : `Shards ${range(move)} of ${move.tenant} move`
+            }
+            from ${move.from} to ${move.to}.
+          </li>`,
+      )}
     ${plan.total_moves > MAX_LISTED ? html`<li>${count(plan.total_moves)} moves are needed in all.</li>` : nothing}
     <li>About ${bytes(plan.copy_bytes)} are copied.</li>
     ${plan.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
@@ -33,7 +48,11 @@ function planned(plan) {
 }
 
 /**
- * @param {string} title @param {string} effect @param {string} path @param {string} cli @param {import('../components/change.js').Field[]} fields
+ * @param {string} title
+ * @param {string} effect
+ * @param {string} path
+ * @param {string} cli
+ * @param {import('../components/change.js').Field[]} fields
  * @returns {import('../components/change.js').Action}
  */
 function moveAction(title, effect, path, cli, fields) {
@@ -54,12 +73,26 @@ function dataGroups(overview) {
   return overview.groups.map((group) => group.group_id).filter((id) => id !== 'meta');
 }
 
-/** @param {string} group @param {import('../api/live.js').Overview} overview @returns {import('../components/change.js').Action} */
+/**
+ * @param {string} group
+ * @param {import('../api/live.js').Overview} overview
+ * @returns {import('../components/change.js').Action}
+ */
 function removeGroupAction(group, overview) {
-  const choices = [['', 'A group that is chosen for each tenant'], ...dataGroups(overview).filter((id) => id !== group).map((id) => [id, id])];
+  const choices = [
+    ['', 'A group that is chosen for each tenant'],
+    ...dataGroups(overview)
+      .filter((id) => id !== group)
+      .map((id) => [id, id]),
+  ];
   return {
-    ...moveAction(`Remove ${group}`, 'Its tenants move to other groups, and the nodes delete its replicas.', `/admin/v1/groups/${group}:remove`,
-      `cluster remove-group ${group}`, [{ label: 'Move its shards to', member: 'to', choices }]),
+    ...moveAction(
+      `Remove ${group}`,
+      'Its tenants move to other groups, and the nodes delete its replicas.',
+      `/admin/v1/groups/${group}:remove`,
+      `cluster remove-group ${group}`,
+      [{ label: 'Move its shards to', member: 'to', choices }],
+    ),
     word: group,
   };
 }
@@ -80,32 +113,61 @@ class TenantShards extends Page {
   }
 
   async load() {
-    this.ranges = (await this.attempt(() => request('GET', `/admin/v1/tenants/${this.tenant}/shards`)))?.items ?? this.ranges;
+    this.ranges =
+      (await this.attempt(() => request('GET', `/admin/v1/tenants/${this.tenant}/shards`)))?.items ?? this.ranges;
   }
 
   /** @param {string[]} groups */
   move(groups) {
     const unused = groups.find((id) => this.ranges.every(({ group }) => group !== id));
-    this.open(moveAction(`Move ${this.tenant}`, 'The tenant keeps serving while its keys are copied.', `/admin/v1/tenants/${this.tenant}:move`,
-      `tenant move ${this.tenant}`, [
-        { label: 'To the group', member: 'to', value: unused ?? groups[0], choices: groups.map((id) => [id, id]) },
-        { label: 'Shards', member: 'shards', hint: 'Such as 3 or 0-7; empty for all' },
-      ]));
+    this.open(
+      moveAction(
+        `Move ${this.tenant}`,
+        'The tenant keeps serving while its keys are copied.',
+        `/admin/v1/tenants/${this.tenant}:move`,
+        `tenant move ${this.tenant}`,
+        [
+          { label: 'To the group', member: 'to', value: unused ?? groups[0], choices: groups.map((id) => [id, id]) },
+          { label: 'Shards', member: 'shards', hint: 'Such as 3 or 0-7; empty for all' },
+        ],
+      ),
+    );
   }
 
   render() {
     const { overview, ranges } = this;
     const job = overview?.jobs.find(({ kind, target }) => kind === 'tenant.move' && target === `tenant/${this.tenant}`);
     return html`<section>
-      <div class="section-head"><h2 id="placement">Placement</h2>${overview && ranges.length > 0 && this.session.mayOperate()
-        ? html`<button @click=${() => this.move(dataGroups(overview))}>Move…</button>` : nothing}</div>
-      ${this.notices()}
-      ${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span></p>` : nothing}
-      ${ranges.length > 0 ? table('placement', [
-        ['Shards', range],
-        ['Group', ({ group }) => html`<a href="${ROOT}/ui/groups/${group}">${group}</a>`],
-        ['Moved there', ({ moved_at: at }) => (at ? dateTime(at) : '–')],
-      ], ranges) : nothing}</section>
+        <div class="section-head">
+          <h2 id="placement">Placement</h2>
+          ${
+            overview && ranges.length > 0 && this.session.mayOperate()
+              ? html`<button @click=${() => this.move(dataGroups(overview))}>Move…</button>`
+              : nothing
+          }
+        </div>
+        ${this.notices()}
+        ${
+          job
+            ? html`<p class="notice off">
+                ${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span>
+              </p>`
+            : nothing
+        }
+        ${
+          ranges.length > 0
+            ? table(
+                'placement',
+                [
+                  ['Shards', range],
+                  ['Group', ({ group }) => html`<a href="${ROOT}/ui/groups/${group}">${group}</a>`],
+                  ['Moved there', ({ moved_at: at }) => (at ? dateTime(at) : '–')],
+                ],
+                ranges,
+              )
+            : nothing
+        }
+      </section>
       ${this.dialog()}`;
   }
 }
@@ -122,10 +184,13 @@ class GroupRemoval extends Page {
     const { overview } = this;
     if (!overview || this.group === 'meta' || !this.session.mayOperate()) return nothing;
     return html`<section aria-labelledby="removal">
-      <div class="section-head"><h2 id="removal">Removal</h2>
-        <button @click=${() => this.open(removeGroupAction(this.group, overview))}>Remove the group…</button></div>
-      <p>Its tenants first move to other groups, while they keep serving.</p>
-      ${this.notices()}</section>
+        <div class="section-head">
+          <h2 id="removal">Removal</h2>
+          <button @click=${() => this.open(removeGroupAction(this.group, overview))}>Remove the group…</button>
+        </div>
+        <p>Its tenants first move to other groups, while they keep serving.</p>
+        ${this.notices()}
+      </section>
       ${this.dialog()}`;
   }
 }

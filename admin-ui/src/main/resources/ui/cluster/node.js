@@ -36,29 +36,64 @@ class NodePage extends Page {
     }
     const groups = overview.groups.filter((group) => group.members.some((member) => member.node_id === node.node_id));
     const job = overview.jobs.find((one) => one.target === `node/${node.node_id}`);
-    return html`
-      ${crumbs([[`${ROOT}/ui/nodes`, 'Nodes']], node.node_id)}
-      <div class="title"><h1>${node.node_id}</h1>${badge(node.state)}${node.maintenance ? html`<span class="badge off">${icon('pause')}Maintenance</span>` : nothing}</div>
-      ${facts(node)}
-      ${this.notices()}
-      <div role="status">${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span></p>` : nothing}</div>
-      ${node.findings.length > 0 ? html`<section aria-labelledby="findings">
-        <h2 id="findings">Needs attention <span class="number">${node.findings.length}</span></h2>
-        ${findingList(node.findings)}
-      </section>` : nothing}
-      ${this.session.mayOperate() ? html`<section aria-labelledby="actions">
-        <h2 id="actions">Maintenance</h2>
-        <div class="maker">
-          <button @click=${() => this.open(maintenanceAction(node.node_id, !node.maintenance))}>${
-            node.maintenance ? 'End maintenance…' : 'Begin maintenance…'}</button>
-          ${groups.length > 0
-            ? html`<button @click=${() => this.open(drainAction(node.node_id))}>Move its replicas to other nodes…</button>`
-            : job ? nothing : html`<button @click=${() => this.open(removeNodeAction(node.node_id))}>Remove ${node.node_id} from the cluster…</button>`}
-        </div>
-      </section>` : nothing}
+    return html` ${crumbs([[`${ROOT}/ui/nodes`, 'Nodes']], node.node_id)}
+      <div class="title">
+        <h1>${node.node_id}</h1>
+        ${badge(node.state)}${
+          node.maintenance ? html`<span class="badge off">${icon('pause')}Maintenance</span>` : nothing
+        }
+      </div>
+      ${facts(node)} ${this.notices()}
+      <div role="status">
+        ${
+          job
+            ? html`<p class="notice off">
+                ${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span>
+              </p>`
+            : nothing
+        }
+      </div>
+      ${
+        node.findings.length > 0
+          ? html`<section aria-labelledby="findings">
+              <h2 id="findings">Needs attention <span class="number">${node.findings.length}</span></h2>
+              ${findingList(node.findings)}
+            </section>`
+          : nothing
+      }
+      ${
+        this.session.mayOperate()
+          ? html`<section aria-labelledby="actions">
+              <h2 id="actions">Maintenance</h2>
+              <div class="maker">
+                <button @click=${() => this.open(maintenanceAction(node.node_id, !node.maintenance))}>
+                  ${node.maintenance ? 'End maintenance…' : 'Begin maintenance…'}
+                </button>
+                ${
+                  groups.length > 0
+                    ? html`<button @click=${() => this.open(drainAction(node.node_id))}>
+                        Move its replicas to other nodes…
+                      </button>`
+                    : job
+                      ? nothing
+                      : html`<button @click=${() => this.open(removeNodeAction(node.node_id))}>
+                          Remove ${node.node_id} from the cluster…
+                        </button>`
+                }
+              </div>
+            </section>`
+          : nothing
+      }
       <section aria-labelledby="groups">
-        <h2 id="groups">${node.state === 'unreachable' ? 'Groups without this node' : 'If this node dies'} <span class="number">${groups.length}</span></h2>
-        ${groups.length > 0 ? groupTable(node, groups) : html`<p class="empty">${job ? 'Its last replicas are leaving their groups.' : 'It has no replicas.'}</p>`}
+        <h2 id="groups">
+          ${node.state === 'unreachable' ? 'Groups without this node' : 'If this node dies'}
+          <span class="number">${groups.length}</span>
+        </h2>
+        ${
+          groups.length > 0
+            ? groupTable(node, groups)
+            : html`<p class="empty">${job ? 'Its last replicas are leaving their groups.' : 'It has no replicas.'}</p>`
+        }
       </section>
       ${this.dialog()}`;
   }
@@ -75,19 +110,33 @@ function facts(node) {
     ['Uptime', up ? duration(node.uptime_ms) : '–'],
     ['Leaders', up ? count(node.leaders) : '–'],
     ['Replicas', count(node.replicas)],
-    ['Disk free', up ? html`${bytes(node.disk_free_bytes)}<small class="sub">of ${bytes(node.disk_total_bytes)}</small>` : '–'],
+    [
+      'Disk free',
+      up ? html`${bytes(node.disk_free_bytes)}<small class="sub">of ${bytes(node.disk_total_bytes)}</small>` : '–',
+    ],
   ];
   return tiles(pairs);
 }
 
 /** @param {Node} node @param {Group[]} groups */
 function groupTable(node, groups) {
-  return table('groups', [
-    ['Group', (group) => html`<a href="${ROOT}/ui/groups/${group.group_id}">${group.group_id}</a>`],
-    ['Its replica', (group) => (group.leader === node.node_id ? 'leader'
-      : group.members.find((member) => member.node_id === node.node_id)?.learner ? 'learner' : 'voter')],
-    ['Then', (group) => consequence(node, group)],
-  ], groups);
+  return table(
+    'groups',
+    [
+      ['Group', (group) => html`<a href="${ROOT}/ui/groups/${group.group_id}">${group.group_id}</a>`],
+      [
+        'Its replica',
+        (group) =>
+          group.leader === node.node_id
+            ? 'leader'
+            : group.members.find((member) => member.node_id === node.node_id)?.learner
+              ? 'learner'
+              : 'voter',
+      ],
+      ['Then', (group) => consequence(node, group)],
+    ],
+    groups,
+  );
 }
 
 /** @param {Node} node @param {Group} group */

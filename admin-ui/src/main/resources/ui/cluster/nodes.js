@@ -19,16 +19,25 @@ import './autopilot.js';
 /** @param {Node[]} nodes */
 export function nodeTable(nodes) {
   const isUp = (/** @type {Node} */ node) => node.state !== 'unreachable';
-  return table('nodes', [
-    ['Node', (node) => html`<a href="${ROOT}/ui/nodes/${node.node_id}">${node.node_id}</a>`],
-    ['State', (node) => html`${badge(node.state)}${node.maintenance ? ' maintenance' : ''}`],
-    ['Address', (node) => html`<code>${node.address}</code>${node.zone && html`<small class="sub">zone ${node.zone}</small>`}`, 'whole'],
-    ['Version', (node) => node.version || '–'],
-    ['Uptime', (node) => (isUp(node) ? duration(node.uptime_ms) : '–')],
-    ['Leaders', (node) => (isUp(node) ? count(node.leaders) : '–'), 'num'],
-    ['Replicas', (node) => count(node.replicas), 'num'],
-    ['Disk free', (node) => (isUp(node) ? disk(node) : '–'), 'num'],
-  ], nodes, (node) => !isUp(node));
+  return table(
+    'nodes',
+    [
+      ['Node', (node) => html`<a href="${ROOT}/ui/nodes/${node.node_id}">${node.node_id}</a>`],
+      ['State', (node) => html`${badge(node.state)}${node.maintenance ? ' maintenance' : ''}`],
+      [
+        'Address',
+        (node) => html`<code>${node.address}</code>${node.zone && html`<small class="sub">zone ${node.zone}</small>`}`,
+        'whole',
+      ],
+      ['Version', (node) => node.version || '–'],
+      ['Uptime', (node) => (isUp(node) ? duration(node.uptime_ms) : '–')],
+      ['Leaders', (node) => (isUp(node) ? count(node.leaders) : '–'), 'num'],
+      ['Replicas', (node) => count(node.replicas), 'num'],
+      ['Disk free', (node) => (isUp(node) ? disk(node) : '–'), 'num'],
+    ],
+    nodes,
+    (node) => !isUp(node),
+  );
 }
 
 /** @param {Node} node */
@@ -38,9 +47,15 @@ function disk(node) {
   return html`${bytes(node.disk_free_bytes)} <small>${percent} %</small>`;
 }
 
-/** Only a leader that has heard from the node in its current term knows the time. @param {Overview} overview @param {string} id */
+/**
+ * Only a leader that has heard from the node in its current term knows the time.
+ * @param {Overview} overview
+ * @param {string} id
+ */
 function lastContact({ groups, checked_at: now }, id) {
-  const silences = groups.flatMap(({ members }) => members).flatMap((member) => (member.node_id === id ? member.last_contact_ms ?? [] : []));
+  const silences = groups
+    .flatMap(({ members }) => members)
+    .flatMap((member) => (member.node_id === id ? (member.last_contact_ms ?? []) : []));
   if (silences.length === 0) return 'No current leader has heard from it.';
   const ms = Math.min(...silences);
   return `Last contact: ${dateTime(new Date(Date.parse(now) - ms).toISOString())}, ${duration(ms)} ago.`;
@@ -67,37 +82,58 @@ export class OutagePage extends Page {
   /** @param {Overview} overview */
   outages(overview) {
     if (overview.health.state === 'unreachable') return nothing;
-    return overview.nodes.filter(({ state }) => state === 'unreachable').map(({ node_id: id }) => {
-      const [advice, button] = this.remedy(overview, id);
-      return html`<div class="notice bad outage">${icon('stop')}<span><strong>Node ${id} is unreachable.</strong> ${lastContact(overview, id)}
-        <span class="sub">${advice}</span></span>${this.session.mayOperate() ? button : nothing}</div>`;
-    });
+    return overview.nodes
+      .filter(({ state }) => state === 'unreachable')
+      .map(({ node_id: id }) => {
+        const [advice, button] = this.remedy(overview, id);
+        return html`<div class="notice bad outage">
+          ${icon('stop')}<span
+            ><strong>Node ${id} is unreachable.</strong> ${lastContact(overview, id)}
+            <span class="sub">${advice}</span></span
+          >${this.session.mayOperate() ? button : nothing}
+        </div>`;
+      });
   }
 
   /** @param {Overview} overview @param {string} id @returns {[advice: string, button?: unknown]} */
   remedy({ health, nodes, groups, jobs }, id) {
-    const has = (/** @type {Api['Group']} */ group, /** @type {string} */ node) => group.members.some((member) => member.node_id === node);
+    const has = (/** @type {Api['Group']} */ group, /** @type {string} */ node) =>
+      group.members.some((member) => member.node_id === node);
     const hosted = groups.filter((group) => has(group, id));
     if (health.state === 'no_quorum') return ["Start it again. A group without a quorum can't replace its replicas."];
     if (jobs.some((job) => job.target === `node/${id}`)) return ['Its replicas are being moved to other nodes.'];
     if (hosted.length === 0) {
-      return ['It has no replicas. If it is lost, remove it.', html`<button @click=${() => this.open(removeNodeAction(id))}>Remove ${id}…</button>`];
+      return [
+        'It has no replicas. If it is lost, remove it.',
+        html`<button @click=${() => this.open(removeNodeAction(id))}>Remove ${id}…</button>`,
+      ];
     }
     return hosted.every((group) => nodes.some((node) => node.state === 'up' && !has(group, node.node_id)))
-      ? ['Start it again. If it is lost, move its replicas to other nodes.',
-        html`<button @click=${() => this.open({ ...drainAction(id), title: `Replace ${id}`, act: `Replace ${id}` })}>Replace ${id}…</button>`]
+      ? [
+          'Start it again. If it is lost, move its replicas to other nodes.',
+          html`<button @click=${() => this.open({ ...drainAction(id), title: `Replace ${id}`, act: `Replace ${id}` })}>
+            Replace ${id}…
+          </button>`,
+        ]
       : ['Start it again. If it is lost, first add a node that can take its replicas.', this.addButton()];
   }
 
   dialog() {
-    return html`${super.dialog()}${this.isAdding ? html`<q-add-node .overview=${this.overview} @closed=${() => (this.isAdding = false)}></q-add-node>` : nothing}`;
+    return html`${super.dialog()}${
+      this.isAdding
+        ? html`<q-add-node .overview=${this.overview} @closed=${() => (this.isAdding = false)}></q-add-node>`
+        : nothing
+    }`;
   }
 }
 
 class Nodes extends OutagePage {
   render() {
     const overview = /** @type {Overview} */ (this.overview);
-    return html`<div class="section-head"><h1 id="nodes">Nodes</h1>${this.session.mayOperate() ? this.addButton() : nothing}</div>
+    return html`<div class="section-head">
+        <h1 id="nodes">Nodes</h1>
+        ${this.session.mayOperate() ? this.addButton() : nothing}
+      </div>
       ${this.outages(overview)}${this.notices()}${nodeTable(overview.nodes)}
       <q-autopilot .session=${this.session} .overview=${overview}></q-autopilot>${this.dialog()}`;
   }

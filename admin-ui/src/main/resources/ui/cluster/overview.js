@@ -25,7 +25,12 @@ const REFRESH_MS = 5_000;
 const QUOTAS_MS = 60_000;
 
 class Overview extends OutagePage {
-  static properties = { ...OutagePage.properties, status: { attribute: false }, series: { state: true }, full: { state: true } };
+  static properties = {
+    ...OutagePage.properties,
+    status: { attribute: false },
+    series: { state: true },
+    full: { state: true },
+  };
 
   constructor() {
     super();
@@ -59,23 +64,50 @@ class Overview extends OutagePage {
     const { cluster, health, nodes, groups, jobs } = overview;
     const worst = [...groups].sort((a, b) => Number(a.state === 'healthy') - Number(b.state === 'healthy'));
     const silent = nodes.filter((node) => node.state === 'unreachable').map((node) => node.node_id);
-    return html`
-      ${this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`}
+    return html` ${
+        this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`
+      }
       ${figures(overview, this.series)}
-      ${this.full.length > 0 ? html`<section><p class="notice warn">${icon('warn')}<span>Tenants with a full quota (${count(this.full.length)}):
-        ${this.full.slice(0, NAMED).map((name, index) => html`${index > 0 ? ', ' : ''}<a href="${ROOT}/ui/tenants/${name}">${name}</a>`)}</span></p></section>` : nothing}
-      ${health.findings.length > 0 ? html`<section aria-labelledby="findings">
-        <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
-        ${findingList(health.findings)}
-      </section>` : nothing}
-      ${health.notices?.length ? html`<section aria-labelledby="notices">
-        <h2 id="notices">Notices</h2>
-        ${findingList(health.notices)}
-      </section>` : nothing}
-      ${jobs.length > 0 ? html`<section aria-labelledby="jobs">
-        <h2 id="jobs">Running jobs <span class="number">${jobs.length}</span></h2>
-        ${jobTable(jobs, null)}
-      </section>` : nothing}
+      ${
+        this.full.length > 0
+          ? html`<section>
+              <p class="notice warn">
+                ${icon('warn')}<span
+                  >Tenants with a full quota (${count(this.full.length)}):
+                  ${this.full
+                    .slice(0, NAMED)
+                    .map(
+                      (name, index) => html`${index > 0 ? ', ' : ''}<a href="${ROOT}/ui/tenants/${name}">${name}</a>`,
+                    )}</span
+                >
+              </p>
+            </section>`
+          : nothing
+      }
+      ${
+        health.findings.length > 0
+          ? html`<section aria-labelledby="findings">
+              <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
+              ${findingList(health.findings)}
+            </section>`
+          : nothing
+      }
+      ${
+        health.notices?.length
+          ? html`<section aria-labelledby="notices">
+              <h2 id="notices">Notices</h2>
+              ${findingList(health.notices)}
+            </section>`
+          : nothing
+      }
+      ${
+        jobs.length > 0
+          ? html`<section aria-labelledby="jobs">
+              <h2 id="jobs">Running jobs <span class="number">${jobs.length}</span></h2>
+              ${jobTable(jobs, null)}
+            </section>`
+          : nothing
+      }
       ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
       <section aria-labelledby="nodes">
         <h2 id="nodes">Nodes <span class="number">${cluster.nodes}</span></h2>
@@ -84,8 +116,16 @@ class Overview extends OutagePage {
       </section>
       <section aria-labelledby="groups">
         <h2 id="groups">Groups <span class="number">${cluster.groups}</span></h2>
-        ${groups.length > 0 ? groupTable(worst.slice(0, MAX_GROUPS)) : html`<p class="empty">The catalog has no groups yet.</p>`}
-        ${groups.length > MAX_GROUPS ? html`<p><a href="${ROOT}/ui/groups">All ${count(groups.length)} groups</a></p>` : nothing}
+        ${
+          groups.length > 0
+            ? groupTable(worst.slice(0, MAX_GROUPS))
+            : html`<p class="empty">The catalog has no groups yet.</p>`
+        }
+        ${
+          groups.length > MAX_GROUPS
+            ? html`<p><a href="${ROOT}/ui/groups">All ${count(groups.length)} groups</a></p>`
+            : nothing
+        }
       </section>
       ${this.dialog()}`;
   }
@@ -96,7 +136,10 @@ function banner(overview) {
   const { tone, icon: name, words } = stateOf(overview.health.state);
   return html`<section class="banner ${tone}" aria-label="State of the cluster">
     ${icon(name)}
-    <div><h1>${words}</h1><p>${verdict(overview)}</p></div>
+    <div>
+      <h1>${words}</h1>
+      <p>${verdict(overview)}</p>
+    </div>
   </section>`;
 }
 
@@ -105,7 +148,10 @@ function past(overview) {
   const words = stateOf(overview.health.state).words.toLowerCase();
   return html`<section class="banner off" aria-label="State of the cluster">
     ${icon('clock')}
-    <div><h1>Was ${words} at ${clock(new Date(overview.checked_at))}</h1><p>The current state is unknown.</p></div>
+    <div>
+      <h1>Was ${words} at ${clock(new Date(overview.checked_at))}</h1>
+      <p>The current state is unknown.</p>
+    </div>
   </section>`;
 }
 
@@ -136,31 +182,53 @@ function names(groups) {
 function figures({ cluster, groups }, series) {
   /** @type {(name: string, format: (value: number) => string) => unknown} */
   const latest = (name, format) => {
-    const value = series.find((one) => one.source === 'gateway' && one.name === name)?.values.findLast((sample) => sample !== null);
+    const value = series
+      .find((one) => one.source === 'gateway' && one.name === name)
+      ?.values.findLast((sample) => sample !== null);
     return html`${value === undefined ? '–' : format(value)}<small class="sub">at this gateway</small>`;
   };
   const keys = groups.reduce((sum, group) => sum + group.keys, 0);
   const size = groups.reduce((sum, group) => sum + group.size_bytes, 0);
   return html`<dl class="figures">
     ${figure('Nodes up', html`${cluster.nodes_up}<small> of ${cluster.nodes}</small>`)}
-    ${figure('Groups serving', html`${cluster.groups_serving}<small> of ${cluster.groups}</small><small class="sub">${cluster.groups_healthy} healthy</small>`)}
+    ${figure(
+      'Groups serving',
+      html`${cluster.groups_serving}<small> of ${cluster.groups}</small
+        ><small class="sub">${cluster.groups_healthy} healthy</small>`,
+    )}
     ${figure('Failures tolerated', cluster.failures_tolerated)}
-    ${figure('Requests a second', latest('requests', (rate) => count(Math.round(rate))))}
-    ${figure('Read latency, p99', latest('read_p99_ms', (ms) => latency(ms)))}
-    ${figure('Write latency, p99', latest('write_p99_ms', (ms) => latency(ms)))}
+    ${figure(
+      'Requests a second',
+      latest('requests', (rate) => count(Math.round(rate))),
+    )}
+    ${figure(
+      'Read latency, p99',
+      latest('read_p99_ms', (ms) => latency(ms)),
+    )}
+    ${figure(
+      'Write latency, p99',
+      latest('write_p99_ms', (ms) => latency(ms)),
+    )}
     ${figure('Store files', html`${bytes(size)}<small class="sub">${count(keys)} keys</small>`)}
   </dl>`;
 }
 
 /** @param {string} term @param {unknown} value */
 function figure(term, value) {
-  return html`<div><dt>${term}</dt><dd>${value}</dd></div>`;
+  return html`<div>
+    <dt>${term}</dt>
+    <dd>${value}</dd>
+  </div>`;
 }
 
 /** @param {string[]} silent */
 function partial(silent) {
-  return html`<p class="notice off">${icon('unknown')}<span>${list(silent)} did not respond in time.
-    What is shown of ${silent.length === 1 ? 'it' : 'them'} is what the catalog and the other nodes know.</span></p>`;
+  return html`<p class="notice off">
+    ${icon('unknown')}<span
+      >${list(silent)} did not respond in time. What is shown of ${silent.length === 1 ? 'it' : 'them'} is what the
+      catalog and the other nodes know.</span
+    >
+  </p>`;
 }
 
 customElements.define('q-overview', Overview);

@@ -71,8 +71,12 @@ class Scrubs extends Page {
       const scrubs = await request('POST', this.path(), {});
       if (groupId !== this.groupId) return;
       this.scrubs = scrubs;
-      if (scrubs.items.length > 0) this.outcome = `A scrub was requested on ${list(scrubs.items.map((scrub) => scrub.node_id))}.`;
-      if (scrubs.unanswered.length > 0) this.failures = [`The scrub may not have started on ${list(scrubs.unanswered)}.`];
+      if (scrubs.items.length > 0) {
+        this.outcome = `A scrub was requested on ${list(scrubs.items.map((scrub) => scrub.node_id))}.`;
+      }
+      if (scrubs.unanswered.length > 0) {
+        this.failures = [`The scrub may not have started on ${list(scrubs.unanswered)}.`];
+      }
     } catch (failure) {
       this.startProblem = asApiError(failure);
     } finally {
@@ -83,30 +87,43 @@ class Scrubs extends Page {
   render() {
     const mayStart = this.session.mayOperate();
     const unanswered = this.scrubs?.unanswered ?? [];
-    return html`
-      <div class="section-head">
+    return html` <div class="section-head">
         <h2 id="scrubs">Scrubs</h2>
-        ${mayStart ? html`<button ?disabled=${this.busy} @click=${() => this.start()}>${icon('check')}Scrub ${this.groupId}</button>` : nothing}
+        ${
+          mayStart
+            ? html`<button ?disabled=${this.busy} @click=${() => this.start()}>
+                ${icon('check')}Scrub ${this.groupId}
+              </button>`
+            : nothing
+        }
       </div>
-      ${mayStart ? asCommands(scrubCommands(this.groupId)) : nothing}
-      ${this.notices()}
+      ${mayStart ? asCommands(scrubCommands(this.groupId)) : nothing} ${this.notices()}
       ${this.startProblem ? refusal(this.startProblem) : nothing}
-      ${unanswered.length > 0 ? html`<p class="notice off">${icon('unknown')}<span>${list(unanswered)} did not respond; scrubs there are
-        not shown.</span></p>` : nothing}
+      ${
+        unanswered.length > 0
+          ? html`<p class="notice off">
+              ${icon('unknown')}<span>${list(unanswered)} did not respond; scrubs there are not shown.</span>
+            </p>`
+          : nothing
+      }
       ${this.list()}`;
   }
 
   list() {
     if (!this.scrubs) return this.loading('Loading the scrubs', 2);
     if (this.scrubs.items.length === 0) return nothing;
-    return table('scrubs', [
-      ['Node', (scrub) => scrub.node_id],
-      ['State', (scrub) => badge(scrub.state)],
-      ['Last result', result],
-      ['Ended', (scrub) => (scrub.ended_at ? dateTime(scrub.ended_at) : '–')],
-      ['Took', (scrub) => (scrub.ended_at ? duration(scrub.duration_ms) : '–'), 'num'],
-      ['Read', (scrub) => (scrub.ended_at ? bytes(scrub.bytes) : '–'), 'num'],
-    ], this.scrubs.items);
+    return table(
+      'scrubs',
+      [
+        ['Node', (scrub) => scrub.node_id],
+        ['State', (scrub) => badge(scrub.state)],
+        ['Last result', result],
+        ['Ended', (scrub) => (scrub.ended_at ? dateTime(scrub.ended_at) : '–')],
+        ['Took', (scrub) => (scrub.ended_at ? duration(scrub.duration_ms) : '–'), 'num'],
+        ['Read', (scrub) => (scrub.ended_at ? bytes(scrub.bytes) : '–'), 'num'],
+      ],
+      this.scrubs.items,
+    );
   }
 }
 

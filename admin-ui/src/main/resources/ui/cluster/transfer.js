@@ -54,19 +54,32 @@ class TransferDialog extends Dialog {
         <legend>New leader</legend>
         ${candidates.map((member) => this.choice(member))}
       </fieldset>
-      ${chosen ? this.plan(chosen) : html`<p class="notice warn">${icon('warn')}<span>No other voter is up.</span></p>`}`;
+      ${
+        chosen ? this.plan(chosen) : html`<p class="notice warn">${icon('warn')}<span>No other voter is up.</span></p>`
+      }`;
     const button = html`<button class="primary" ?disabled=${this.busy || !chosen || !leader}>
-      ${this.busy ? 'Transferring…' : `Transfer leadership to ${this.target}`}</button>`;
-    return this.frame(`Transfer leadership of ${id}`, content, button, () => this.attempt(() => this.transfer()),
-      chosen ? asCommands(transferCommands(id, chosen.node_id)) : nothing);
+      ${this.busy ? 'Transferring…' : `Transfer leadership to ${this.target}`}
+    </button>`;
+    return this.frame(
+      `Transfer leadership of ${id}`,
+      content,
+      button,
+      () => this.attempt(() => this.transfer()),
+      chosen ? asCommands(transferCommands(id, chosen.node_id)) : nothing,
+    );
   }
 
   /** @param {Member} member */
   choice(member) {
     const lag = member.lag_entries === 0 ? 'caught up' : `${plural(member.lag_entries, 'entry', 'entries')} behind`;
     return html`<label class="choice">
-      <input type="radio" name="target" .value=${member.node_id} .checked=${member.node_id === this.target}
-        @change=${() => (this.target = member.node_id)}>
+      <input
+        type="radio"
+        name="target"
+        .value=${member.node_id}
+        .checked=${member.node_id === this.target}
+        @change=${() => (this.target = member.node_id)}
+      />
       <span>${member.node_id}</span><small>${lag}</small>
     </label>`;
   }
@@ -76,14 +89,19 @@ class TransferDialog extends Dialog {
     const voters = this.group.members.filter((member) => !member.learner).length;
     return html`<div class="plan">
       <div class="plan-step"><span>Now</span><strong>${icon('leader')}${this.group.leader}</strong> leads</div>
-      <div class="plan-step"><span>Then</span><strong>${icon('leader')}${target.node_id}</strong> leads,
-        ${this.group.leader} follows</div>
+      <div class="plan-step">
+        <span>Then</span><strong>${icon('leader')}${target.node_id}</strong> leads, ${this.group.leader} follows
+      </div>
       <ul>
         <li>Writes wait for a moment while ${target.node_id} takes over.</li>
-        <li>Voters stay the same (${voters}), and so does what may be lost
-          (${this.group.failures_tolerated}).</li>
-        ${target.lag_entries > 0 ? html`<li class="warn">${target.node_id} must first catch up
-          ${plural(target.lag_entries, 'entry', 'entries')}.</li>` : nothing}
+        <li>Voters stay the same (${voters}), and so does what may be lost (${this.group.failures_tolerated}).</li>
+        ${
+          target.lag_entries > 0
+            ? html`<li class="warn">
+                ${target.node_id} must first catch up ${plural(target.lag_entries, 'entry', 'entries')}.
+              </li>`
+            : nothing
+        }
       </ul>
     </div>`;
   }

@@ -10,13 +10,23 @@ import { parseSize, zonedTime } from './format.js';
 /** @param {Field} field @param {string} text */
 function parsed({ kind }, text) {
   switch (kind) {
-    case 'number': return Number(text);
-    case 'check': return true;
-    case 'time': return zonedTime(text);
-    case 'size': return parseSize(text);
-    case 'grants': return JSON.parse(text);
-    case 'list': return text.split(',').map((one) => one.trim()).filter((one) => one);
-    default: return text;
+    case 'number':
+      return Number(text);
+    case 'check':
+      return true;
+    case 'time':
+      return zonedTime(text);
+    case 'size':
+      return parseSize(text);
+    case 'grants':
+      return JSON.parse(text);
+    case 'list':
+      return text
+        .split(',')
+        .map((one) => one.trim())
+        .filter((one) => one);
+    default:
+      return text;
   }
 }
 
@@ -44,7 +54,11 @@ export function membersOf(fields, text) {
  * @returns {Field}
  */
 export function priorityField(owned, present = 'normal') {
-  const choices = [['low', 'Low: spares requests, takes longer'], ['', 'Normal'], ['high', 'High: never pauses for requests']];
+  const choices = [
+    ['low', 'Low: spares requests, takes longer'],
+    ['', 'Normal'],
+    ['high', 'High: never pauses for requests'],
+  ];
   return {
     label: 'Priority',
     member: 'priority',
@@ -62,7 +76,18 @@ export function priorityField(owned, present = 'normal') {
  */
 export function plainAction(title, effect, method, path, cli, more = {}) {
   // Fields that must be filled in stand there by their names.
-  const example = membersOf(more.fields ?? [], (field) => field.value ?? (field.required ? field.member.toUpperCase() : ''));
+  const example = membersOf(
+    more.fields ?? [],
+    (field) => field.value ?? (field.required ? field.member.toUpperCase() : ''),
+  );
   const body = more.body && { ...more.body, ...(more.shape ?? ((all) => all))(example, '') };
-  return { title, act: title, effect, method, path, commands: { cli: `quorate ${cli}`, curl: curl(method, path, body, more.headers) }, ...more };
+  return {
+    title,
+    act: title,
+    effect,
+    method,
+    path,
+    commands: { cli: `quorate ${cli}`, curl: curl(method, path, body, more.headers) },
+    ...more,
+  };
 }

@@ -17,24 +17,53 @@ import { asCommands } from './parts.js';
  *   the members that the response to an action may have
  * @typedef {CustomEvent<ActionReply | null>} DoneEvent
  * @typedef {{curl: string, cli: string}} Commands
- * @typedef {{title: string, act: string, method: string, path: string, headers?: Record<string, string>, body?: object,
- *   effect?: string, word?: string, input?: {label: string, member?: string}, fields?: Field[],
- *   shape?: (members: Record<string, any>, typed: string) => object,
- *   warning?: (members: Record<string, any>) => string,
- *   taken?: (typed: string) => string, send?: (members: Record<string, any>) => Promise<unknown>, preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
- *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path; `send` replaces the request;
- *   `taken` explains a failed `If-None-Match`
- * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null, show?: (plan: any) => unknown}} Preview the request for the
- *   plan of what the form says now; null while the form lacks something; without `show`, it is the plan of a restore
- * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants',
- *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
- *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
+ * @typedef {Record<string, any>} Members the values of a form's fields
+ */
+
+/**
+ * @typedef {object} Action
+ * @property {string} title
+ * @property {string} act the words on its button
+ * @property {string} method
+ * @property {string} path
+ * @property {Record<string, string>} [headers]
+ * @property {object} [body]
+ * @property {string} [effect] in words; without it, the dialog requests the plan of a change of members
+ * @property {string} [word] what the user must type to confirm
+ * @property {{label: string, member?: string}} [input] what the user types: a member of the body, or the path's end
+ * @property {Field[]} [fields]
+ * @property {(members: Members, typed: string) => object} [shape]
+ * @property {(members: Members) => string} [warning]
+ * @property {(typed: string) => string} [taken] explains a failed `If-None-Match`
+ * @property {(members: Members) => Promise<unknown>} [send] replaces the request
+ * @property {Preview} [preview]
+ * @property {Commands | ((members: Members) => Commands)} commands
+ */
+
+/**
+ * @typedef {object} Preview the request for the plan of what the form says now
+ * @property {string} path
+ * @property {(members: Members, typed: string) => object | null} body null while the form lacks something
+ * @property {(plan: any) => unknown} [show] without it, the plan is that of a restore
+ */
+
+/**
+ * @typedef {object} Field a member of the body, which is left out when it is empty
+ * @property {string} label
+ * @property {string} member a path such as `quota.max_bytes` names the member of an object
+ * @property {string} [value]
+ * @property {string} [hint]
+ * @property {'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
+ * @property {boolean} [required]
+ * @property {string[][]} [choices] pairs of a value and its words
  */
 
 /** A plan counts keys, so it is requested only after a pause in typing. */
 const PREVIEW_DELAY_MS = 300;
 
-/** Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`. */
+/**
+ * Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`.
+ */
 class ChangeDialog extends Dialog {
   static properties = {
     ...Dialog.properties,
@@ -103,7 +132,9 @@ class ChangeDialog extends Dialog {
         (foreseen) => ({ foreseen: /** @type {ChangeDialog['foreseen']} */ (foreseen), problem: this.problem }),
         (failure) => ({ foreseen: null, problem: asApiError(failure) }),
       );
-      if (json === this.previewed) Object.assign(this, outcome, { previewing: false, planId: outcome.foreseen?.plan_id ?? null });
+      if (json === this.previewed) {
+        Object.assign(this, outcome, { previewing: false, planId: outcome.foreseen?.plan_id ?? null });
+      }
     }, PREVIEW_DELAY_MS);
   }
 
@@ -181,21 +212,41 @@ class ChangeDialog extends Dialog {
     const { title, act, word, input, effect } = this.action;
     const isPlanned = !this.previewing && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
-    return this.frame(title,
-      html`<div role="status">${effect ? html`<div class="plan">${effect}${this.preview()}</div>` : this.plans()}</div>`,
+    return this.frame(
+      title,
+      html`<div role="status">
+        ${effect ? html`<div class="plan">${effect}${this.preview()}</div>` : this.plans()}
+      </div>`,
       html`<button class="primary" ?disabled=${this.busy || !isPlanned || !isTyped}>${act}</button>`,
-      () => this.submit(), this.form());
+      () => this.submit(),
+      this.form(),
+    );
   }
 
   form() {
     const { word, input, fields, commands } = this.action;
     const warning = this.action.warning?.(this.members);
-    const type = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value);
-    return html`${word || input ? html`<label>${input?.label ?? `Type ${word} to confirm`}
-        <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed} @input=${type}>
-      </label>` : nothing}
+    const type = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) =>
+      (this.typed = event.currentTarget.value);
+    return html`${
+        word || input
+          ? html`<label
+              >${input?.label ?? `Type ${word} to confirm`}
+              <input
+                name="word"
+                autocomplete="off"
+                autocapitalize="none"
+                spellcheck="false"
+                .value=${this.typed}
+                @input=${type}
+              />
+            </label>`
+          : nothing
+      }
       ${(fields ?? []).map((field) => fieldInput(field))}
-      <div role="status">${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}</div>
+      <div role="status">
+        ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
+      </div>
       ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
   }
 
@@ -206,16 +257,29 @@ class ChangeDialog extends Dialog {
 
   plans() {
     if (!this.plan) return this.problem ? nothing : html`<p>Planning…</p>`;
-    if (this.plan.length === 0) return html`<p class="notice off">${icon('check')}<span>There is nothing to change.</span></p>`;
-    return this.plan.map((group) => html`<div class="plan">
-      <div class="plan-step"><strong>${group.group_id}</strong> will have the voters ${group.voters.join(', ')}${
-        group.learners.length > 0 ? `, and the learners ${group.learners.join(', ')}` : ''}</div>
-      <ul>
-        <li>It can lose ${group.failures_tolerated} of them (now ${group.failures_tolerated_before}).</li>
-        ${group.copy_bytes > 0 ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes continue.</li>` : nothing}
-        ${group.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
-      </ul>
-    </div>`);
+    if (this.plan.length === 0) {
+      return html`<p class="notice off">${icon('check')}<span>There is nothing to change.</span></p>`;
+    }
+    return this.plan.map(
+      (group) =>
+        html`<div class="plan">
+          <div class="plan-step">
+            <strong>${group.group_id}</strong> will have the voters
+            ${group.voters.join(', ')}${
+              group.learners.length > 0 ? `, and the learners ${group.learners.join(', ')}` : ''
+            }
+          </div>
+          <ul>
+            <li>It can lose ${group.failures_tolerated} of them (now ${group.failures_tolerated_before}).</li>
+            ${
+              group.copy_bytes > 0
+                ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes continue.</li>`
+                : nothing
+            }
+            ${group.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
+          </ul>
+        </div>`,
+    );
   }
 }
 
@@ -225,9 +289,25 @@ function restorePlan(plan) {
   return html`<ul>
     <li>The backup is of ${dateTime(plan.created_at)} and has ${count(plan.keys)} keys, ${bytes(plan.size_bytes)}.</li>
     ${plan.prefix ? html`<li>Only keys${matching} are restored.</li>` : nothing}
-    ${plan.at ? html`<li>Archived changes are replayed up to ${plan.at === 'latest' ? 'the latest one' : dateTime(plan.at)}.</li>` : nothing}
-    ${plan.replaced_keys > 0 ? html`<li class="warn">${plan.replaced_keys_upper_bound ? 'At most ' : ''}${count(plan.replaced_keys)} present keys${matching} are compared with it, and replaced or deleted where they differ.</li>` : nothing}
-    <li>All of it takes ${plan.prefix ? 'up to ' : ''}about ${duration(1000 * plan.estimated_seconds)}${plan.at ? ', and more for the changes' : ''}.</li>
+    ${
+      plan.at
+        ? html`<li>
+            Archived changes are replayed up to ${plan.at === 'latest' ? 'the latest one' : dateTime(plan.at)}.
+          </li>`
+        : nothing
+    }
+    ${
+      plan.replaced_keys > 0
+        ? html`<li class="warn">
+            ${plan.replaced_keys_upper_bound ? 'At most ' : ''}${count(plan.replaced_keys)} present keys${matching} are
+            compared with it, and replaced or deleted where they differ.
+          </li>`
+        : nothing
+    }
+    <li>
+      All of it takes ${plan.prefix ? 'up to ' : ''}about
+      ${duration(1000 * plan.estimated_seconds)}${plan.at ? ', and more for the changes' : ''}.
+    </li>
   </ul>`;
 }
 

@@ -70,10 +70,12 @@ export class Dialog extends LitElement {
     return html`<dialog class="confirm" aria-labelledby="dialog-title" @close=${closed}>
       <form @submit=${submitted}>
         <h2 id="dialog-title">${title}</h2>
-        ${content}
-        ${this.problem ? refusal(this.problem) : nothing}
-        ${rest}
-        <div class="buttons"><button type="button" ?disabled=${this.isWriting} @click=${() => this.close()}>${buttons ? 'Cancel' : 'Close'}</button>${buttons}</div>
+        ${content} ${this.problem ? refusal(this.problem) : nothing} ${rest}
+        <div class="buttons">
+          <button type="button" ?disabled=${this.isWriting} @click=${() => this.close()}>
+            ${buttons ? 'Cancel' : 'Close'}</button
+          >${buttons}
+        </div>
       </form>
     </dialog>`;
   }

@@ -33,7 +33,8 @@ export function exactSize(n) {
 
 /** Reads 1024, 1.5 GiB or 10MB; NaN for anything else. @param {string} text */
 export function parseSize(text) {
-  const [, number, unit = ' ', binary] = /^(\d+(?:\.\d+)?) ?(?:(?:([kmgt])(i)?)?b)?$/.exec(text.trim().toLowerCase()) ?? [];
+  const [, number, unit = ' ', binary] =
+    /^(\d+(?:\.\d+)?) ?(?:(?:([kmgt])(i)?)?b)?$/.exec(text.trim().toLowerCase()) ?? [];
   return Math.round(Number(number) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(unit));
 }
 
@@ -74,7 +75,11 @@ export function restoredState(job) {
   return ` The restored state is that of ${dateTime(job.reached_at)}${job.warning ? `, but ${job.warning}` : ''}.`;
 }
 
-/** Date and time with the chosen zone, in a form that the API and the CLI accept. @param {string} iso @param {boolean} [withMs] */
+/**
+ * Date and time with the chosen zone, in a form that the API and the CLI accept.
+ * @param {string} iso
+ * @param {boolean} [withMs]
+ */
 export function dateTime(iso, withMs) {
   const date = new Date(iso);
   const timeZone = zone() === 'UTC' ? 'UTC' : undefined;
@@ -87,7 +92,9 @@ export function dateTime(iso, withMs) {
 function offsetOf(date) {
   const minutes = -date.getTimezoneOffset();
   const digits = (/** @type {number} */ n) => String(Math.floor(n)).padStart(2, '0');
-  return minutes === 0 ? 'UTC' : `${minutes < 0 ? '-' : '+'}${digits(Math.abs(minutes) / 60)}:${digits(Math.abs(minutes) % 60)}`;
+  return minutes === 0
+    ? 'UTC'
+    : `${minutes < 0 ? '-' : '+'}${digits(Math.abs(minutes) / 60)}:${digits(Math.abs(minutes) % 60)}`;
 }
 
 /** Adds the chosen zone to a typed time that has none. The gateway reads all other forms. @param {string} typed */

@@ -37,10 +37,10 @@ export function icon(name) {
 /** Quorate's mark: three voters, one of which leads. */
 export function mark() {
   return html`<svg class="mark" viewBox="0 0 32 32" aria-hidden="true">
-    <rect class="mark-ground" width="32" height="32" rx="7"/>
-    <path class="mark-lines" d="M16 10 10 21M16 10l6 11M10 21h12"/>
-    <circle class="mark-leader" cx="16" cy="10" r="4"/>
-    <circle class="mark-voter" cx="10" cy="21" r="3.4"/>
-    <circle class="mark-voter" cx="22" cy="21" r="3.4"/>
+    <rect class="mark-ground" width="32" height="32" rx="7" />
+    <path class="mark-lines" d="M16 10 10 21M16 10l6 11M10 21h12" />
+    <circle class="mark-leader" cx="16" cy="10" r="4" />
+    <circle class="mark-voter" cx="10" cy="21" r="3.4" />
+    <circle class="mark-voter" cx="22" cy="21" r="3.4" />
   </svg>`;
 }

@@ -129,7 +129,9 @@ export class Page extends LitElement {
     }
     this.followed = null;
     if (answer.error) this.failures = [...this.failures, `${title}: ${answer.error}`];
-    this.outcome = answer.error ? '' : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}`;
+    this.outcome = answer.error
+      ? ''
+      : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}`;
     await this.load();
     return answer;
   }
@@ -144,9 +146,15 @@ export class Page extends LitElement {
   notices() {
     const progress = this.followed && !this.overview ? progressBar(this.followed) : nothing;
     return html`<div role="status">
-        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${progress}</span></p>` : nothing}
+        ${
+          this.outcome
+            ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${progress}</span></p>`
+            : nothing
+        }
       </div>
-      ${this.failures.map((failure) => html`<p role="alert" class="notice bad">${icon('stop')}<span>${failure}</span></p>`)}
+      ${this.failures.map(
+        (failure) => html`<p role="alert" class="notice bad">${icon('stop')}<span>${failure}</span></p>`,
+      )}
       ${this.problem ? refusal(this.problem) : nothing}`;
   }
 
@@ -156,8 +164,13 @@ export class Page extends LitElement {
   }
 
   dialog() {
-    return this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}
-      @done=${(/** @type {CustomEvent} */ event) => this.done(event)}
-      @outdated=${(/** @type {CustomEvent} */ event) => this.outdated(event)}></q-change>` : nothing;
+    return this.action
+      ? html`<q-change
+          .action=${this.action}
+          @closed=${() => (this.action = null)}
+          @done=${(/** @type {CustomEvent} */ event) => this.done(event)}
+          @outdated=${(/** @type {CustomEvent} */ event) => this.outdated(event)}
+        ></q-change>`
+      : nothing;
   }
 }

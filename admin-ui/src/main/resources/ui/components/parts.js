@@ -51,19 +51,28 @@ export function badge(state) {
 
 /** @param {Finding[]} findings */
 export function findingList(findings) {
-  return html`<ul class="findings">${findings.map(
-    (finding) => html`<li class="finding ${finding.severity === 'error' ? 'bad' : 'warn'}">
-      ${icon(finding.severity === 'error' ? 'stop' : 'warn')}
-      <div>
-        <p class="finding-head">
-          <span class="sr">${finding.severity === 'error' ? 'Error:' : 'Warning:'}</span>
-          <strong>${sentence(finding.message)}</strong>
-        </p>
-        ${finding.remedy ? html`<p class="remedy">${finding.remedy.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</p>` : nothing}
-        <p class="finding-foot">${finding.subject}<code>${finding.code}</code></p>
-      </div>
-    </li>`,
-  )}</ul>`;
+  return html`<ul class="findings">
+    ${findings.map(
+      (finding) =>
+        html`<li class="finding ${finding.severity === 'error' ? 'bad' : 'warn'}">
+          ${icon(finding.severity === 'error' ? 'stop' : 'warn')}
+          <div>
+            <p class="finding-head">
+              <span class="sr">${finding.severity === 'error' ? 'Error:' : 'Warning:'}</span>
+              <strong>${sentence(finding.message)}</strong>
+            </p>
+            ${
+              finding.remedy
+                ? html`<p class="remedy">
+                    ${finding.remedy.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}
+                  </p>`
+                : nothing
+            }
+            <p class="finding-foot">${finding.subject}<code>${finding.code}</code></p>
+          </div>
+        </li>`,
+    )}
+  </ul>`;
 }
 
 /** @param {string} text */
@@ -89,9 +98,16 @@ export function face(title, body, more = {}) {
 
 /** What the gateway refused or failed to do. @param {import('../api/api.js').ApiError} problem */
 export function refusal(problem) {
-  return html`<div role="alert" class="notice bad">${icon('stop')}<span>${problem.message}
-    <span class="request-id"><code>${problem.code}</code>${problem.requestId
-      ? html` Request <code>${problem.requestId}</code>` : nothing}</span></span></div>`;
+  return html`<div role="alert" class="notice bad">
+    ${icon('stop')}<span
+      >${problem.message}
+      <span class="request-id"
+        ><code>${problem.code}</code>${
+          problem.requestId ? html` Request <code>${problem.requestId}</code>` : nothing
+        }</span
+      ></span
+    >
+  </div>`;
 }
 
 /** Grey bars where rows will be. @param {string} label @param {number} rows */
@@ -107,7 +123,9 @@ export function asCommands(commands) {
   return html`<details class="commands">
     <summary>Show as curl / CLI</summary>
     <div class="command"><span>CLI</span><code>${commands.cli}</code>${copyButton('CLI command', commands.cli)}</div>
-    <div class="command"><span>curl</span><code>${commands.curl}</code>${copyButton('curl command', commands.curl)}</div>
+    <div class="command">
+      <span>curl</span><code>${commands.curl}</code>${copyButton('curl command', commands.curl)}
+    </div>
   </details>`;
 }
 
@@ -120,16 +138,34 @@ export function asCommands(commands) {
  * @param {(row: T) => boolean} [isDim]
  */
 export function table(labelledBy, columns, rows, isDim = () => false) {
-  const heads = columns.map(([name, , kind]) => html`<th role="columnheader" scope="col"
-    class=${kind === 'num' ? 'num' : ''}>${kind === 'actions' ? html`<span class="sr">${name}</span>` : name}</th>`);
-  const cells = (/** @type {T} */ row) => columns.map(([name, value, kind], index) => {
-    if (index === 0) return html`<th role="rowheader" scope="row"><span class="name">${value(row)}</span></th>`;
-    if (kind === 'actions') return html`<td role="cell" class="actions">${value(row)}</td>`;
-    return html`<td role="cell" data-label=${name} class=${kind ?? ''}>${kind ? value(row) : wrapped(value(row))}</td>`;
-  });
+  const heads = columns.map(
+    ([name, , kind]) =>
+      html`<th role="columnheader" scope="col" class=${kind === 'num' ? 'num' : ''}>
+        ${kind === 'actions' ? html`<span class="sr">${name}</span>` : name}
+      </th>`,
+  );
+  const cells = (/** @type {T} */ row) =>
+    columns.map(([name, value, kind], index) => {
+      if (index === 0) return html`<th role="rowheader" scope="row"><span class="name">${value(row)}</span></th>`;
+      if (kind === 'actions') return html`<td role="cell" class="actions">${value(row)}</td>`;
+      return html`<td role="cell" data-label=${name} class=${kind ?? ''}>
+        ${kind ? value(row) : wrapped(value(row))}
+      </td>`;
+    });
   return html`<table class="stack" role="table" aria-labelledby=${labelledBy}>
-    <thead role="rowgroup"><tr role="row">${heads}</tr></thead>
-    <tbody role="rowgroup">${rows.map((row) => html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>${cells(row)}</tr>`)}</tbody>
+    <thead role="rowgroup">
+      <tr role="row">
+        ${heads}
+      </tr>
+    </thead>
+    <tbody role="rowgroup">
+      ${rows.map(
+        (row) =>
+          html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>
+            ${cells(row)}
+          </tr>`,
+      )}
+    </tbody>
   </table>`;
 }
 
@@ -140,15 +176,36 @@ function wrapped(cell) {
 
 /** Where a page is. @param {[string, string][]} above paths and names @param {string} here */
 export function crumbs(above, here) {
-  return html`<nav class="crumbs" aria-label="Breadcrumbs"><ol>${above.map(([path, name]) => html`<li><a href=${path}>${name}</a></li>`)}
-    <li aria-current="page">${here}</li></ol></nav>`;
+  return html`<nav class="crumbs" aria-label="Breadcrumbs">
+    <ol>
+      ${above.map(([path, name]) => html`<li><a href=${path}>${name}</a></li>`)}
+      <li aria-current="page">${here}</li>
+    </ol>
+  </nav>`;
 }
 
-/** Usage and its limit, as a bar and in words. @param {number | undefined} used @param {number | null | undefined} most @param {(n: number) => string} format */
+/**
+ * Usage and its limit, as a bar and in words.
+ * @param {number | undefined} used
+ * @param {number | null | undefined} most
+ * @param {(n: number) => string} format
+ */
 export function meter(used, most, format) {
   const words = used === undefined ? '–' : format(used);
-  return most ? html`<span class="meter"><span>${words}<small> of ${format(most)}</small></span><meter min="0" max=${most} low=${0.8 * most}
-    high=${0.95 * most} optimum="0" value=${used ?? 0} aria-hidden="true"></meter></span>` : words;
+  return most
+    ? html`<span class="meter"
+        ><span>${words}<small> of ${format(most)}</small></span
+        ><meter
+          min="0"
+          max=${most}
+          low=${0.8 * most}
+          high=${0.95 * most}
+          optimum="0"
+          value=${used ?? 0}
+          aria-hidden="true"
+        ></meter
+      ></span>`
+    : words;
 }
 
 /** How many keys a preview names. */
@@ -156,18 +213,43 @@ export const NAMED_KEYS = 10;
 
 /** @param {Uint8Array[]} keys the first ones @param {number} [total] the number of all */
 export function firstNames(keys, total = keys.length) {
-  return html`${keys.slice(0, NAMED_KEYS).map((key, index) => html`${index > 0 ? ', ' : ''}<code>${keyLabel(key)}</code>`)}${total > NAMED_KEYS ? ', …' : ''}`;
+  return html`${keys
+    .slice(0, NAMED_KEYS)
+    .map(
+      (key, index) => html`${index > 0 ? ', ' : ''}<code>${keyLabel(key)}</code>`,
+    )}${total > NAMED_KEYS ? ', …' : ''}`;
 }
 
 /** Figures side by side. @param {[term: string, value: unknown][]} pairs */
 export function tiles(pairs) {
-  return html`<dl class="figures facts">${pairs.map(([term, value]) => html`<div><dt>${term}</dt><dd>${value}</dd></div>`)}</dl>`;
+  return html`<dl class="figures facts">
+    ${pairs.map(
+      ([term, value]) =>
+        html`<div>
+          <dt>${term}</dt>
+          <dd>${value}</dd>
+        </div>`,
+    )}
+  </dl>`;
 }
 
-/** A field that filters a list while the user types. @param {string} words @param {(text: string) => void} filter gets lower case */
+/**
+ * A field that filters a list while the user types.
+ * @param {string} words
+ * @param {(text: string) => void} filter gets lower case
+ */
 export function filterField(words, filter) {
-  return html`<label class="filter"><span class="sr">${words}</span><input type="search" placeholder=${words} autocomplete="off" autocapitalize="none" spellcheck="false"
-    @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) => filter(event.target.value.trim().toLowerCase())}></label>`;
+  return html`<label class="filter"
+    ><span class="sr">${words}</span
+    ><input
+      type="search"
+      placeholder=${words}
+      autocomplete="off"
+      autocapitalize="none"
+      spellcheck="false"
+      @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) =>
+        filter(event.target.value.trim().toLowerCase())}
+  /></label>`;
 }
 
 /** Browsers lend the clipboard to secure pages only. @param {string} what @param {string} text */
@@ -184,5 +266,7 @@ export function copyButton(what, text) {
     );
     setTimeout(() => say('Copy'), 1500);
   };
-  return html`<button type="button" class="quiet small" aria-label="Copy ${what}" @click=${copy}>${icon('copy')}<span>Copy</span></button>`;
+  return html`<button type="button" class="quiet small" aria-label="Copy ${what}" @click=${copy}>
+    ${icon('copy')}<span>Copy</span>
+  </button>`;
 }

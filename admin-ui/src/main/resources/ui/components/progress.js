@@ -10,6 +10,8 @@ export function progressBar({ job_id, transfer }) {
   const { bytes_done: done, bytes_total: total, bytes_per_second: rate, seconds_left: left } = transfer;
   return html`<span class="transfer" aria-live="off">
     <progress aria-label="Progress of job ${job_id}" max=${total} value=${done}></progress>
-    <span>${bytes(done)} of ${bytes(total)}, ${bytes(rate)}/s${left == null ? '' : `, ${duration(1000 * left)} left`}</span>
+    <span
+      >${bytes(done)} of ${bytes(total)}, ${bytes(rate)}/s${left == null ? '' : `, ${duration(1000 * left)} left`}</span
+    >
   </span>`;
 }

@@ -1,5 +1,6 @@
 // @ts-check
-// The dialogs that delete, export, import and copy a folder. Each shows a preview first, and emits `changed` if it may have written.
+// The dialogs that delete, export, import and copy a folder. Each shows a preview first, and emits `changed` if it may
+// have written.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { jsonOf } from '../api/api.js';
@@ -88,8 +89,10 @@ class DeleteFolder extends FolderDialog {
     if (plan.keys === 0) return 'This folder is empty.';
     const expiring = `${plan.keys > SAMPLED_KEYS ? 'at least ' : ''}${count(plan.expiring)}`;
     return html`This deletes ${keys}: ${firstNames(plan.names)}
-      <ul><li>You can undo this within the history window, except for keys with a TTL or a lease.</li>
-        ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${expiring}</li>` : nothing}</ul>`;
+      <ul>
+        <li>You can undo this within the history window, except for keys with a TTL or a lease.</li>
+        ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${expiring}</li>` : nothing}
+      </ul>`;
   }
 
   render() {
@@ -98,13 +101,28 @@ class DeleteFolder extends FolderDialog {
     const word = /^[!-~]{1,64}$/.test(label(folder)) ? label(folder) : 'delete';
     const keys = plan ? `${plan.isPartial ? 'at least ' : ''}${plural(plan.keys, 'key')}` : 'keys';
     const hasFailed = this.wasSent && this.problem;
-    return this.frame(`Delete ${label(folder)}`, html`
-      <div role="status" class="plan">${hasFailed ? 'Some keys may have been deleted. Revert… brings them back.'
-        : this.effect(keys)}</div>
-      <label>Type ${word} to confirm <input autocomplete="off" autocapitalize="none" spellcheck="false"
-        @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}></label>
-      ${asCommands({ cli: `quorate kv delete ${prefixOption(folder)}`, curl: curl('DELETE', path) })}`,
-    hasFailed ? null : html`<button class="primary" ?disabled=${this.busy || !plan?.keys || this.typed !== word}>Delete ${keys}</button>`, () => this.delete(path));
+    return this.frame(
+      `Delete ${label(folder)}`,
+      html` <div role="status" class="plan">
+          ${hasFailed ? 'Some keys may have been deleted. Revert… brings them back.' : this.effect(keys)}
+        </div>
+        <label
+          >Type ${word} to confirm
+          <input
+            autocomplete="off"
+            autocapitalize="none"
+            spellcheck="false"
+            @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) =>
+              (this.typed = event.currentTarget.value)}
+        /></label>
+        ${asCommands({ cli: `quorate kv delete ${prefixOption(folder)}`, curl: curl('DELETE', path) })}`,
+      hasFailed
+        ? null
+        : html`<button class="primary" ?disabled=${this.busy || !plan?.keys || this.typed !== word}>
+            Delete ${keys}
+          </button>`,
+      () => this.delete(path),
+    );
   }
 }
 
@@ -127,21 +145,48 @@ class ExportFolder extends FolderDialog {
   render() {
     const { read } = this;
     const file = new Blob(read?.records.map((record) => `${JSON.stringify(record)}\n`));
-    const name = `${label(this.folder).match(/[\w-]+/g)?.join('-').slice(0, 100) ?? 'keys'}.jsonl`;
+    const name = `${
+      label(this.folder)
+        .match(/[\w-]+/g)
+        ?.join('-')
+        .slice(0, 100) ?? 'keys'
+    }.jsonl`;
     const save = () => {
       download(name, file);
       this.close();
     };
-    return this.frame(`Export ${label(this.folder) || 'all keys'}`, html`<div role="status">${this.busy ? 'Reading the keys…' : read && html`<div class="plan">
-        <code>${name}</code> has ${bytes(file.size)}, with one JSON line for each key.
-        <ul><li>Exported (${count(read.records.length)}): ${firstNames(read.records.map(({ key }) => bytesOf(key)))}</li>${skipped(read.leased)}</ul></div>`}</div>`,
-    html`<button class="primary" ?disabled=${!read}>Download the file</button>`, save);
+    return this.frame(
+      `Export ${label(this.folder) || 'all keys'}`,
+      html`<div role="status">
+        ${
+          this.busy
+            ? 'Reading the keys…'
+            : read &&
+              html`<div class="plan">
+                <code>${name}</code> has ${bytes(file.size)}, with one JSON line for each key.
+                <ul>
+                  <li>
+                    Exported (${count(read.records.length)}): ${firstNames(read.records.map(({ key }) => bytesOf(key)))}
+                  </li>
+                  ${skipped(read.leased)}
+                </ul>
+              </div>`
+        }
+      </div>`,
+      html`<button class="primary" ?disabled=${!read}>Download the file</button>`,
+      save,
+    );
   }
 }
 
 /** Compares records with the stored keys, and then writes those that differ. */
 class WriteDialog extends FolderDialog {
-  static properties = { ...Dialog.properties, plan: { state: true }, overwrites: { state: true }, result: { state: true } };
+  static properties = {
+    ...Dialog.properties,
+    plan: { state: true },
+    overwrites: { state: true },
+    result: { state: true },
+  };
 
   constructor() {
     super();
@@ -156,7 +201,8 @@ class WriteDialog extends FolderDialog {
   async write(writes) {
     const result = { written: 0, changed: 0 };
     await this.attempt(async () => {
-      for await (const one of writeRecords(this.exchange, writes)) result[checked(one, 'precondition_failed').code ? 'changed' : 'written']++;
+      for await (const one of writeRecords(this.exchange, writes))
+        result[checked(one, 'precondition_failed').code ? 'changed' : 'written']++;
     }, true);
     this.result = result;
     this.emit('changed');
@@ -166,18 +212,42 @@ class WriteDialog extends FolderDialog {
   steps(title, field, read) {
     const { plan, result, busy } = this;
     const writes = plan?.writes.filter(({ revision }) => this.overwrites || !revision) ?? [];
-    const preview = (/** @type {FormData} */ form) => this.attempt(async () => {
-      const source = await read(form);
-      const planned = await planWrites(this.exchange, source.records);
-      this.plan = { ...planned, leased: source.leased + planned.leased, flagged: source.flagged };
-    });
-    return this.frame(title, html`
-      <fieldset ?disabled=${busy || !!result} @input=${() => (this.plan = null)}>${field}</fieldset>
-      <div role="status">${this.status()}</div>
-      ${!result && plan?.writes.some(({ revision }) => revision) ? html`<label class="check"><input type="checkbox" .checked=${this.overwrites}
-        ?disabled=${busy} @change=${() => (this.overwrites = !this.overwrites)}> Overwrite keys that have other values</label>` : nothing}`,
-    result ? null : html`<button ?disabled=${busy || !!plan}>Preview</button>
-      <button type="button" class="primary" ?disabled=${busy || writes.length === 0} @click=${() => this.write(writes)}>Write ${plan ? plural(writes.length, 'key') : 'keys'}</button>`, preview);
+    const preview = (/** @type {FormData} */ form) =>
+      this.attempt(async () => {
+        const source = await read(form);
+        const planned = await planWrites(this.exchange, source.records);
+        this.plan = { ...planned, leased: source.leased + planned.leased, flagged: source.flagged };
+      });
+    return this.frame(
+      title,
+      html` <fieldset ?disabled=${busy || !!result} @input=${() => (this.plan = null)}>${field}</fieldset>
+        <div role="status">${this.status()}</div>
+        ${
+          !result && plan?.writes.some(({ revision }) => revision)
+            ? html`<label class="check"
+                ><input
+                  type="checkbox"
+                  .checked=${this.overwrites}
+                  ?disabled=${busy}
+                  @change=${() => (this.overwrites = !this.overwrites)}
+                />
+                Overwrite keys that have other values</label
+              >`
+            : nothing
+        }`,
+      result
+        ? null
+        : html`<button ?disabled=${busy || !!plan}>Preview</button>
+            <button
+              type="button"
+              class="primary"
+              ?disabled=${busy || writes.length === 0}
+              @click=${() => this.write(writes)}
+            >
+              Write ${plan ? plural(writes.length, 'key') : 'keys'}
+            </button>`,
+      preview,
+    );
   }
 
   status() {
@@ -189,18 +259,31 @@ class WriteDialog extends FolderDialog {
   /** @param {WritePlan} plan */
   effects({ writes, leased, same, flagged }) {
     const line = (/** @type {string} */ words, /** @type {PlannedWrite[]} */ some) =>
-      (some.length > 0 ? html`<li>${words} (${count(some.length)}): ${firstNames(some.map(({ record }) => bytesOf(record.key)))}</li>` : nothing);
-    return html`<div class="plan">${plural(writes.length + leased + same, 'key')} compared.<ul>
-      ${line('New', writes.filter(({ revision }) => !revision))}
-      ${line(this.overwrites ? 'Overwritten' : 'Kept, with other values', writes.filter(({ revision }) => revision))}
-      ${same > 0 ? html`<li>Already the same: ${count(same)}</li>` : nothing}
-      ${flagged ? html`<li class="warn">Keys whose Consul flags are left out: ${count(flagged)}</li>` : nothing}
-      ${skipped(leased)}</ul></div>`;
+      some.length > 0
+        ? html`<li>${words} (${count(some.length)}): ${firstNames(some.map(({ record }) => bytesOf(record.key)))}</li>`
+        : nothing;
+    return html`<div class="plan">
+      ${plural(writes.length + leased + same, 'key')} compared.
+      <ul>
+        ${line(
+          'New',
+          writes.filter(({ revision }) => !revision),
+        )}
+        ${line(
+          this.overwrites ? 'Overwritten' : 'Kept, with other values',
+          writes.filter(({ revision }) => revision),
+        )}
+        ${same > 0 ? html`<li>Already the same: ${count(same)}</li>` : nothing}
+        ${flagged ? html`<li class="warn">Keys whose Consul flags are left out: ${count(flagged)}</li>` : nothing}
+        ${skipped(leased)}
+      </ul>
+    </div>`;
   }
 
   /** @param {{written: number, changed: number}} result */
   summary({ written, changed }) {
-    const words = this.problem ? `Stopped after writing at least ${plural(written, 'key')}. A new preview shows what remains.`
+    const words = this.problem
+      ? `Stopped after writing at least ${plural(written, 'key')}. A new preview shows what remains.`
       : `Wrote ${plural(written, 'key')}.${changed > 0 ? ` Skipped ${plural(changed, 'key')} that changed after the preview.` : ''}`;
     return html`<p class="notice ${this.problem || changed > 0 ? 'warn' : 'ok'}">${words}</p>`;
   }
@@ -208,9 +291,14 @@ class WriteDialog extends FolderDialog {
 
 class ImportFolder extends WriteDialog {
   render() {
-    return this.steps(`Import into ${label(this.folder) || 'this tenant'}`,
-      html`<label>A file with lines such as {"key":"${label(this.folder)}a","value":"text"}, a JSON map of keys to values, or an export of Consul <input name="file" type="file" required></label>`,
-      (form) => readFile(/** @type {File} */ (form.get('file')), this.folder));
+    return this.steps(
+      `Import into ${label(this.folder) || 'this tenant'}`,
+      html`<label
+        >A file with lines such as {"key":"${label(this.folder)}a","value":"text"}, a JSON map of keys to values, or an
+        export of Consul <input name="file" type="file" required
+      /></label>`,
+      (form) => readFile(/** @type {File} */ (form.get('file')), this.folder),
+    );
   }
 }
 
@@ -219,14 +307,26 @@ class CopyFolder extends WriteDialog {
   async renamed(typed) {
     const target = bytesOf(label(this.folder).endsWith('/') && !typed.endsWith('/') ? `${typed}/` : typed);
     const { records, leased } = await readFolder(this.exchange, this.folder);
-    const moved = (/** @type {Uint8Array} */ key) => encodedText(Uint8Array.from([...target, ...key.subarray(this.folder.length)]));
+    const moved = (/** @type {Uint8Array} */ key) =>
+      encodedText(Uint8Array.from([...target, ...key.subarray(this.folder.length)]));
     return { records: records.map((record) => ({ ...record, key: moved(bytesOf(record.key)) })), leased };
   }
 
   render() {
-    return this.steps(`Copy ${label(this.folder)}`,
-      html`<label>To the folder <input name="target" required placeholder="Its whole path, such as config/staging/" autocomplete="off" autocapitalize="none" spellcheck="false"></label>`,
-      (form) => this.renamed(String(form.get('target'))));
+    return this.steps(
+      `Copy ${label(this.folder)}`,
+      html`<label
+        >To the folder
+        <input
+          name="target"
+          required
+          placeholder="Its whole path, such as config/staging/"
+          autocomplete="off"
+          autocapitalize="none"
+          spellcheck="false"
+      /></label>`,
+      (form) => this.renamed(String(form.get('target'))),
+    );
   }
 }
 

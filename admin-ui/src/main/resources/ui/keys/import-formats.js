@@ -5,21 +5,26 @@ import { ApiError } from '../api/api.js';
 
 /** @typedef {{where: string, row: any, hasFlags?: boolean}} Row an unchecked record, with its place in the file */
 
-const FORMATS = 'The import reads JSON: records such as {"key":"a","value":"text"}, one on each line or as an array; one object that maps keys to values; or the output of consul kv export.';
+const FORMATS =
+  'The import reads JSON: records such as {"key":"a","value":"text"}, one on each line or as an array; one object that maps keys to values; or the output of consul kv export.';
 
 /** @param {string} why */
 export const invalid = (why) => new ApiError(400, 'invalid_argument', why, '');
 
 /** UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. @param {File} file */
 async function textOf(file) {
-  const content = new Uint8Array(await file.arrayBuffer().catch((error) => {
-    throw invalid(`The file can't be read: ${error.message}`);
-  }));
+  const content = new Uint8Array(
+    await file.arrayBuffer().catch((error) => {
+      throw invalid(`The file can't be read: ${error.message}`);
+    }),
+  );
   const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[content.subarray(0, 2).join()] ?? 'utf-8';
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(content);
   } catch {
-    throw invalid(`The file is not valid ${encoding.toUpperCase()}. For a compressed file or a snapshot of etcd, use quorate kv import.`);
+    throw invalid(
+      `The file is not valid ${encoding.toUpperCase()}. For a compressed file or a snapshot of etcd, use quorate kv import.`,
+    );
   }
 }
 
@@ -32,8 +37,13 @@ function parse(text) {
   }
 }
 
-/** Consul's HTTP API capitalizes the names that its export has in lower case. @param {any} row @returns {Record<string, any>} */
-const lowerCased = (row) => Object.fromEntries(Object.entries(row ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
+/**
+ * Consul's HTTP API capitalizes the names that its export has in lower case.
+ * @param {any} row
+ * @returns {Record<string, any>}
+ */
+const lowerCased = (row) =>
+  Object.fromEntries(Object.entries(row ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
 
 /** @param {File} file @returns {Promise<Row[]>} */
 export async function rowsOf(file) {
@@ -41,13 +51,22 @@ export async function rowsOf(file) {
   if (!/^\s*([[{]|$)/.test(text)) throw invalid(`The file is in another format. ${FORMATS}`);
   const { json, error } = parse(text);
   if (error) return lineRows(text, error);
-  if (Array.isArray(json)) return 'flags' in lowerCased(json[0]) ? consulRows(json) : json.map((row, index) => ({ where: `Record ${index + 1}`, row }));
-  return Object.keys(lowerCased(json)).some((name) => name === 'key' || name === 'value') ? [{ where: 'Line 1', row: json }] : mapRows(json);
+  if (Array.isArray(json)) {
+    return 'flags' in lowerCased(json[0])
+      ? consulRows(json)
+      : json.map((row, index) => ({ where: `Record ${index + 1}`, row }));
+  }
+  return Object.keys(lowerCased(json)).some((name) => name === 'key' || name === 'value')
+    ? [{ where: 'Line 1', row: json }]
+    : mapRows(json);
 }
 
 /** @param {string} text @param {string} wholeError why the text is not one JSON value @returns {Row[]} */
 function lineRows(text, wholeError) {
-  const lines = text.split('\n').map((line, index) => ({ line, where: `Line ${index + 1}` })).filter(({ line }) => line.trim());
+  const lines = text
+    .split('\n')
+    .map((line, index) => ({ line, where: `Line ${index + 1}` }))
+    .filter(({ line }) => line.trim());
   return lines.map(({ line, where }, index) => {
     const { json, error } = parse(line);
     if (error && index === 0) throw invalid(`The file is not valid JSON: ${wholeError}. ${FORMATS}`);
@@ -58,12 +77,16 @@ function lineRows(text, wholeError) {
 
 /** @param {Record<string, any>} map @returns {Row[]} */
 function mapRows(map) {
-  if (map.header?.revision !== undefined || Array.isArray(map.kvs)) throw invalid('The file is an export of etcd. Import it with quorate kv import.');
+  if (map.header?.revision !== undefined || Array.isArray(map.kvs)) {
+    throw invalid('The file is an export of etcd. Import it with quorate kv import.');
+  }
   return Object.entries(map).map(([key, value]) => {
     const where = `The entry ${JSON.stringify(key)}`;
     // Parsing has lost the spelling of numbers, and the digits of large ones.
     if (typeof value !== 'string' && typeof value?.base64 !== 'string') {
-      throw invalid(`${where} has a value that is not a string. To store such values as JSON, use quorate kv import --map --json-values.`);
+      throw invalid(
+        `${where} has a value that is not a string. To store such values as JSON, use quorate kv import --map --json-values.`,
+      );
     }
     return { where, row: { key, value } };
   });
@@ -78,7 +101,9 @@ function consulRows(exported) {
   return records.map(({ key, value, flags }, index) => {
     const where = `Record ${index + 1}`;
     const base64 = value === null ? '' : typeof value === 'string' ? value.replace(/[\r\n]/g, '') : null;
-    if (flags === undefined || base64 === null || !isBytes({ base64 })) throw invalid(`${where} must have flags and a value in base64, as in the output of consul kv export.`);
+    if (flags === undefined || base64 === null || !isBytes({ base64 })) {
+      throw invalid(`${where} must have flags and a value in base64, as in the output of consul kv export.`);
+    }
     return { where, row: { key, value: { base64 } }, hasFlags: Number(flags) !== 0 };
   });
 }

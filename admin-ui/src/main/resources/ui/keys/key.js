@@ -23,7 +23,10 @@ import './versions.js';
  * @typedef {{current: Row, mine: Uint8Array}} Conflict
  */
 
-/** Unsaved texts, each with the version that it was made from. @type {Map<string, {draft: string, stored: Row | null}>} */
+/**
+ * Unsaved texts, each with the version that it was made from.
+ * @type {Map<string, {draft: string, stored: Row | null}>}
+ */
 const drafts = new Map();
 const MAX_DRAFTS = 20;
 const MAX_EDITED = 256 << 10;
@@ -73,7 +76,10 @@ class Key extends Page {
 
   willUpdate() {
     if (!this.hasUpdated) {
-      Object.assign(this, drafts.get(this.place()) ?? (this.key.length === 0 && this.mayWrite ? { draft: '', stored: null } : {}));
+      Object.assign(
+        this,
+        drafts.get(this.place()) ?? (this.key.length === 0 && this.mayWrite ? { draft: '', stored: null } : {}),
+      );
       if (this.stored === undefined) this.load();
     }
     if (this.stored) this.syntax ??= syntaxOf(label(this.key), this.text());
@@ -98,7 +104,9 @@ class Key extends Page {
     this.draft = draft;
     this.invalid = '';
     drafts.delete(this.place());
-    if (draft !== null && draft !== this.text()?.replaceAll('\r\n', '\n')) drafts.set(this.place(), { draft, stored: this.stored ?? null });
+    if (draft !== null && draft !== this.text()?.replaceAll('\r\n', '\n')) {
+      drafts.set(this.place(), { draft, stored: this.stored ?? null });
+    }
     if (drafts.size > MAX_DRAFTS) drafts.delete(/** @type {string} */ (drafts.keys().next().value));
   }
 
@@ -142,7 +150,9 @@ class Key extends Page {
 
   /** @param {Uint8Array} mine */
   async conflicted(mine) {
-    if (this.key.length === 0) throw new ApiError(412, 'precondition_failed', 'A key with that name already exists.', '');
+    if (this.key.length === 0) {
+      throw new ApiError(412, 'precondition_failed', 'A key with that name already exists.', '');
+    }
     const current = await this.read();
     if (!current) {
       this.stored = null;
@@ -153,8 +163,12 @@ class Key extends Page {
 
   /** Writes an older version again, between two lines of the audit log. @param {Row} version */
   async restore(version) {
-    const report = (/** @type {string} */ result) => request('POST', '/admin/v1/audit/reverts',
-      { keys: encodedText(this.key), revision: version.mod_revision, result });
+    const report = (/** @type {string} */ result) =>
+      request('POST', '/admin/v1/audit/reverts', {
+        keys: encodedText(this.key),
+        revision: version.mod_revision,
+        result,
+      });
     if (this.busy) return;
     this.busy = true;
     const begun = await this.attempt(() => report('begun').then(() => true));
@@ -188,9 +202,19 @@ class Key extends Page {
 
   /** @param {Row} stored */
   askToDelete({ key, mod_revision: revision }) {
-    this.open(plainAction(`Delete ${label(this.key)}`, 'Its value stays in the history until the history window has passed.', 'DELETE',
-      `/v1/kv/${escaped(this.key)}`, `kv delete --if-revision ${revision} ${argument(this.key)}`,
-      { headers: { 'If-Match': `"${revision}"` }, send: () => single(this.exchange, { delete: { key, if_match: [revision] } }) }));
+    this.open(
+      plainAction(
+        `Delete ${label(this.key)}`,
+        'Its value stays in the history until the history window has passed.',
+        'DELETE',
+        `/v1/kv/${escaped(this.key)}`,
+        `kv delete --if-revision ${revision} ${argument(this.key)}`,
+        {
+          headers: { 'If-Match': `"${revision}"` },
+          send: () => single(this.exchange, { delete: { key, if_match: [revision] } }),
+        },
+      ),
+    );
   }
 
   async done() {
@@ -203,41 +227,107 @@ class Key extends Page {
     const { stored, draft } = this;
     const isNew = this.key.length === 0;
     return html`<section class="key" aria-labelledby="key">
-      <div class="section-head"><h2 id="key" tabindex="-1">${isNew ? 'New key' : label(this.key)}</h2>
-        <a href=${this.address()}>Close</a></div>
-      ${this.notices()}
-      ${stored === undefined && !this.problem ? skeleton('Loading the value', 2) : nothing}
-      ${stored ? summary(stored) : stored === null && !isNew ? html`<p class="facts-line">This key does not exist.</p>` : nothing}
+      <div class="section-head">
+        <h2 id="key" tabindex="-1">${isNew ? 'New key' : label(this.key)}</h2>
+        <a href=${this.address()}>Close</a>
+      </div>
+      ${this.notices()} ${stored === undefined && !this.problem ? skeleton('Loading the value', 2) : nothing}
+      ${
+        stored
+          ? summary(stored)
+          : stored === null && !isNew
+            ? html`<p class="facts-line">This key does not exist.</p>`
+            : nothing
+      }
       ${this.conflict ? this.compare(this.conflict) : nothing}
       ${draft !== null ? this.editor(draft, isNew) : stored ? this.viewer(stored) : nothing}
-      ${!isNew && draft === null && (stored === null || (stored && this.showsHistory)) ? html`<q-versions .key=${this.key} .exchange=${this.exchange}
-        .current=${stored} .mayRestore=${this.mayWrite} @restore=${(/** @type {CustomEvent<Row>} */ event) => this.restore(event.detail)}></q-versions>` : nothing}
+      ${
+        !isNew && draft === null && (stored === null || (stored && this.showsHistory))
+          ? html`<q-versions
+              .key=${this.key}
+              .exchange=${this.exchange}
+              .current=${stored}
+              .mayRestore=${this.mayWrite}
+              @restore=${(/** @type {CustomEvent<Row>} */ event) => this.restore(event.detail)}
+            ></q-versions>`
+          : nothing
+      }
       ${this.dialog()}
     </section>`;
   }
 
   /** @param {Syntax[]} offered @param {Syntax} chosen */
   syntaxes(offered, chosen) {
-    return html`<div class="segments" role="group" aria-label="Syntax">${offered.map((syntax) => html`<button type="button" class="small"
-      aria-pressed=${syntax === chosen} @click=${() => (this.syntax = syntax)}>${syntax}</button>`)}</div>`;
+    return html`<div class="segments" role="group" aria-label="Syntax">
+      ${offered.map(
+        (syntax) =>
+          html`<button
+            type="button"
+            class="small"
+            aria-pressed=${syntax === chosen}
+            @click=${() => (this.syntax = syntax)}
+          >
+            ${syntax}
+          </button>`,
+      )}
+    </div>`;
   }
 
   /** @param {Row} stored */
   viewer(stored) {
     const value = bytesOf(stored.value);
     const text = textOf(value);
-    const syntax = text === null ? 'Hex' : this.syntax ?? 'Text';
+    const syntax = text === null ? 'Hex' : (this.syntax ?? 'Text');
     // The editor would change line ends that are not all alike.
-    const isEditable = text !== null && value.length <= MAX_EDITED && !(text.includes('\r') && /(^|[^\r])\n|\r(?!\n)/.test(text));
-    return html`<div class="section-head">${this.syntaxes(text === null ? ['Hex'] : ['Text', 'JSON', 'YAML', 'Hex'], syntax)}
+    const isEditable =
+      text !== null && value.length <= MAX_EDITED && !(text.includes('\r') && /(^|[^\r])\n|\r(?!\n)/.test(text));
+    return html`<div class="section-head">
+        ${this.syntaxes(text === null ? ['Hex'] : ['Text', 'JSON', 'YAML', 'Hex'], syntax)}
         <div class="maker">
-          ${this.mayWrite && isEditable ? html`<button class="small primary" ?disabled=${this.busy} @click=${() => this.edit(text.replaceAll('\r\n', '\n'))}>Edit</button>` : nothing}
-          <button class="small" aria-expanded=${this.showsHistory} @click=${() => (this.showsHistory = !this.showsHistory)}>History</button>
-          <button class="small" @click=${() => download(label(this.key).split('/').pop() || 'value', new Blob([value]))}>Download</button>
-          ${this.mayWrite ? html`<button class="small" @click=${() => this.askToDelete(stored)}>Delete…</button>` : nothing}
-        </div></div>
-      ${this.showsHistory ? nothing : html`${valueView(value, syntax)}
-        ${this.session.isStaff() ? nothing : asCommands({ cli: `quorate kv get ${argument(this.key)}`, curl: curl('GET', `/v1/kv/${escaped(this.key)}`) })}`}`;
+          ${
+            this.mayWrite && isEditable
+              ? html`<button
+                  class="small primary"
+                  ?disabled=${this.busy}
+                  @click=${() => this.edit(text.replaceAll('\r\n', '\n'))}
+                >
+                  Edit
+                </button>`
+              : nothing
+          }
+          <button
+            class="small"
+            aria-expanded=${this.showsHistory}
+            @click=${() => (this.showsHistory = !this.showsHistory)}
+          >
+            History
+          </button>
+          <button
+            class="small"
+            @click=${() => download(label(this.key).split('/').pop() || 'value', new Blob([value]))}
+          >
+            Download
+          </button>
+          ${
+            this.mayWrite
+              ? html`<button class="small" @click=${() => this.askToDelete(stored)}>Delete…</button>`
+              : nothing
+          }
+        </div>
+      </div>
+      ${
+        this.showsHistory
+          ? nothing
+          : html`${valueView(value, syntax)}
+            ${
+              this.session.isStaff()
+                ? nothing
+                : asCommands({
+                    cli: `quorate kv get ${argument(this.key)}`,
+                    curl: curl('GET', `/v1/kv/${escaped(this.key)}`),
+                  })
+            }`
+      }`;
   }
 
   /** @param {string} draft @param {boolean} isNew */
@@ -249,12 +339,43 @@ class Key extends Page {
       else this.edit(indented(draft));
     };
     return html`<form class="editor" ?inert=${this.busy} @submit=${this.save}>
-      ${isNew ? html`<label>Key <input name="key" required autocomplete="off" autocapitalize="none" spellcheck="false" .defaultValue=${textOf(this.folder) ?? ''}></label>` : nothing}
-      <div class="section-head">${this.syntaxes(['Text', 'JSON', 'YAML'], syntax)}
-        ${syntax === 'JSON' ? html`<button type="button" class="small" @click=${format}>Format</button>` : nothing}</div>
-      <q-value-editor .text=${draft} .syntax=${syntax} ?data-focus=${!isNew} @edited=${(/** @type {CustomEvent<string>} */ event) => this.edit(event.detail)}></q-value-editor>
-      <label>Time to live <input name="ttl" autocomplete="off" placeholder="Such as 30m; empty for no expiry" .defaultValue=${ttlOf(this.stored ?? {}) ?? ''}></label>
-      ${this.invalid ? html`<p role="alert" class="notice warn">${icon('warn')}<span>${this.invalid}</span></p>` : nothing}
+      ${
+        isNew
+          ? html`<label
+              >Key
+              <input
+                name="key"
+                required
+                autocomplete="off"
+                autocapitalize="none"
+                spellcheck="false"
+                .defaultValue=${textOf(this.folder) ?? ''}
+            /></label>`
+          : nothing
+      }
+      <div class="section-head">
+        ${this.syntaxes(['Text', 'JSON', 'YAML'], syntax)}
+        ${syntax === 'JSON' ? html`<button type="button" class="small" @click=${format}>Format</button>` : nothing}
+      </div>
+      <q-value-editor
+        .text=${draft}
+        .syntax=${syntax}
+        ?data-focus=${!isNew}
+        @edited=${(/** @type {CustomEvent<string>} */ event) => this.edit(event.detail)}
+      ></q-value-editor>
+      <label
+        >Time to live
+        <input
+          name="ttl"
+          autocomplete="off"
+          placeholder="Such as 30m; empty for no expiry"
+          .defaultValue=${ttlOf(this.stored ?? {}) ?? ''}
+      /></label>
+      ${
+        this.invalid
+          ? html`<p role="alert" class="notice warn">${icon('warn')}<span>${this.invalid}</span></p>`
+          : nothing
+      }
       <div class="maker">
         <button class="primary" ?disabled=${this.busy}>Save</button>
         <button type="button" @click=${() => this.discard()}>Cancel</button>
@@ -270,18 +391,28 @@ class Key extends Page {
       this.conflict = null;
       this.edit(this.draft);
     };
-    return html`<div role="alert" class="notice warn">${icon('warn')}<span>Somebody else has changed this key meanwhile, to revision
-        ${current.mod_revision}. Nothing was overwritten. Your value would change theirs as follows.</span></div>
+    return html`<div role="alert" class="notice warn">
+        ${icon('warn')}<span
+          >Somebody else has changed this key meanwhile, to revision ${current.mod_revision}. Nothing was overwritten.
+          Your value would change theirs as follows.</span
+        >
+      </div>
       ${difference(bytesOf(current.value), mine)}
-      <div class="buttons"><button @click=${() => this.discard()}>Discard my changes</button>
-        ${this.draft === null ? nothing : html`<button @click=${keep}>Keep my changes</button>`}</div>`;
+      <div class="buttons">
+        <button @click=${() => this.discard()}>Discard my changes</button>
+        ${this.draft === null ? nothing : html`<button @click=${keep}>Keep my changes</button>`}
+      </div>`;
   }
 }
 
 /** @param {Row} stored */
 function summary(stored) {
-  return html`<p class="facts-line">${bytes(bytesOf(stored.value).length)} · revision ${stored.mod_revision} · version ${count(stored.version)}
-    ${stored.expires_in_ms === undefined ? '' : ` · expires in ${duration(stored.expires_in_ms)}`}${stored.lease ? ` · lease ${stored.lease}` : ''}</p>`;
+  return html`<p class="facts-line">
+    ${bytes(bytesOf(stored.value).length)} · revision ${stored.mod_revision} · version ${count(stored.version)}
+    ${
+      stored.expires_in_ms === undefined ? '' : ` · expires in ${duration(stored.expires_in_ms)}`
+    }${stored.lease ? ` · lease ${stored.lease}` : ''}
+  </p>`;
 }
 
 customElements.define('q-key', Key);

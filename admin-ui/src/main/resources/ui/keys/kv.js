@@ -1,15 +1,17 @@
 // @ts-check
-// The data API as the key browser uses it. Single keys go through batches, because browsers and proxies rewrite paths such as `..`.
+// The data API as the key browser uses it. Single keys go through batches, because browsers and proxies rewrite paths
+// such as `..`.
 
 import { ApiError, jsonOf } from '../api/api.js';
 
 /**
  * @typedef {import('../api/api.js').Exchange} Exchange
- * @typedef {Api['Page']['items'][number] & Required<Pick<Api['Record'], 'value'>>} Row a record that was read with its value
+ * @typedef {Api['Page']['items'][number] & Required<Pick<Api['Record'], 'value'>>} Row a record that was read with its
+ *   value
  * @typedef {Omit<Api['Page'], 'items'> & {items: Row[]}} ScanPage
  * @typedef {Extract<Api['BatchResult'], {code: unknown}>} Failure
- * @typedef {Omit<Extract<Api['BatchResult'], {key: unknown}>, 'status'> & {code?: undefined} | Failure} Result of a get; of a
- *   write, only `code` and a put's `mod_revision` are used
+ * @typedef {Omit<Extract<Api['BatchResult'], {key: unknown}>, 'status'> & {code?: undefined} | Failure} Result of a
+ *   get; of a write, only `code` and a put's `mod_revision` are used
  */
 
 const BATCH_OPERATIONS = 500;
@@ -32,12 +34,18 @@ export async function* scanPages(exchange, query) {
   } while (token);
 }
 
-/** The results of operations, in their order. @param {Exchange} exchange @param {object[]} operations @returns {AsyncGenerator<Result, void>} */
+/**
+ * The results of operations, in their order.
+ * @param {Exchange} exchange
+ * @param {object[]} operations
+ * @returns {AsyncGenerator<Result, void>}
+ */
 export async function* batched(exchange, operations) {
   const texts = operations.map((operation) => JSON.stringify(operation));
   for (let from = 0, to = 0; from < texts.length; from = to) {
     let characters = texts[to++].length;
-    while (to < texts.length && to - from < BATCH_OPERATIONS && characters + texts[to].length < BATCH_CHARACTERS) characters += texts[to++].length;
+    while (to < texts.length && to - from < BATCH_OPERATIONS && characters + texts[to].length < BATCH_CHARACTERS)
+      characters += texts[to++].length;
     const body = `{"operations":[${texts.slice(from, to).join()}]}`;
     const response = await exchange('POST', '/v1/batch', { headers: { 'Content-Type': 'application/json' }, body });
     const { results } = /** @type {Reply<'POST', '/v1/batch'>} */ (await jsonOf(response));
@@ -45,13 +53,22 @@ export async function* batched(exchange, operations) {
   }
 }
 
-/** Throws the error of a result, unless it has one of the expected codes. @param {Result} result @param {string[]} expected */
+/**
+ * Throws the error of a result, unless it has one of the expected codes.
+ * @param {Result} result
+ * @param {string[]} expected
+ */
 export function checked(result, ...expected) {
   if (result.code && !expected.includes(result.code)) throw new ApiError(result.status, result.code, result.detail, '');
   return result;
 }
 
-/** Runs one operation. @param {Exchange} exchange @param {object} operation @param {string[]} expected error codes that are results */
+/**
+ * Runs one operation.
+ * @param {Exchange} exchange
+ * @param {object} operation
+ * @param {string[]} expected error codes that are results
+ */
 export async function single(exchange, operation, ...expected) {
   return checked(/** @type {Result} */ ((await batched(exchange, [operation]).next()).value), ...expected);
 }

@@ -62,9 +62,17 @@ class Leases extends Page {
   async load(token = this.token) {
     this.token = token;
     const read = await this.attempt(async () => {
-      const [locks, elections, page] = await Promise.all([readQueues('Lock', 'locks/{'), readQueues('Election', 'elections/{'),
-        request('GET', `/v1/leases?limit=${PAGE_ROWS}${token && `&page_token=${token}`}`)]);
-      return { queues: [...locks.queues, ...elections.queues], isPartial: locks.isPartial || elections.isPartial, leases: page.items, next: page.next_page_token };
+      const [locks, elections, page] = await Promise.all([
+        readQueues('Lock', 'locks/{'),
+        readQueues('Election', 'elections/{'),
+        request('GET', `/v1/leases?limit=${PAGE_ROWS}${token && `&page_token=${token}`}`),
+      ]);
+      return {
+        queues: [...locks.queues, ...elections.queues],
+        isPartial: locks.isPartial || elections.isPartial,
+        leases: page.items,
+        next: page.next_page_token,
+      };
     });
     if (token === this.token) this.read = read;
   }
@@ -72,58 +80,101 @@ class Leases extends Page {
   /** @param {string | undefined} id */
   revokeButton(id) {
     if (!id || !this.session.mayChange(['owner', 'writer'])) return nothing;
-    const effect = "All its keys are deleted, and its locks pass to the next waiter. The program that holds it may not notice at once. You can't undo this.";
-    return html`<button class="small" aria-label="Revoke lease ${id}" @click=${() =>
-      this.open(plainAction(`Revoke lease ${id}`, effect, 'DELETE', `/v1/leases/${id}`, `lease revoke ${id}`, { act: 'Revoke the lease', word: 'revoke' }))}>Revoke lease…</button>`;
+    const effect =
+      "All its keys are deleted, and its locks pass to the next waiter. The program that holds it may not notice at once. You can't undo this.";
+    return html`<button
+      class="small"
+      aria-label="Revoke lease ${id}"
+      @click=${() =>
+        this.open(
+          plainAction(`Revoke lease ${id}`, effect, 'DELETE', `/v1/leases/${id}`, `lease revoke ${id}`, {
+            act: 'Revoke the lease',
+            word: 'revoke',
+          }),
+        )}
+    >
+      Revoke lease…
+    </button>`;
   }
 
   /** @param {Lease} lease */
   keysOf({ id }) {
     const show = async () => (this.attached = await this.attempt(() => request('GET', `/v1/leases/${id}?keys=true`)));
-    if (this.attached?.id !== id) return html`<button class="link" aria-label="Show keys of ${id}" @click=${show}>Show keys</button>`;
+    if (this.attached?.id !== id) {
+      return html`<button class="link" aria-label="Show keys of ${id}" @click=${show}>Show keys</button>`;
+    }
     const keys = (this.attached.keys ?? []).map((key) => bytesOf(key));
     if (keys.length === 0) return 'None';
-    return html`${keys.slice(0, SHOWN_KEYS).map((key) => html`<div><a href="${ROOT}/ui/keys?key=${escaped(key)}">${label(key)}</a></div>`)}${
-      keys.length > SHOWN_KEYS ? 'and more' : ''}`;
+    return html`${keys
+      .slice(0, SHOWN_KEYS)
+      .map((key) => html`<div><a href="${ROOT}/ui/keys?key=${escaped(key)}">${label(key)}</a></div>`)}${
+      keys.length > SHOWN_KEYS ? 'and more' : ''
+    }`;
   }
 
   render() {
     const { read } = this;
-    return html`<h1>Locks and leases</h1>${this.notices()}
+    return html`<h1>Locks and leases</h1>
+      ${this.notices()}
       ${read ? html`${this.locks(read)} ${this.leases(read)}` : this.loading('Loading the locks and leases')}
       ${this.dialog()}`;
   }
 
   /** @param {{queues: Queue[], isPartial: boolean}} read */
   locks({ queues, isPartial }) {
-    const holder = (/** @type {Row} */ { lease, value }) => html`${label(bytesOf(value)).slice(0, 100)} <small>lease ${lease ?? '–'}</small>`;
-    const list = table('locks', [
-            ['Name', ({ name }) => label(name)],
-            ['Kind', ({ kind }) => kind],
-            ['Holder', ({ places }) => holder(places[0]), 'whole'],
-            ['Fencing token', ({ places }) => places[0].create_revision, 'num'],
-            ['Waiting', ({ places }) => count(places.length - 1), 'num'],
-            ['Actions', ({ places }) => this.revokeButton(places[0].lease), 'actions'],
-          ], queues);
-    const none = isPartial ? nothing : html`<p class="empty">No lock is held. The locks of etcd's clients are among the keys of their leases.</p>`;
-    return html`<section><h2 id="locks">Locks and elections</h2>
-      ${isPartial ? html`<p class="notice off">Only the first ones are shown. <a href="${ROOT}/ui/keys">The key browser</a> has all.</p>` : nothing}
-      ${queues.length > 0 ? list : none}</section>`;
+    const holder = (/** @type {Row} */ { lease, value }) =>
+      html`${label(bytesOf(value)).slice(0, 100)} <small>lease ${lease ?? '–'}</small>`;
+    const list = table(
+      'locks',
+      [
+        ['Name', ({ name }) => label(name)],
+        ['Kind', ({ kind }) => kind],
+        ['Holder', ({ places }) => holder(places[0]), 'whole'],
+        ['Fencing token', ({ places }) => places[0].create_revision, 'num'],
+        ['Waiting', ({ places }) => count(places.length - 1), 'num'],
+        ['Actions', ({ places }) => this.revokeButton(places[0].lease), 'actions'],
+      ],
+      queues,
+    );
+    const none = isPartial
+      ? nothing
+      : html`<p class="empty">No lock is held. The locks of etcd's clients are among the keys of their leases.</p>`;
+    return html`<section>
+      <h2 id="locks">Locks and elections</h2>
+      ${
+        isPartial
+          ? html`<p class="notice off">
+              Only the first ones are shown. <a href="${ROOT}/ui/keys">The key browser</a> has all.
+            </p>`
+          : nothing
+      }
+      ${queues.length > 0 ? list : none}
+    </section>`;
   }
 
   /** @param {{leases: Lease[], next?: string}} read */
   leases({ leases, next }) {
-    const list = table('leases', [
-            ['Lease', ({ id }) => id],
-            ['TTL', (lease) => duration(lease.ttl_ms), 'num'],
-            ['Expires in', (lease) => duration(lease.remaining_ms), 'num'],
-            ['Keys', (lease) => this.keysOf(lease), 'whole'],
-            ['Actions', ({ id }) => this.revokeButton(id), 'actions'],
-          ], leases);
-    return html`<section><div class="section-head"><h2 id="leases">Leases</h2><div class="maker">
-        ${this.token ? html`<button class="small" @click=${() => this.load('')}>First page</button>` : nothing}
-        ${next ? html`<button class="small" @click=${() => this.load(next)}>Next page</button>` : nothing}</div></div>
-      ${leases.length > 0 ? list : html`<p class="empty">There are no leases.</p>`}</section>`;
+    const list = table(
+      'leases',
+      [
+        ['Lease', ({ id }) => id],
+        ['TTL', (lease) => duration(lease.ttl_ms), 'num'],
+        ['Expires in', (lease) => duration(lease.remaining_ms), 'num'],
+        ['Keys', (lease) => this.keysOf(lease), 'whole'],
+        ['Actions', ({ id }) => this.revokeButton(id), 'actions'],
+      ],
+      leases,
+    );
+    return html`<section>
+      <div class="section-head">
+        <h2 id="leases">Leases</h2>
+        <div class="maker">
+          ${this.token ? html`<button class="small" @click=${() => this.load('')}>First page</button>` : nothing}
+          ${next ? html`<button class="small" @click=${() => this.load(next)}>Next page</button>` : nothing}
+        </div>
+      </div>
+      ${leases.length > 0 ? list : html`<p class="empty">There are no leases.</p>`}
+    </section>`;
   }
 }
 

@@ -14,7 +14,10 @@ export const LISTED_ROWS = 200;
 
 /** @param {import('./kv.js').ScanPage} page @returns {Entry[]} */
 export function entriesOf({ items, folders = [] }) {
-  return [...folders.map(({ prefix }) => ({ key: bytesOf(prefix), isFolder: true })), ...items.map(({ key }) => ({ key: bytesOf(key), isFolder: false }))];
+  return [
+    ...folders.map(({ prefix }) => ({ key: bytesOf(prefix), isFolder: true })),
+    ...items.map(({ key }) => ({ key: bytesOf(key), isFolder: false })),
+  ];
 }
 
 /**
@@ -31,11 +34,16 @@ export async function* listedPages(exchange, grants, prefix, search) {
       yield { entries: [{ key: part.start, isFolder: true }], scanned: 0, isLast };
       continue;
     }
-    const range = isWhole ? `prefix=${escaped(prefix)}` : `start=${escaped(part.start)}&end=${part.end ? escaped(part.end) : ''}`;
+    const range = isWhole
+      ? `prefix=${escaped(prefix)}`
+      : `start=${escaped(part.start)}&end=${part.end ? escaped(part.end) : ''}`;
     const form = search ? `&contains=${escaped(bytesOf(search))}` : isWhole ? '&delimiter=/' : '';
     for await (const page of scanPages(exchange, `${range}${form}&keys_only=true&limit=${LISTED_ROWS}`)) {
       // The scan of a range also searches the folder's own name.
-      const entries = entriesOf(page).filter(({ key }) => isWhole || new TextDecoder().decode(key.slice(prefix.length)).toLowerCase().includes(search.toLowerCase()));
+      const entries = entriesOf(page).filter(
+        ({ key }) =>
+          isWhole || new TextDecoder().decode(key.slice(prefix.length)).toLowerCase().includes(search.toLowerCase()),
+      );
       yield { entries, scanned: page.scanned ?? 0, isLast: isLast && !page.next_page_token };
     }
   }

@@ -9,7 +9,8 @@ import { batched, checked, scanPages, single, ttlOf } from './kv.js';
 /**
  * @typedef {import('../api/api.js').Exchange} Exchange
  * @typedef {{key: Api['Key'], value: Api['Key'], expires_in_ms?: number}} KeyRecord
- * @typedef {{records: KeyRecord[], leased: number, flagged?: number}} Records keys with a lease are only counted, and so are the flags of Consul
+ * @typedef {{records: KeyRecord[], leased: number, flagged?: number}} Records keys with a lease are only counted, and
+ *   so are the flags of Consul
  * @typedef {{record: KeyRecord, revision: number}} PlannedWrite with the revision that it replaces; 0 for a new key
  */
 
@@ -20,7 +21,9 @@ const MAX_BYTES = 16 << 20;
 /** @param {number} records @param {number} size */
 function requireSmall(records, size) {
   if (records > MAX_RECORDS || size > MAX_BYTES) {
-    throw invalid(`The web UI handles up to ${count(MAX_RECORDS)} keys and ${bytes(MAX_BYTES)}. For more, use quorate kv export and quorate kv import.`);
+    throw invalid(
+      `The web UI handles up to ${count(MAX_RECORDS)} keys and ${bytes(MAX_BYTES)}. For more, use quorate kv export and quorate kv import.`,
+    );
   }
 }
 
@@ -49,12 +52,26 @@ export async function readFile(file, folder) {
   const byKey = new Map();
   let leased = 0;
   for (const { where, row } of rows) {
-    if (!row?.key || !isBytes(row.key) || !isBytes(row.value)) throw invalid(`${where} must have the form {"key":"a","value":"text"}. The value is a string, even if it contains JSON.`);
+    if (!row?.key || !isBytes(row.key) || !isBytes(row.value)) {
+      throw invalid(
+        `${where} must have the form {"key":"a","value":"text"}. The value is a string, even if it contains JSON.`,
+      );
+    }
     const unknown = Object.keys(row).find((name) => !MEMBERS.includes(name));
-    if (unknown !== undefined) throw invalid(`${where} has the unknown member "${unknown}". A TTL is expires_in_ms. For other formats, use quorate kv import.`);
+    if (unknown !== undefined) {
+      throw invalid(
+        `${where} has the unknown member "${unknown}". A TTL is expires_in_ms. For other formats, use quorate kv import.`,
+      );
+    }
     const { key, value, expires_in_ms: ms } = row;
-    if (ms !== undefined && !(Number.isSafeInteger(ms) && ms >= 0)) throw invalid(`${where} must have a whole number as expires_in_ms.`);
-    if (!startsWith(bytesOf(key), folder)) throw invalid(`${where} has the key ${label(bytesOf(key))}, which is outside this folder. Begin each key with ${label(folder)}, or import in a folder above.`);
+    if (ms !== undefined && !(Number.isSafeInteger(ms) && ms >= 0)) {
+      throw invalid(`${where} must have a whole number as expires_in_ms.`);
+    }
+    if (!startsWith(bytesOf(key), folder)) {
+      throw invalid(
+        `${where} has the key ${label(bytesOf(key))}, which is outside this folder. Begin each key with ${label(folder)}, or import in a folder above.`,
+      );
+    }
     if (row.lease) leased++;
     else byKey.set(escaped(bytesOf(key)), { key, value, expires_in_ms: ms });
     requireSmall(byKey.size, 0);
@@ -63,7 +80,8 @@ export async function readFile(file, folder) {
 }
 
 /**
- * The records whose keys are missing or have other values. A put would end a key's lease, so such keys are only counted.
+ * The records whose keys are missing or have other values. A put would end a key's lease, so such keys are only
+ * counted.
  * @param {Exchange} exchange @param {KeyRecord[]} records
  */
 export async function planWrites(exchange, records) {
@@ -71,19 +89,36 @@ export async function planWrites(exchange, records) {
   const writes = [];
   let leased = 0;
   let index = 0;
-  for await (const result of batched(exchange, records.map(({ key }) => ({ get: { key } })))) {
+  for await (const result of batched(
+    exchange,
+    records.map(({ key }) => ({ get: { key } })),
+  )) {
     const record = records[index++];
     // A response has room for only some large values.
-    const current = result.code === 'overloaded' ? await single(exchange, { get: { key: record.key } }, 'not_found') : checked(result, 'not_found');
+    const current =
+      result.code === 'overloaded'
+        ? await single(exchange, { get: { key: record.key } }, 'not_found')
+        : checked(result, 'not_found');
     if (current.code) writes.push({ record, revision: 0 });
     else if (current.lease) leased++;
-    else if (differs(bytesOf(current.value), bytesOf(record.value))) writes.push({ record, revision: current.mod_revision });
+    else if (differs(bytesOf(current.value), bytesOf(record.value))) {
+      writes.push({ record, revision: current.mod_revision });
+    }
   }
   return { writes, leased, same: records.length - writes.length - leased };
 }
 
 /** Writes each key only if it is still as it was planned. @param {Exchange} exchange @param {PlannedWrite[]} writes */
 export function writeRecords(exchange, writes) {
-  return batched(exchange, writes.map(({ record, revision }) => (
-    { put: { key: record.key, value: record.value, ttl: ttlOf(record), ...(revision ? { if_match: [revision] } : { if_absent: true }) } })));
+  return batched(
+    exchange,
+    writes.map(({ record, revision }) => ({
+      put: {
+        key: record.key,
+        value: record.value,
+        ttl: ttlOf(record),
+        ...(revision ? { if_match: [revision] } : { if_absent: true }),
+      },
+    })),
+  );
 }

@@ -1,5 +1,6 @@
 // @ts-check
-// The dialog that reverts the keys with a prefix: it lists the keys that would change, starts the job, and shows its result.
+// The dialog that reverts the keys with a prefix: it lists the keys that would change, starts the job, and shows its
+// result.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { isPassing, request } from '../api/api.js';
@@ -20,8 +21,12 @@ const FOLLOW_MS = 500;
 /** Nothing holds the history until the job starts, so a preview must be short. */
 const PREVIEW_MS = 10_000;
 const PAGE_KEYS = 5_000;
-const EFFECTS = [['undelete', 'Brought back'], ['overwrite', 'Given the earlier value'], ['delete', 'Deleted, because created later'],
-  ['skip', 'Skipped, because of a TTL or a lease']];
+const EFFECTS = [
+  ['undelete', 'Brought back'],
+  ['overwrite', 'Given the earlier value'],
+  ['delete', 'Deleted, because created later'],
+  ['skip', 'Skipped, because of a TTL or a lease'],
+];
 
 /** Emits `changed` when the job has ended, and `undone` if it is closed after a success. */
 class RevertDialog extends Dialog {
@@ -55,7 +60,8 @@ class RevertDialog extends Dialog {
   /** @param {string} before @param {boolean} onlyDeleted */
   preview(before, onlyDeleted) {
     /** @type {(before: string, start: Text | null) => Promise<Api['RevertPreview']>} */
-    const read = (before, start) => request('POST', `${PATH}:preview`, { ...this.body(before, onlyDeleted), start, limit: PAGE_KEYS });
+    const read = (before, start) =>
+      request('POST', `${PATH}:preview`, { ...this.body(before, onlyDeleted), start, limit: PAGE_KEYS });
     this.plan = null;
     return this.attempt(async () => {
       const first = await read(before, null);
@@ -93,39 +99,96 @@ class RevertDialog extends Dialog {
   render() {
     const { plan, revert, busy } = this;
     const body = plan && this.body(plan.position, plan.onlyDeleted);
-    const writes = [...plan?.effects ?? []].reduce((sum, [effect, { keys }]) => sum + (effect === 'skip' ? 0 : keys), 0);
+    const writes = [...(plan?.effects ?? [])].reduce(
+      (sum, [effect, { keys }]) => sum + (effect === 'skip' ? 0 : keys),
+      0,
+    );
     const chooses = !revert && !this.undoes;
-    return this.frame(`${this.undoes ? 'Undo the deletion of' : 'Revert'} ${label(this.folder) || 'all keys'}`, html`
-      ${chooses ? html`<label>To the state before (an age, a time from the audit log, or a position)
-          <input name="before" required autocomplete="off" spellcheck="false" placeholder=${timeHint()} ?readonly=${busy}></label>
-        <label class="check"><input name="only_deleted" type="checkbox" ?disabled=${busy}> Only bring back deleted keys</label>` : nothing}
-      <div role="status">${revert ? outcome(revert) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}</div>
-      ${plan && body && !revert ? asCommands({ curl: curl('POST', PATH, body),
-        cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}` }) : nothing}`,
-    revert ? null : html`${chooses ? html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>` : nothing}
-      ${body && (writes > 0 || plan?.isPartial) ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>Revert ${
-        plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}</button>` : nothing}`,
-    (form) => this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')));
+    return this.frame(
+      `${this.undoes ? 'Undo the deletion of' : 'Revert'} ${label(this.folder) || 'all keys'}`,
+      html` ${
+          chooses
+            ? html`<label
+                  >To the state before (an age, a time from the audit log, or a position)
+                  <input
+                    name="before"
+                    required
+                    autocomplete="off"
+                    spellcheck="false"
+                    placeholder=${timeHint()}
+                    ?readonly=${busy}
+                /></label>
+                <label class="check"
+                  ><input name="only_deleted" type="checkbox" ?disabled=${busy} /> Only bring back deleted keys</label
+                >`
+            : nothing
+        }
+        <div role="status">
+          ${revert ? outcome(revert) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
+        </div>
+        ${
+          plan && body && !revert
+            ? asCommands({
+                curl: curl('POST', PATH, body),
+                cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}`,
+              })
+            : nothing
+        }`,
+      revert
+        ? null
+        : html`${
+            chooses ? html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>` : nothing
+          }
+          ${
+            body && (writes > 0 || plan?.isPartial)
+              ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>
+                  Revert ${plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}
+                </button>`
+              : nothing
+          }`,
+      (form) => this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')),
+    );
   }
 
   differences() {
     const { plan } = this;
     if (!plan) return nothing;
     const state = this.undoes ? 'just before the deletion' : plan.asOf ? dateTime(plan.asOf) : plan.position;
-    if (plan.effects.size === 0 && !plan.isPartial) return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
-    return html`<div class="plan">The keys return to their state of ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}<ul>${EFFECTS.map(([effect, words]) => {
-      const seen = plan.effects.get(effect);
-      return seen && html`<li class=${effect === 'delete' ? 'warn' : ''}>${words} (${count(seen.keys)}): ${firstNames(seen.first.map(bytesOf), seen.keys)}</li>`;
-    })}</ul></div>`;
+    if (plan.effects.size === 0 && !plan.isPartial) {
+      return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
+    }
+    return html`<div class="plan">
+      The keys return to their state of
+      ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}
+      <ul>
+        ${EFFECTS.map(([effect, words]) => {
+          const seen = plan.effects.get(effect);
+          return (
+            seen &&
+            html`<li class=${effect === 'delete' ? 'warn' : ''}>
+              ${words} (${count(seen.keys)}): ${firstNames(seen.first.map(bytesOf), seen.keys)}
+            </li>`
+          );
+        })}
+      </ul>
+    </div>`;
   }
 }
 
 /** @param {Revert} revert */
 function outcome({ job, restored, deleted, skipped, undo_position: undo }) {
   if (!job.ended_at) return html`<p>Job ${job.job_id} is ${job.progress}. It continues if you close this dialog.</p>`;
-  if (job.state !== 'ok') return html`<p role="alert" class="notice bad">${icon('stop')}<span>${job.error ?? job.warning ?? 'The revert was cancelled.'}</span></p>`;
-  return html`<p class="notice ok">${icon('check')}<span>${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)} skipped.
-    To undo this, revert to <code>${undo}</code>.</span></p>`;
+  if (job.state !== 'ok') {
+    return html`<p role="alert" class="notice bad">
+      ${icon('stop')}<span>${job.error ?? job.warning ?? 'The revert was cancelled.'}</span>
+    </p>`;
+  }
+  return html`<p class="notice ok">
+    ${icon('check')}<span
+      >${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)} skipped. To undo this, revert to
+      <code>${undo}</code>.</span
+    >
+  </p>`;
 }
 
 customElements.define('q-revert', RevertDialog);

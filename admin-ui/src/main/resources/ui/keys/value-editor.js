@@ -3,8 +3,18 @@
 
 import { LitElement, html } from '../vendor/lit/index.js';
 import {
-  Compartment, EditorView, bracketMatching, classHighlighter, defaultKeymap, highlightSpecialChars, history, historyKeymap, keymap, lineNumbers,
-  indentOnInput, syntaxHighlighting,
+  Compartment,
+  EditorView,
+  bracketMatching,
+  classHighlighter,
+  defaultKeymap,
+  highlightSpecialChars,
+  history,
+  historyKeymap,
+  keymap,
+  lineNumbers,
+  indentOnInput,
+  syntaxHighlighting,
 } from '../vendor/editor/editor.js';
 import { languageOf } from './values.js';
 
@@ -21,7 +31,11 @@ const THEME = EditorView.theme({
   '.tok-comment': { color: 'var(--ink-soft)' },
 });
 
-/** The browser would give text that replaces highlighted text an inline style. @param {InputEvent} event @param {EditorView} view */
+/**
+ * The browser would give text that replaces highlighted text an inline style.
+ * @param {InputEvent} event
+ * @param {EditorView} view
+ */
 function replaceSelection({ inputType, data }, view) {
   if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false;
   view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
@@ -47,9 +61,16 @@ class ValueEditor extends LitElement {
       doc: this.text,
       parent: /** @type {Element} */ (this.renderRoot.firstElementChild),
       extensions: [
-        THEME, lineNumbers(), history(), bracketMatching(), EditorView.lineWrapping, syntaxHighlighting(classHighlighter), this.language.of([]),
+        THEME,
+        lineNumbers(),
+        history(),
+        bracketMatching(),
+        EditorView.lineWrapping,
+        syntaxHighlighting(classHighlighter),
+        this.language.of([]),
         highlightSpecialChars({ addSpecialChars: /[\u00a0\u2000-\u200f\u202a-\u202f\u2060]/ }),
-        indentOnInput(), keymap.of([...defaultKeymap, ...historyKeymap]),
+        indentOnInput(),
+        keymap.of([...defaultKeymap, ...historyKeymap]),
         EditorView.domEventHandlers({ beforeinput: replaceSelection }),
         EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged, state }) => {
@@ -64,7 +85,9 @@ class ValueEditor extends LitElement {
   updated(changed) {
     const view = /** @type {EditorView} */ (this.view);
     if (changed.has('syntax')) view.dispatch({ effects: this.language.reconfigure(languageOf(this.syntax) ?? []) });
-    if (view.state.doc.toString() !== this.text) view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: this.text } });
+    if (view.state.doc.toString() !== this.text) {
+      view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: this.text } });
+    }
   }
 
   disconnectedCallback() {

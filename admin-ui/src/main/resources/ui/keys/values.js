@@ -2,7 +2,14 @@
 // Values as JSON, YAML, text or hex: their detection, validation, formatting, highlighting and comparison.
 
 import { html } from '../vendor/lit/index.js';
-import { classHighlighter, diffLines, highlightCode, jsonLanguage, parseAllDocuments, yamlLanguage } from '../vendor/editor/editor.js';
+import {
+  classHighlighter,
+  diffLines,
+  highlightCode,
+  jsonLanguage,
+  parseAllDocuments,
+  yamlLanguage,
+} from '../vendor/editor/editor.js';
 import { codePoint, differs, textOf } from '../api/bytes.js';
 
 /** @typedef {'Text' | 'JSON' | 'YAML' | 'Hex'} Syntax */
@@ -25,22 +32,37 @@ export function syntaxError(text, syntax) {
   try {
     if (syntax === 'JSON') JSON.parse(text);
     // The search for duplicate keys takes quadratic time.
-    const errors = syntax === 'YAML' ? parseAllDocuments(text, { uniqueKeys: text.length <= MAX_SHOWN }).flatMap((one) => one.errors) : [];
+    const errors =
+      syntax === 'YAML'
+        ? parseAllDocuments(text, { uniqueKeys: text.length <= MAX_SHOWN }).flatMap((one) => one.errors)
+        : [];
     return errors[0]?.message.split(':\n')[0] ?? '';
   } catch (error) {
     return /** @type {Error} */ (error).message;
   }
 }
 
-/** Guesses by the name, and else by the content. @param {string} name @param {string | null} text null: binary @returns {Syntax} */
+/**
+ * Guesses by the name, and else by the content.
+ * @param {string} name
+ * @param {string | null} text null: binary
+ * @returns {Syntax}
+ */
 export function syntaxOf(name, text) {
   if (text === null) return 'Hex';
   if (/\.ya?ml$/i.test(name)) return 'YAML';
-  if (/\.json$/i.test(name) || /^\s*\{\s*"/.test(text) || (/^\s*[{[]/.test(text) && !syntaxError(text, 'JSON'))) return 'JSON';
-  return text.length <= MAX_SHOWN && text.includes('\n') && /^[\w.-]+:( |$)/m.test(text) && !syntaxError(text, 'YAML') ? 'YAML' : 'Text';
+  if (/\.json$/i.test(name) || /^\s*\{\s*"/.test(text) || (/^\s*[{[]/.test(text) && !syntaxError(text, 'JSON'))) {
+    return 'JSON';
+  }
+  return text.length <= MAX_SHOWN && text.includes('\n') && /^[\w.-]+:( |$)/m.test(text) && !syntaxError(text, 'YAML')
+    ? 'YAML'
+    : 'Text';
 }
 
-/** Changes only the white space of valid JSON. Parsing would round numbers, and reorder or drop members. @param {string} text */
+/**
+ * Changes only the white space of valid JSON. Parsing would round numbers, and reorder or drop members.
+ * @param {string} text
+ */
 export function indented(text) {
   if (syntaxError(text, 'JSON')) return text;
   let result = '';
@@ -62,7 +84,10 @@ function hex(value) {
   const lines = [];
   for (let at = 0; at < value.length; at += HEX_COLUMNS) {
     const row = [...value.subarray(at, at + HEX_COLUMNS)];
-    const digits = row.map((byte) => byte.toString(16).padStart(2, '0')).join(' ').padEnd(3 * HEX_COLUMNS);
+    const digits = row
+      .map((byte) => byte.toString(16).padStart(2, '0'))
+      .join(' ')
+      .padEnd(3 * HEX_COLUMNS);
     const text = row.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.')).join('');
     lines.push(`${at.toString(16).padStart(6, '0')}  ${digits} ${text}`);
   }
@@ -79,7 +104,9 @@ function excerpt(value, syntax) {
 
 /** @param {string} text */
 function visible(text) {
-  return text.split(HIDDEN).map((part, index) => (index % 2 ? html`<span class="invisible">${codePoint(part)}</span>` : part));
+  return text
+    .split(HIDDEN)
+    .map((part, index) => (index % 2 ? html`<span class="invisible">${codePoint(part)}</span>` : part));
 }
 
 /** @param {Uint8Array} value @param {Syntax} syntax */
@@ -90,8 +117,13 @@ export function valueView(value, syntax) {
   /** @type {unknown[]} */
   const parts = language ? [] : visible(text);
   if (language) {
-    highlightCode(text, language.parser.parse(text), classHighlighter,
-      (code, classes) => parts.push(html`<span class=${classes}>${visible(code)}</span>`), () => parts.push('\n'));
+    highlightCode(
+      text,
+      language.parser.parse(text),
+      classHighlighter,
+      (code, classes) => parts.push(html`<span class=${classes}>${visible(code)}</span>`),
+      () => parts.push('\n'),
+    );
   }
   const error = isCut ? '' : syntaxError(text, syntax);
   return html`<pre class="value" tabindex="0" role="group" aria-label="Value">${parts}</pre>
@@ -102,17 +134,25 @@ export function valueView(value, syntax) {
 /** The lines that change when one value replaces another. @param {Uint8Array} from @param {Uint8Array} to */
 export function difference(from, to) {
   if (!differs(from, to)) return html`<p>The values are the same.</p>`;
-  const [before, after] = [from, to].map((value) => excerpt(value, textOf(from) === null || textOf(to) === null ? 'Hex' : 'JSON'));
-  const cut = before.isCut || after.isCut ? html`<p><small>Only the beginnings of the values are compared.</small></p>` : '';
+  const [before, after] = [from, to].map((value) =>
+    excerpt(value, textOf(from) === null || textOf(to) === null ? 'Hex' : 'JSON'),
+  );
+  const cut =
+    before.isCut || after.isCut ? html`<p><small>Only the beginnings of the values are compared.</small></p>` : '';
   if (before.text === after.text) return cut || html`<p>The values differ only in white space.</p>`;
-  const changes = diffLines(before.text, after.text, { timeout: DIFF_MS })
-    ?? [{ value: before.text, removed: true, added: false }, { value: after.text, removed: false, added: true }];
+  const changes = diffLines(before.text, after.text, { timeout: DIFF_MS }) ?? [
+    { value: before.text, removed: true, added: false },
+    { value: after.text, removed: false, added: true },
+  ];
   const parts = changes.map(({ value, added, removed }) => {
     const lines = value.replace(/\n$/, '').split('\n');
-    if (!added && !removed && lines.length > 3 * CONTEXT_LINES) lines.splice(CONTEXT_LINES, lines.length - 2 * CONTEXT_LINES, '…');
+    if (!added && !removed && lines.length > 3 * CONTEXT_LINES) {
+      lines.splice(CONTEXT_LINES, lines.length - 2 * CONTEXT_LINES, '…');
+    }
     const marked = (/** @type {string} */ sign) => visible(lines.map((line) => `${sign} ${line}\n`).join(''));
     if (added) return html`<ins>${marked('+')}</ins>`;
     return removed ? html`<del>${marked('−')}</del>` : marked(' ');
   });
-  return html`<pre class="differences" tabindex="0" role="group" aria-label="Differences">${parts}</pre>${cut}`;
+  return html`<pre class="differences" tabindex="0" role="group" aria-label="Differences">${parts}</pre>
+    ${cut}`;
 }

@@ -21,7 +21,12 @@ function changesOf(event) {
 }
 
 class Watch extends LitElement {
-  static properties = { folder: { attribute: false }, exchange: { attribute: false }, changes: { state: true }, problem: { state: true } };
+  static properties = {
+    folder: { attribute: false },
+    exchange: { attribute: false },
+    changes: { state: true },
+    problem: { state: true },
+  };
 
   constructor() {
     super();
@@ -67,7 +72,10 @@ class Watch extends LitElement {
       } catch (failure) {
         if (reading.signal.aborted) return;
         // A connection that breaks midway is a TypeError.
-        this.problem = failure instanceof ApiError ? failure : new ApiError(0, 'no_answer', 'The gateway does not respond. Trying again…', '');
+        this.problem =
+          failure instanceof ApiError
+            ? failure
+            : new ApiError(0, 'no_answer', 'The gateway does not respond. Trying again…', '');
         if (this.problem.code === 'revision_compacted') position.id = '';
         else if ([401, 403].includes(this.problem.status)) return;
       }
@@ -75,7 +83,11 @@ class Watch extends LitElement {
     }
   }
 
-  /** Reads until the stream ends, as it does with the access token. @param {AbortSignal} signal @param {{id: string}} position advanced with each event */
+  /**
+   * Reads until the stream ends, as it does with the access token.
+   * @param {AbortSignal} signal
+   * @param {{id: string}} position advanced with each event
+   */
   async read(signal, position) {
     /** @type {Record<string, string>} */
     const headers = position.id ? { 'Last-Event-ID': position.id } : {};
@@ -89,7 +101,8 @@ class Watch extends LitElement {
       const events = (rest + value).split('\n\n');
       rest = events.pop() ?? '';
       for (const event of events) position.id = /^id: (.*)$/m.exec(event)?.[1] ?? position.id;
-      const fresh = events.filter((event) => /^event: change$/m.test(event))
+      const fresh = events
+        .filter((event) => /^event: change$/m.test(event))
         .flatMap((event) => changesOf(event))
         .map((change) => ({ at: new Date(), ...change }));
       if (fresh.length > 0) this.changes = [...fresh.reverse(), ...this.changes].slice(0, SHOWN);
@@ -100,9 +113,19 @@ class Watch extends LitElement {
     return html`<section aria-labelledby="watch">
       <h2 id="watch">Changes${this.folder.length > 0 ? ` of keys that begin with ${label(this.folder)}` : ''}</h2>
       ${this.problem ? refusal(this.problem) : nothing}
-      ${this.changes.length === 0 ? html`<p class="empty">None since you began to watch.</p>` : html`<ol class="changes">${this.changes.map(
-        (change) => html`<li><time>${clock(change.at)}</time><span>${change.type === 'put' ? 'written' : 'deleted'}</span>
-          <code>${label(bytesOf(change.key))}</code><small>revision ${count(change.mod_revision)}</small></li>`)}</ol>`}
+      ${
+        this.changes.length === 0
+          ? html`<p class="empty">None since you began to watch.</p>`
+          : html`<ol class="changes">
+              ${this.changes.map(
+                (change) =>
+                  html`<li>
+                    <time>${clock(change.at)}</time><span>${change.type === 'put' ? 'written' : 'deleted'}</span>
+                    <code>${label(bytesOf(change.key))}</code><small>revision ${count(change.mod_revision)}</small>
+                  </li>`,
+              )}
+            </ol>`
+      }
     </section>`;
   }
 }

@@ -2,7 +2,10 @@
 // The pages of the UI, in the order of the navigation, with the roles that see them.
 
 /** @typedef {import('../api/session.js').Session} Session */
-/** @typedef {{path: string, name: string, icon: Parameters<typeof import('../components/icons.js').icon>[0], isFor: (session: Session) => boolean}} PageEntry */
+/**
+ * @typedef {{path: string, name: string, icon: Parameters<typeof import('../components/icons.js').icon>[0], isFor:
+ *   (session: Session) => boolean}} PageEntry
+ */
 
 const staff = (/** @type {Session} */ session) => session.isStaff();
 const users = (/** @type {Session} */ session) => !session.isStaff();

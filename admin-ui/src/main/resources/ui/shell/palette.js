@@ -51,14 +51,29 @@ class Palette extends LitElement {
     /** @type {Place[]} */
     const all = [
       ...pagesFor(this.session).map(({ name, path }) => ({ name, what: 'Page', path })),
-      ...(this.overview?.nodes ?? []).map((node) => ({ name: node.node_id, what: 'Node', path: `/ui/nodes/${node.node_id}` })),
-      ...(this.overview?.groups ?? []).map((group) => ({ name: group.group_id, what: 'Group', path: `/ui/groups/${group.group_id}` })),
+      ...(this.overview?.nodes ?? []).map((node) => ({
+        name: node.node_id,
+        what: 'Node',
+        path: `/ui/nodes/${node.node_id}`,
+      })),
+      ...(this.overview?.groups ?? []).map((group) => ({
+        name: group.group_id,
+        what: 'Group',
+        path: `/ui/groups/${group.group_id}`,
+      })),
       ...this.tenants.map((name) => ({ name, what: 'Tenant', path: `/ui/tenants/${name}` })),
     ];
     const text = this.text.toLowerCase();
     const at = (/** @type {Place} */ place) => place.name.toLowerCase().indexOf(text);
-    const found = all.filter((place) => at(place) >= 0).sort((a, b) => at(a) - at(b)).slice(0, SHOWN);
-    const search = { name: this.text, what: 'Search key names', path: `/ui/keys?search=${escaped(bytesOf(this.text))}` };
+    const found = all
+      .filter((place) => at(place) >= 0)
+      .sort((a, b) => at(a) - at(b))
+      .slice(0, SHOWN);
+    const search = {
+      name: this.text,
+      what: 'Search key names',
+      path: `/ui/keys?search=${escaped(bytesOf(this.text))}`,
+    };
     return text && !this.session.isStaff() ? [...found, search] : found;
   }
 
@@ -85,16 +100,36 @@ class Palette extends LitElement {
     const places = this.places();
     const hint = this.session.isStaff() ? 'Page, node, group or tenant' : 'Page, or a part of a key name';
     const chosen = Math.min(this.chosen, places.length - 1);
-    return html`<dialog class="palette" aria-label="Find a page" @close=${() => this.dispatchEvent(new Event('closed'))}>
-      <input role="combobox" aria-label=${hint} aria-expanded="true" aria-controls="places" aria-autocomplete="list"
-        aria-activedescendant=${chosen >= 0 ? `place-${chosen}` : nothing} autocomplete="off" autocapitalize="none" spellcheck="false"
-        placeholder=${hint} @keydown=${this.pressed}
+    return html`<dialog
+      class="palette"
+      aria-label="Find a page"
+      @close=${() => this.dispatchEvent(new Event('closed'))}
+    >
+      <input
+        role="combobox"
+        aria-label=${hint}
+        aria-expanded="true"
+        aria-controls="places"
+        aria-autocomplete="list"
+        aria-activedescendant=${chosen >= 0 ? `place-${chosen}` : nothing}
+        autocomplete="off"
+        autocapitalize="none"
+        spellcheck="false"
+        placeholder=${hint}
+        @keydown=${this.pressed}
         @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => {
           this.text = event.currentTarget.value;
           this.chosen = 0;
-        }}>
-      <ul id="places" role="listbox" aria-label="Places">${places.map((place, index) => html`<li id="place-${index}" role="option"
-        aria-selected=${index === chosen} @click=${() => this.go(place)}><span>${place.name}</span><small>${place.what}</small></li>`)}</ul>
+        }}
+      />
+      <ul id="places" role="listbox" aria-label="Places">
+        ${places.map(
+          (place, index) =>
+            html`<li id="place-${index}" role="option" aria-selected=${index === chosen} @click=${() => this.go(place)}>
+              <span>${place.name}</span><small>${place.what}</small>
+            </li>`,
+        )}
+      </ul>
       ${places.length === 0 ? html`<p class="empty">No results.</p>` : nothing}
     </dialog>`;
   }

@@ -32,25 +32,38 @@ class PasswordDialog extends Dialog {
       this.isDone = true;
     } catch (failure) {
       const problem = asApiError(failure);
-      throw problem.status === 401 ? new ApiError(401, problem.code, 'The current password is wrong.', problem.requestId) : problem;
+      throw problem.status === 401
+        ? new ApiError(401, problem.code, 'The current password is wrong.', problem.requestId)
+        : problem;
     }
   }
 
   render() {
-    const status = this.isDone ? html`<p class="notice ok">${icon('check')}<span>Your password is changed.</span></p>`
+    const status = this.isDone
+      ? html`<p class="notice ok">${icon('check')}<span>Your password is changed.</span></p>`
       : html`<div class="plan">You stay signed in here. Your other sessions end, including those of the CLI.</div>`;
-    return this.frame('Change password', html`<div role="status">${status}</div>`,
+    return this.frame(
+      'Change password',
+      html`<div role="status">${status}</div>`,
       this.isDone ? null : html`<button class="primary" ?disabled=${this.busy}>Change password</button>`,
-      (form) => this.attempt(() => this.submit(form), true), this.isDone ? nothing : this.fields());
+      (form) => this.attempt(() => this.submit(form), true),
+      this.isDone ? nothing : this.fields(),
+    );
   }
 
   fields() {
-    return html`<label>Current password
-        <input name="current" type="password" required maxlength="1024" autocomplete="current-password"></label>
-      <label>New password
-        <input name="chosen" type="password" required minlength="10" maxlength="1024" autocomplete="new-password"></label>
-      <label>Repeat the new password
-        <input name="repeated" type="password" required maxlength="1024" autocomplete="new-password"></label>`;
+    return html`<label
+        >Current password
+        <input name="current" type="password" required maxlength="1024" autocomplete="current-password"
+      /></label>
+      <label
+        >New password
+        <input name="chosen" type="password" required minlength="10" maxlength="1024" autocomplete="new-password"
+      /></label>
+      <label
+        >Repeat the new password
+        <input name="repeated" type="password" required maxlength="1024" autocomplete="new-password"
+      /></label>`;
   }
 }
 

@@ -1,5 +1,6 @@
 // @ts-check
-// The dialog for a secret that is shown only once. Only its button closes it, and the frame opens no other dialog meanwhile.
+// The dialog for a secret that is shown only once. Only its button closes it, and the frame opens no other dialog
+// meanwhile.
 
 import { html } from '../vendor/lit/index.js';
 import { icon } from '../components/icons.js';
@@ -13,8 +14,10 @@ export function secretDialog({ what, text }, dismiss) {
   return html`<dialog class="confirm once" aria-labelledby="secret-title" @cancel=${prevent} @close=${reopen}>
     <form @submit=${prevent}>
       <h2 id="secret-title" tabindex="-1" autofocus>${what}</h2>
-      <p class="notice warn">${icon('warn')}<span>Copy this now, it is not shown again:
-        <code class="secret">${text}</code></span>${copyButton(what, text)}</p>
+      <p class="notice warn">
+        ${icon('warn')}<span>Copy this now, it is not shown again: <code class="secret">${text}</code></span
+        >${copyButton(what, text)}
+      </p>
       <div class="buttons"><button type="button" class="primary" @click=${dismiss}>I have saved it</button></div>
     </form>
   </dialog>`;

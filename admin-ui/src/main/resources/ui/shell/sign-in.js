@@ -62,16 +62,24 @@ class SignIn extends LitElement {
 
   providers() {
     /** @type {(words: string, issuer: string, tenant?: string) => unknown} */
-    const button = (words, issuer, tenant) => html`<button type="button" @click=${() => this.askGateway(() => startSignOn(issuer, tenant))}>${words}</button>`;
+    const button = (words, issuer, tenant) =>
+      html`<button type="button" @click=${() => this.askGateway(() => startSignOn(issuer, tenant))}>${words}</button>`;
     const own = this.session.issuer();
     if (this.user) return own ? button(`Sign in with ${own}`, own, this.user.tenant) : nothing;
     const problem = this.session.signOnProblem;
     const choices = tenantChoices(problem);
-    return html`${choices.length > 0
-      ? html`<p role="status">Your account has access to several tenants.</p>${choices.map(({ issuer, tenant }) => button(`Open ${tenant}`, issuer, tenant))}`
-      : html`${problem ? html`<div role="alert" class="notice bad">${icon('stop')}<span>${problem.message}</span></div>` : nothing}
-        ${this.issuers.map((issuer) => button(`Sign in with ${issuer}`, issuer))}`}
-      ${this.issuers.length > 0 ? html`<p class="sub">Or sign in with a password:</p>` : nothing}`;
+    return html`${
+      choices.length > 0
+        ? html`<p role="status">Your account has access to several tenants.</p>
+            ${choices.map(({ issuer, tenant }) => button(`Open ${tenant}`, issuer, tenant))}`
+        : html`${
+            problem
+              ? html`<div role="alert" class="notice bad">${icon('stop')}<span>${problem.message}</span></div>`
+              : nothing
+          }
+          ${this.issuers.map((issuer) => button(`Sign in with ${issuer}`, issuer))}`
+    }
+    ${this.issuers.length > 0 ? html`<p class="sub">Or sign in with a password:</p>` : nothing}`;
   }
 
   /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
@@ -106,40 +114,79 @@ class SignIn extends LitElement {
     return html`<form class="sign-in" @submit=${this.submit}>
       <div class="sign-in-head">
         ${mark()}
-        <h1 id=${again ? 'renewal-title' : 'sign-in-title'}>${again ? 'Your session has ended' : 'Sign in to Quorate'}</h1>
+        <h1 id=${again ? 'renewal-title' : 'sign-in-title'}>
+          ${again ? 'Your session has ended' : 'Sign in to Quorate'}
+        </h1>
         <p>${again ? 'Sign in again to continue.' : "Enter your team's tenant. Operators use the tenant system."}</p>
       </div>
-      ${this.problem ? this.refusal(this.problem) : html`<div role="alert"></div>`}
-      ${this.providers()}
+      ${this.problem ? this.refusal(this.problem) : html`<div role="alert"></div>`} ${this.providers()}
       ${this.session.issuer() ? nothing : this.passwordFields()}
-      ${again ? html`<button type="button" class="quiet" @click=${() => this.session.signOut()}>Sign out instead</button>` : nothing}
+      ${
+        again
+          ? html`<button type="button" class="quiet" @click=${() => this.session.signOut()}>Sign out instead</button>`
+          : nothing
+      }
     </form>`;
   }
 
   passwordFields() {
     const again = this.user;
-    return html`<label>Tenant
-        <input name="tenant" .defaultValue=${again?.tenant ?? localStorage.getItem(TENANT_KEY) ?? ''} required maxlength="64" autocomplete="organization"
-          autocapitalize="none" spellcheck="false" ?readonly=${!!again}>
+    return html`<label
+        >Tenant
+        <input
+          name="tenant"
+          .defaultValue=${again?.tenant ?? localStorage.getItem(TENANT_KEY) ?? ''}
+          required
+          maxlength="64"
+          autocomplete="organization"
+          autocapitalize="none"
+          spellcheck="false"
+          ?readonly=${!!again}
+        />
       </label>
-      <label>User name
-        <input name="username" .defaultValue=${again?.subject ?? ''} required maxlength="128" autocomplete="username"
-          autocapitalize="none" spellcheck="false" ?readonly=${!!again}>
+      <label
+        >User name
+        <input
+          name="username"
+          .defaultValue=${again?.subject ?? ''}
+          required
+          maxlength="128"
+          autocomplete="username"
+          autocapitalize="none"
+          spellcheck="false"
+          ?readonly=${!!again}
+        />
       </label>
-      <label>Password
-        <input name="password" type="password" required maxlength="1024" autocomplete="current-password">
+      <label
+        >Password
+        <input name="password" type="password" required maxlength="1024" autocomplete="current-password" />
       </label>
-      ${this.choosing ? html`<label>New password
-        <input name="chosen" type="password" required minlength="10" maxlength="1024" autocomplete="new-password">
-      </label>` : nothing}
+      ${
+        this.choosing
+          ? html`<label
+              >New password
+              <input
+                name="chosen"
+                type="password"
+                required
+                minlength="10"
+                maxlength="1024"
+                autocomplete="new-password"
+              />
+            </label>`
+          : nothing
+      }
       <button class="primary" ?disabled=${this.busy}>${this.busy ? 'Signing in…' : 'Sign in'}</button>`;
   }
 
   /** @param {import('../api/api.js').ApiError} problem */
   refusal(problem) {
-    return html`<div role="alert" class="notice bad">${icon('stop')}<span>${reasonOf(problem)}
-      ${problem.requestId ? html`<span class="request-id">Request <code>${problem.requestId}</code></span>` : nothing}
-    </span></div>`;
+    return html`<div role="alert" class="notice bad">
+      ${icon('stop')}<span
+        >${reasonOf(problem)}
+        ${problem.requestId ? html`<span class="request-id">Request <code>${problem.requestId}</code></span>` : nothing}
+      </span>
+    </div>`;
   }
 }
 

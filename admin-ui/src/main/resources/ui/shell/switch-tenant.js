@@ -17,10 +17,18 @@ class SwitchTenant extends Dialog {
   render() {
     const { tenants, user } = this.session;
     const content = html`<div class="plan">All tabs of this browser leave ${user?.tenant}. You stay signed in.</div>
-      <label>Tenant
-        <select name="tenant">${tenants.filter((name) => name !== user?.tenant).map((name) => html`<option>${name}</option>`)}</select></label>`;
-    return this.frame('Switch tenant', content, html`<button class="primary" ?disabled=${this.busy}>Switch</button>`,
-      (form) => this.attempt(() => this.session.switchTo(String(form.get('tenant'))), true));
+      <label
+        >Tenant
+        <select name="tenant">
+          ${tenants.filter((name) => name !== user?.tenant).map((name) => html`<option>${name}</option>`)}
+        </select></label
+      >`;
+    return this.frame(
+      'Switch tenant',
+      content,
+      html`<button class="primary" ?disabled=${this.busy}>Switch</button>`,
+      (form) => this.attempt(() => this.session.switchTo(String(form.get('tenant'))), true),
+    );
   }
 }
 

@@ -33,11 +33,24 @@ class Home extends Page {
 
   render() {
     const { report } = this;
-    return html`<div class="section-head"><div class="title"><h1>${this.session.user?.tenant}</h1>${report && tenantState(report.tenant, report.usage?.quota_state)}</div>
-        <a class="button" href="${ROOT}/ui/keys">Browse keys</a></div>
+    return html`<div class="section-head">
+        <div class="title">
+          <h1>${this.session.user?.tenant}</h1>
+          ${report && tenantState(report.tenant, report.usage?.quota_state)}
+        </div>
+        <a class="button" href="${ROOT}/ui/keys">Browse keys</a>
+      </div>
       ${this.notices()}
-      ${report?.usage?.quota_state === 'exceeded' ? html`<p class="notice bad">${icon('stop')}<span>Writes that add to the full quota are rejected.
-        Delete keys, or ask an operator to raise the quota.</span></p>` : nothing}
+      ${
+        report?.usage?.quota_state === 'exceeded'
+          ? html`<p class="notice bad">
+              ${icon('stop')}<span
+                >Writes that add to the full quota are rejected. Delete keys, or ask an operator to raise the
+                quota.</span
+              >
+            </p>`
+          : nothing
+      }
       ${report ? usageSections(report) : this.loading('Loading the usage')}
       ${this.session.isOwner() ? html`<q-last-backup></q-last-backup>` : nothing}`;
   }
@@ -56,7 +69,10 @@ class LastBackup extends Page {
   async firstUpdated() {
     this.lists = await this.attempt(async () => {
       const [backups, restores, schedules] = await Promise.all([
-        request('GET', '/admin/v1/backups'), request('GET', '/admin/v1/restores'), request('GET', '/admin/v1/backup-schedules')]);
+        request('GET', '/admin/v1/backups'),
+        request('GET', '/admin/v1/restores'),
+        request('GET', '/admin/v1/backup-schedules'),
+      ]);
       return { backups: backups.items, restores: restores.items, schedules: schedules.items };
     });
   }
@@ -66,15 +82,27 @@ class LastBackup extends Page {
     const last = lists?.backups.toSorted((a, b) => Date.parse(b.created_at) - Date.parse(a.created_at))[0];
     const next = lists?.schedules[0]?.next_at;
     /** @type {(time: string, words: (span: string) => string) => unknown} */
-    const when = (time, words) => html`${words(duration(Math.abs(Date.now() - Date.parse(time))))}<small class="sub">${dateTime(time)}</small>`;
+    const when = (time, words) =>
+      html`${words(duration(Math.abs(Date.now() - Date.parse(time))))}<small class="sub">${dateTime(time)}</small>`;
     return html`<section aria-labelledby="last-backup">
-      <div class="section-head"><h2 id="last-backup">Backups of this tenant</h2><a href="${ROOT}/ui/backups">Manage backups</a></div>
+      <div class="section-head">
+        <h2 id="last-backup">Backups of this tenant</h2>
+        <a href="${ROOT}/ui/backups">Manage backups</a>
+      </div>
       ${this.notices()}
-      ${lists ? tiles([
-        ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
-        ['Its test restore', last ? testResult(last, lists.restores) : '–'],
-        ['Next backup', next ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due')) : 'Not scheduled'],
-      ]) : this.loading('Loading the backups', 1)}</section>`;
+      ${
+        lists
+          ? tiles([
+              ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
+              ['Its test restore', last ? testResult(last, lists.restores) : '–'],
+              [
+                'Next backup',
+                next ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due')) : 'Not scheduled',
+              ],
+            ])
+          : this.loading('Loading the backups', 1)
+      }
+    </section>`;
   }
 }
 

@@ -24,7 +24,12 @@ function nextState({ state }) {
 }
 
 class TenantPage extends Page {
-  static properties = { ...Page.properties, name: { attribute: false }, report: { state: true }, clusterWindow: { state: true } };
+  static properties = {
+    ...Page.properties,
+    name: { attribute: false },
+    report: { state: true },
+    clusterWindow: { state: true },
+  };
 
   constructor() {
     super();
@@ -40,8 +45,13 @@ class TenantPage extends Page {
     await this.load();
     if (!this.report?.tenant.shards) return;
     const processes = (await this.attempt(() => request('GET', '/admin/v1/configuration')))?.items ?? [];
-    const windows = processes.flatMap(({ settings }) => settings).filter(({ key }) => key === 'raft.history_ms').map(({ value }) => Number(value));
-    if (windows.length > 0) this.clusterWindow = `${duration(Math.min(...windows))}${new Set(windows).size > 1 ? ' at least; the nodes differ' : ''}`;
+    const windows = processes
+      .flatMap(({ settings }) => settings)
+      .filter(({ key }) => key === 'raft.history_ms')
+      .map(({ value }) => Number(value));
+    if (windows.length > 0) {
+      this.clusterWindow = `${duration(Math.min(...windows))}${new Set(windows).size > 1 ? ' at least; the nodes differ' : ''}`;
+    }
   }
 
   path(suffix = '') {
@@ -58,31 +68,63 @@ class TenantPage extends Page {
     const usage = this.report?.usage;
     const text = (/** @type {number | null | undefined} */ number) => (number ? String(number) : '');
     const size = (/** @type {number | null | undefined} */ number) => (number ? exactSize(number) : '');
-    this.open(plainAction(`Limits of ${tenant.name}`, 'They apply within about a second. Leave a field empty to remove that limit.', 'PATCH', this.path(),
-      `quota set ${tenant.name} --max-bytes BYTES`, {
-        body: {},
-        act: 'Set the limits',
-        warning: ({ quota: wanted }) => (usage && (wanted?.max_bytes <= usage.bytes || wanted?.max_keys <= usage.keys)
-          ? `The tenant already has ${count(usage.keys)} keys and ${bytes(usage.bytes)}. With this quota, writes that add data will fail.` : ''),
-        fields: [
-          { label: 'Storage', member: 'quota.max_bytes', value: size(quota?.max_bytes), hint: 'Such as 10 GiB', kind: 'size' },
-          { label: 'Keys', member: 'quota.max_keys', value: text(quota?.max_keys), kind: 'number' },
-          { label: 'Requests a second', member: 'rates.requests_per_second', value: text(rates?.requests_per_second), kind: 'number' },
-          { label: 'Data a second', member: 'rates.bytes_per_second', value: size(rates?.bytes_per_second), hint: 'Such as 5 MiB', kind: 'size' },
-        ],
-        // An empty limit is taken away; those that are not shown stay.
-        shape: (members) => ({
-          quota: members.quota ? { ...members.quota, warn_percent: quota?.warn_percent ?? null } : null,
-          rates: { requests_per_second: null, bytes_per_second: null, ...members.rates },
-        }),
-      }));
+    this.open(
+      plainAction(
+        `Limits of ${tenant.name}`,
+        'They apply within about a second. Leave a field empty to remove that limit.',
+        'PATCH',
+        this.path(),
+        `quota set ${tenant.name} --max-bytes BYTES`,
+        {
+          body: {},
+          act: 'Set the limits',
+          warning: ({ quota: wanted }) =>
+            usage && (wanted?.max_bytes <= usage.bytes || wanted?.max_keys <= usage.keys)
+              ? `The tenant already has ${count(usage.keys)} keys and ${bytes(usage.bytes)}. With this quota, writes that add data will fail.`
+              : '',
+          fields: [
+            {
+              label: 'Storage',
+              member: 'quota.max_bytes',
+              value: size(quota?.max_bytes),
+              hint: 'Such as 10 GiB',
+              kind: 'size',
+            },
+            { label: 'Keys', member: 'quota.max_keys', value: text(quota?.max_keys), kind: 'number' },
+            {
+              label: 'Requests a second',
+              member: 'rates.requests_per_second',
+              value: text(rates?.requests_per_second),
+              kind: 'number',
+            },
+            {
+              label: 'Data a second',
+              member: 'rates.bytes_per_second',
+              value: size(rates?.bytes_per_second),
+              hint: 'Such as 5 MiB',
+              kind: 'size',
+            },
+          ],
+          // An empty limit is taken away; those that are not shown stay.
+          shape: (members) => ({
+            quota: members.quota ? { ...members.quota, warn_percent: quota?.warn_percent ?? null } : null,
+            rates: { requests_per_second: null, bytes_per_second: null, ...members.rates },
+          }),
+        },
+      ),
+    );
   }
 
   /** @param {Tenant} tenant */
   askToDelete(tenant) {
     this.open({
-      ...plainAction(`Delete ${tenant.name}`, 'Nobody can read or write its keys from now on. For seven days it can be restored, then all is gone.', 'DELETE',
-        `${this.path()}?confirm=${encodeURIComponent(tenant.name)}`, `tenant delete ${tenant.name}`),
+      ...plainAction(
+        `Delete ${tenant.name}`,
+        'Nobody can read or write its keys from now on. For seven days it can be restored, then all is gone.',
+        'DELETE',
+        `${this.path()}?confirm=${encodeURIComponent(tenant.name)}`,
+        `tenant delete ${tenant.name}`,
+      ),
       word: tenant.name,
     });
   }
@@ -90,28 +132,67 @@ class TenantPage extends Page {
   /** @param {Tenant} tenant */
   askToAcceptLoss(tenant) {
     this.open({
-      ...plainAction(`Accept the loss of ${tenant.name}`, `Shards ${tenant.lost_shards} serve again, without their lost keys, and schedules may then delete the backups that have them. To bring the keys back instead, restore the tenant in place.`,
-        'POST', this.path(':accept-loss'), `tenant accept-loss ${tenant.name}`, { body: {} }),
+      ...plainAction(
+        `Accept the loss of ${tenant.name}`,
+        `Shards ${tenant.lost_shards} serve again, without their lost keys, and schedules may then delete the backups that have them. To bring the keys back instead, restore the tenant in place.`,
+        'POST',
+        this.path(':accept-loss'),
+        `tenant accept-loss ${tenant.name}`,
+        { body: {} },
+      ),
       word: tenant.name,
     });
   }
 
   /** @param {Tenant} tenant */
   askToShareGroups(tenant) {
-    this.open(plainAction(`Share the groups of ${tenant.name}`,
-      `Other tenants can get shards in ${tenant.allowed_groups.join(', ')} again. Its shards stay where they are.`,
-      'POST', this.path(':share-groups'), `tenant share-groups ${tenant.name}`, { body: {} }));
+    this.open(
+      plainAction(
+        `Share the groups of ${tenant.name}`,
+        `Other tenants can get shards in ${tenant.allowed_groups.join(', ')} again. Its shards stay where they are.`,
+        'POST',
+        this.path(':share-groups'),
+        `tenant share-groups ${tenant.name}`,
+        { body: {} },
+      ),
+    );
   }
 
   /** @param {Tenant} tenant */
   actions(tenant) {
-    const simple = (/** @type {string} */ words, /** @type {string} */ effect, /** @type {string} */ verb) => html`<button @click=${() =>
-      this.open(plainAction(`${words} ${tenant.name}`, effect, 'POST', this.path(`:${verb}`), `tenant ${verb} ${tenant.name}`, { body: {} }))}>${words}…</button>`;
+    const simple = (/** @type {string} */ words, /** @type {string} */ effect, /** @type {string} */ verb) =>
+      html`<button
+        @click=${() =>
+          this.open(
+            plainAction(
+              `${words} ${tenant.name}`,
+              effect,
+              'POST',
+              this.path(`:${verb}`),
+              `tenant ${verb} ${tenant.name}`,
+              { body: {} },
+            ),
+          )}
+      >
+        ${words}…
+      </button>`;
     return html`<div class="maker">
-      ${tenant.state === 'active' ? html`<a class="button" href="${ROOT}/ui/keys?tenant=${tenant.name}">Browse keys</a>` : nothing}
+      ${
+        tenant.state === 'active'
+          ? html`<a class="button" href="${ROOT}/ui/keys?tenant=${tenant.name}">Browse keys</a>`
+          : nothing
+      }
       <button @click=${() => this.limit(tenant)}>Set limits…</button>
-      ${tenant.lost_shards ? html`<button @click=${() => this.askToAcceptLoss(tenant)}>Accept the loss…</button>` : nothing}
-      ${tenant.allowed_groups.length > 0 ? html`<button @click=${() => this.askToShareGroups(tenant)}>Share its groups…</button>` : nothing}
+      ${
+        tenant.lost_shards
+          ? html`<button @click=${() => this.askToAcceptLoss(tenant)}>Accept the loss…</button>`
+          : nothing
+      }
+      ${
+        tenant.allowed_groups.length > 0
+          ? html`<button @click=${() => this.askToShareGroups(tenant)}>Share its groups…</button>`
+          : nothing
+      }
       ${simple(...nextState(tenant))}
       ${tenant.state === 'deleted' ? nothing : html`<button @click=${() => this.askToDelete(tenant)}>Delete…</button>`}
     </div>`;
@@ -121,30 +202,64 @@ class TenantPage extends Page {
     const { report } = this;
     const above = crumbs([[`${ROOT}/ui/tenants`, 'Tenants']], this.name);
     if (!report) {
-      if (this.problem?.status !== 404) return html`${above}<h1>${this.name}</h1>${this.notices()}${this.loading('Loading the tenant')}`;
-      return face(`There is no tenant ${this.name}`, 'The catalog does not know it.', { action: html`<a class="button" href="${ROOT}/ui/tenants">Go to the tenants</a>` });
+      if (this.problem?.status !== 404) {
+        return html`${above}
+          <h1>${this.name}</h1>
+          ${this.notices()}${this.loading('Loading the tenant')}`;
+      }
+      return face(`There is no tenant ${this.name}`, 'The catalog does not know it.', {
+        action: html`<a class="button" href="${ROOT}/ui/tenants">Go to the tenants</a>`,
+      });
     }
     const { tenant } = report;
     return html`${above}
-      <div class="title"><h1>${tenant.name}</h1>${tenantState(tenant, report.usage?.quota_state)}</div>
+      <div class="title">
+        <h1>${tenant.name}</h1>
+        ${tenantState(tenant, report.usage?.quota_state)}
+      </div>
       ${this.notices()}
-      ${tenant.lost_shards ? html`<p class="notice bad">A recovery has lost the keys of shards ${tenant.lost_shards}. They don't serve until you restore the
-        tenant in place from an older backup, or accept the loss.</p>` : nothing}
-      ${tenant.shards > 0 ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing}
-        ${usageSections(report)}${this.figures(tenant)}
-        <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>` : html`<p>The tenant of the cluster's staff. It has no keys.</p>`}
-      ${this.session.has(['admin']) ? html`<q-access .session=${this.session} .tenant=${tenant.name}></q-access>` : nothing}
+      ${
+        tenant.lost_shards
+          ? html`<p class="notice bad">
+              A recovery has lost the keys of shards ${tenant.lost_shards}. They don't serve until you restore the
+              tenant in place from an older backup, or accept the loss.
+            </p>`
+          : nothing
+      }
+      ${
+        tenant.shards > 0
+          ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing}
+              ${usageSections(report)}${this.figures(tenant)}
+              <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>`
+          : html`<p>The tenant of the cluster's staff. It has no keys.</p>`
+      }
+      ${
+        this.session.has(['admin'])
+          ? html`<q-access .session=${this.session} .tenant=${tenant.name}></q-access>`
+          : nothing
+      }
       ${this.dialog()}`;
   }
 
   /** @param {Tenant} tenant */
   figures(tenant) {
-    return html`<section aria-labelledby="properties"><h2 id="properties">Properties</h2>${tiles([
-      ['Shards', count(tenant.shards)],
-      ['Groups', tenant.groups.map((group, index) => html`${index > 0 ? ', ' : nothing}<a href="${ROOT}/ui/groups/${group}">${group}</a>`)],
-      ['History window', tenant.history_window ?? this.clusterWindow],
-      [tenant.removed_at ? 'Purged at' : 'Created', html`<small>${dateTime(tenant.removed_at ?? tenant.created_at)}</small>`],
-    ])}</section>`;
+    return html`<section aria-labelledby="properties">
+      <h2 id="properties">Properties</h2>
+      ${tiles([
+        ['Shards', count(tenant.shards)],
+        [
+          'Groups',
+          tenant.groups.map(
+            (group, index) => html`${index > 0 ? ', ' : nothing}<a href="${ROOT}/ui/groups/${group}">${group}</a>`,
+          ),
+        ],
+        ['History window', tenant.history_window ?? this.clusterWindow],
+        [
+          tenant.removed_at ? 'Purged at' : 'Created',
+          html`<small>${dateTime(tenant.removed_at ?? tenant.created_at)}</small>`,
+        ],
+      ])}
+    </section>`;
   }
 }
 

@@ -15,7 +15,12 @@ import { tenantState } from './usage.js';
 const REFRESH_MS = 5_000;
 
 class Tenants extends Page {
-  static properties = { ...Page.properties, tenants: { state: true }, activity: { state: true }, filter: { state: true } };
+  static properties = {
+    ...Page.properties,
+    tenants: { state: true },
+    activity: { state: true },
+    filter: { state: true },
+  };
 
   constructor() {
     super();
@@ -41,36 +46,49 @@ class Tenants extends Page {
   }
 
   create() {
-    this.open(plainAction('Create a tenant', 'It can be used within about a second.', 'POST', '/admin/v1/tenants', 'tenant create TENANT', {
-      body: {},
-      fields: [
-        { label: 'Name', member: 'name', hint: '1 to 63 of a-z, 0-9 and -', required: true },
-        { label: 'First user (an owner)', member: 'owner.username' },
-        { label: 'Password of that user', member: 'owner.password', kind: 'password' },
-        { label: 'Storage quota', member: 'quota.max_bytes', hint: 'Such as 10 GiB; empty for none', kind: 'size' },
-        { label: "One shard, for etcd's API", member: 'etcd', kind: 'check' },
-      ],
-      shape: ({ etcd, ...members }) => (etcd ? { ...members, shards: 1 } : members),
-    }));
+    this.open(
+      plainAction(
+        'Create a tenant',
+        'It can be used within about a second.',
+        'POST',
+        '/admin/v1/tenants',
+        'tenant create TENANT',
+        {
+          body: {},
+          fields: [
+            { label: 'Name', member: 'name', hint: '1 to 63 of a-z, 0-9 and -', required: true },
+            { label: 'First user (an owner)', member: 'owner.username' },
+            { label: 'Password of that user', member: 'owner.password', kind: 'password' },
+            { label: 'Storage quota', member: 'quota.max_bytes', hint: 'Such as 10 GiB; empty for none', kind: 'size' },
+            { label: "One shard, for etcd's API", member: 'etcd', kind: 'check' },
+          ],
+          shape: ({ etcd, ...members }) => (etcd ? { ...members, shards: 1 } : members),
+        },
+      ),
+    );
   }
 
   render() {
     const order = new Map([...this.activity.keys()].map((name, index) => [name, index]));
     const at = (/** @type {Tenant} */ tenant) => order.get(tenant.name) ?? order.size;
     const tenants = this.tenants?.filter(({ name }) => name.includes(this.filter)).sort((a, b) => at(a) - at(b));
-    return html`<div class="section-head"><h1 id="tenants">Tenants</h1>
-        ${this.session.mayAdminister() ? html`<button @click=${() => this.create()}>Create a tenant…</button>` : nothing}</div>
-      ${this.notices()}
-      ${filterField('Filter by name', (text) => (this.filter = text))}
-      ${tenants ? this.list(tenants) : this.loading('Loading the tenants')}
-      ${this.dialog()}`;
+    return html`<div class="section-head">
+        <h1 id="tenants">Tenants</h1>
+        ${
+          this.session.mayAdminister() ? html`<button @click=${() => this.create()}>Create a tenant…</button>` : nothing
+        }
+      </div>
+      ${this.notices()} ${filterField('Filter by name', (text) => (this.filter = text))}
+      ${tenants ? this.list(tenants) : this.loading('Loading the tenants')} ${this.dialog()}`;
   }
 
   /** @param {Tenant[]} tenants */
   list(tenants) {
     const active = (/** @type {Tenant} */ tenant) => this.activity.get(tenant.name);
     const settled = (/** @type {Tenant} */ tenant) => (active(tenant)?.settled ? active(tenant) : undefined);
-    return table('tenants', [
+    return table(
+      'tenants',
+      [
         ['Tenant', (tenant) => html`<a href="${ROOT}/ui/tenants/${tenant.name}">${tenant.name}</a>`],
         ['State', (tenant) => tenantState(tenant, settled(tenant)?.quota_state)],
         ['Requests/s', (tenant) => meter(active(tenant)?.requests_per_second, null, count), 'num'],
@@ -78,7 +96,10 @@ class Tenants extends Page {
         ['Size', (tenant) => meter(settled(tenant)?.bytes, tenant.quota?.max_bytes, bytes), 'num'],
         ['Shards', (tenant) => tenant.shards || '–', 'num'],
         ['Created', (tenant) => dateTime(tenant.created_at).split(' ')[0]],
-      ], tenants, (tenant) => tenant.state !== 'active');
+      ],
+      tenants,
+      (tenant) => tenant.state !== 'active',
+    );
   }
 }
 

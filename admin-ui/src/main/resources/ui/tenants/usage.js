@@ -8,13 +8,18 @@ import { badge, meter, tiles } from '../components/parts.js';
 
 /**
  * @typedef {Api['Tenant']} Tenant
- * @typedef {{tenant: Tenant, usage: Api['TenantUsage'] | null, traffic: Api['TenantTraffic']}} Report the usage is null until all groups have reported
+ * @typedef {{tenant: Tenant, usage: Api['TenantUsage'] | null, traffic: Api['TenantTraffic']}} Report the usage is null
+ *   until all groups have reported
  */
 
 /** @param {string} name @returns {Promise<Report>} */
 export async function readReport(name) {
   const path = /** @type {const} */ (`/admin/v1/tenants/${encodeURIComponent(name)}`);
-  const [tenant, usage, traffic] = await Promise.all([request('GET', path), request('GET', `${path}/usage`), request('GET', `${path}/traffic`)]);
+  const [tenant, usage, traffic] = await Promise.all([
+    request('GET', path),
+    request('GET', `${path}/usage`),
+    request('GET', `${path}/traffic`),
+  ]);
   return { tenant, usage: usage.complete ? usage : null, traffic };
 }
 
@@ -22,24 +27,40 @@ export async function readReport(name) {
 export function tenantState(tenant, quotaState) {
   const isUnknown = tenant.state === 'active' && tenant.quota && !quotaState;
   return html`${badge(tenant.state === 'active' && quotaState && quotaState !== 'ok' ? quotaState : tenant.state)}${
-    isUnknown ? html`<small class="sub">Usage unknown</small>` : nothing}${
-    tenant.expires_at && tenant.state !== 'deleted' ? html`<small class="sub">Restored copy, expires ${dateTime(tenant.expires_at)}</small>` : nothing}`;
+    isUnknown ? html`<small class="sub">Usage unknown</small>` : nothing
+  }${
+    tenant.expires_at && tenant.state !== 'deleted'
+      ? html`<small class="sub">Restored copy, expires ${dateTime(tenant.expires_at)}</small>`
+      : nothing
+  }`;
 }
 
 /** @param {Report} report */
 export function usageSections({ tenant: { quota, rates }, usage, traffic }) {
   /** @type {typeof meter} */
-  const limited = (used, most, format) => html`${meter(used, most, format)}${most ? nothing : html`<small class="sub">no quota</small>`}`;
+  const limited = (used, most, format) =>
+    html`${meter(used, most, format)}${most ? nothing : html`<small class="sub">no quota</small>`}`;
   const since = usage?.history?.since;
-  return html`<section aria-labelledby="storage"><h2 id="storage">Storage</h2>${tiles([
-      ['Keys', limited(usage?.keys, quota?.max_keys, count)],
-      ['Size of keys and values', limited(usage?.bytes, quota?.max_bytes, bytes)],
-      ['History kept', html`${meter(usage?.history?.bytes, null, bytes)}${since ? html`<small class="sub">back to ${dateTime(since)}</small>` : nothing}`],
-    ])}</section>
-    <section aria-labelledby="traffic"><h2 id="traffic">Traffic</h2>${tiles([
-      ['Requests a second', meter(traffic.requests_per_second, rates?.requests_per_second, count)],
-      ['Data a second', meter(traffic.bytes_per_second, rates?.bytes_per_second, bytes)],
-      ['Connections', meter(traffic.connections, rates?.connections, count)],
-      ['Watches', meter(traffic.watches, rates?.watches, count)],
-    ])}</section>`;
+  return html`<section aria-labelledby="storage">
+      <h2 id="storage">Storage</h2>
+      ${tiles([
+        ['Keys', limited(usage?.keys, quota?.max_keys, count)],
+        ['Size of keys and values', limited(usage?.bytes, quota?.max_bytes, bytes)],
+        [
+          'History kept',
+          html`${meter(usage?.history?.bytes, null, bytes)}${
+            since ? html`<small class="sub">back to ${dateTime(since)}</small>` : nothing
+          }`,
+        ],
+      ])}
+    </section>
+    <section aria-labelledby="traffic">
+      <h2 id="traffic">Traffic</h2>
+      ${tiles([
+        ['Requests a second', meter(traffic.requests_per_second, rates?.requests_per_second, count)],
+        ['Data a second', meter(traffic.bytes_per_second, rates?.bytes_per_second, bytes)],
+        ['Connections', meter(traffic.connections, rates?.connections, count)],
+        ['Watches', meter(traffic.watches, rates?.watches, count)],
+      ])}
+    </section>`;
 }

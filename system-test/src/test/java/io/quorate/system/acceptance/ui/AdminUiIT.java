@@ -192,7 +192,7 @@ final class AdminUiIT {
         {"keys":3,"bytes":90,"complete":true,"history":{"bytes":2048,"since":"2025-01-15T12:00:00Z"}}
         """);
     screen.open("/ui/tenants/acme").signIn("system", "viewer", FakeStorage.PASSWORD);
-    screen.waitForText("History kept2.0 KiBback to 2025-01-1");
+    screen.waitForText("History kept 2.0 KiBback to 2025-01-1");
     screen.shoot("tenant-history");
     assertThat(screen.axe()).isEmpty();
   }
