@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.admin.RetainedHistory;
 import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.TestCluster;
-import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.TenantDirectory;
