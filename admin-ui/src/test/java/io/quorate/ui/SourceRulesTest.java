@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 /** What the content security policy, and the way the files are served, ask of the sources. */
 final class SourceRulesTest {
   private static final Path UI = Path.of("src/main/resources/ui");
-  private static final Pattern IMPORT = Pattern.compile("(?:from |import[ (])'([^']+)'");
+
+  /** An import after a brace names a type in a comment, so no browser loads it. */
+  private static final Pattern IMPORT = Pattern.compile("(?<!\\{)(?:from |import[ (])'([^']+)'");
 
   @Test
   void modulesAreTypeChecked() throws IOException {
