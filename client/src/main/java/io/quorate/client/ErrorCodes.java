@@ -1,17 +1,11 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a response's error name, or else its HTTP status, to an error code. */
 final class ErrorCodes {
-  private static final Map<String, ErrorCode> BY_NAME =
-      Stream.of(ErrorCode.values()).collect(Collectors.toMap(ErrorCode::code, Function.identity()));
-
   private ErrorCodes() {}
 
   /** Whether a retry of an idempotent request can succeed after this error. */
@@ -21,8 +15,7 @@ final class ErrorCodes {
 
   /** Falls back to the status for an unknown name, which a newer server may send. */
   static ErrorCode of(@Nullable String name, int status) {
-    ErrorCode named = name == null ? null : BY_NAME.get(name);
-    return named != null ? named : ofStatus(status);
+    return Optional.ofNullable(name).flatMap(ErrorCode::named).orElseGet(() -> ofStatus(status));
   }
 
   /**

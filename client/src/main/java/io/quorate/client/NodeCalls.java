@@ -1,12 +1,13 @@
 package io.quorate.client;
 
-import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.client.NodeReply.Answered;
 import io.quorate.client.NodeReply.Lost;
 import io.quorate.client.NodeReply.NotSent;
 import io.quorate.client.NodeReply.Refused;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFiles;
@@ -178,18 +179,17 @@ final class NodeCalls {
   }
 
   private static <R> NodeReply<R> refusal(GrpcClientResponse<?, R> response) {
-    GrpcStatus status = response.status();
-    String name = said(response, "quorate-code");
-    String message = response.statusMessage();
-    String field = said(response, "quorate-field");
-    ErrorCode code = name.isEmpty() ? ofStatus(status) : ErrorCodes.of(name, 504);
+    GrpcTrailers trailers = new GrpcTrailers(response.headers(), response.trailers());
+    QuorateException error =
+        trailers.error(
+            trailers.hasCode() ? ErrorCode.OUTCOME_UNKNOWN : ofStatus(response.status()));
     return new Refused<>(
-        code,
-        message == null || message.isEmpty() ? code.title() : message,
-        field.isEmpty() ? null : QueryStringDecoder.decodeComponent(field),
-        said(response, "quorate-leader"),
-        number(said(response, "quorate-epoch"), 0),
-        number(said(response, "quorate-current-revision"), -1));
+        error.code(),
+        error.detail(),
+        error.field().orElse(null),
+        trailers.get(GrpcTrailers.LEADER),
+        number(trailers.get(GrpcTrailers.EPOCH), 0),
+        number(trailers.get(GrpcTrailers.CURRENT_REVISION), -1));
   }
 
   /**
@@ -198,13 +198,6 @@ final class NodeCalls {
    */
   private static ErrorCode ofStatus(@Nullable GrpcStatus status) {
     return status == GrpcStatus.UNIMPLEMENTED ? ErrorCode.UNAVAILABLE : ErrorCode.OUTCOME_UNKNOWN;
-  }
-
-  /** Reads a trailer. A trailers-only response carries it in the headers. */
-  private static String said(GrpcClientResponse<?, ?> response, String name) {
-    String trailer = response.trailers() == null ? null : response.trailers().get(name);
-    String header = trailer == null ? response.headers().get(name) : trailer;
-    return header == null ? "" : header;
   }
 
   private static long number(String text, long otherwise) {

@@ -6,6 +6,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -60,7 +61,7 @@ public final class GrpcMethods {
           .response()
           .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
           .putHeader(GrpcRequests.STATUS, GrpcStatus.UNIMPLEMENTED.toString())
-          .putHeader("grpc-message", "Method not found: " + request.path().substring(1))
+          .putHeader(GrpcTrailers.MESSAGE, "Method not found: " + request.path().substring(1))
           .end();
     } else {
       serve(exchange, binding, new QuorateWire(JSON.equals(type), binding.isUnary()));

@@ -7,10 +7,9 @@ import io.quorate.gateway.grpc.JsonMessages;
 import io.quorate.gateway.grpc.Wire;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -111,11 +110,7 @@ final class QuorateWire extends GrpcWire {
     isPlain = false;
     MultiMap trailers =
         putStatus(response, error.code().grpcStatus(), Utils.utf8PercentEncode(error.detail()));
-    trailers.set("quorate-code", error.code().code());
-    GrpcRequests.putField(trailers, error);
-    if (error instanceof PreconditionFailedException refusal) {
-      trailers.set("quorate-current-revision", Long.toString(refusal.currentRevision()));
-    }
+    GrpcTrailers.put(trailers, error);
     return response.end();
   }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -125,6 +126,6 @@ public abstract class GrpcWire implements Wire {
     }
     return (response.headWritten() ? response.trailers() : response.headers())
         .set(GrpcRequests.STATUS, Integer.toString(status))
-        .set("grpc-message", message);
+        .set(GrpcTrailers.MESSAGE, message);
   }
 }

@@ -1,43 +1,20 @@
 package io.quorate.gateway.upstream;
 
-import io.quorate.proto.bytes.PercentDecoder;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 
 /** Maps a node's gRPC status to an error code. */
 final class NodeErrors {
   private NodeErrors() {}
 
-  /**
-   * Returns the error of a failed call.
-   *
-   * @param status the gRPC status number, null if the response had none
-   * @param code our own code from the trailer {@code quorate-code}, more specific than the status
-   */
-  static QuorateException of(
-      String nodeId, @Nullable String status, @Nullable String code, @Nullable String message) {
-    ErrorCode known =
-        Stream.of(ErrorCode.values())
-            .filter(ours -> ours.code().equals(code))
-            .findFirst()
-            .orElseGet(() -> byStatus(status == null ? "" : status));
-    String detail = message == null ? known.title() : decoded(message);
+  /** Returns the error of a failed call. Our own code is more specific than the gRPC status. */
+  static QuorateException of(String nodeId, GrpcTrailers trailers) {
+    QuorateException error = trailers.error(byStatus(trailers.get(GrpcRequests.STATUS)));
     // A rejection applies to the whole cluster; a fault is specific to a node, so name the node.
-    boolean isRejection = code != null && known.httpStatus() < 500;
-    return known.error(isRejection ? detail : "node " + nodeId + ": " + detail);
-  }
-
-  /** gRPC percent-encodes messages; one that is not valid is shown as it is. */
-  static String decoded(String message) {
-    try {
-      byte[] text = PercentDecoder.decode(message, 0, message.length());
-      return new String(text, StandardCharsets.UTF_8);
-    } catch (QuorateException invalid) {
-      return message;
-    }
+    boolean isRejection = trailers.hasCode() && error.code().httpStatus() < 500;
+    return isRejection ? error : error.prefixed("node " + nodeId + ": ");
   }
 
   /** Maps a status from the gRPC library. The outcome is known only if our handler never ran. */

@@ -7,6 +7,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -95,12 +96,9 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   }
 
   private R decoded(HttpClientResponse response, Buffer body) {
-    String status = either(response, "grpc-status");
-    if (!"0".equals(status)) {
-      String field = either(response, "quorate-field");
-      throw NodeErrors.of(
-              nodeId, status, either(response, "quorate-code"), either(response, "grpc-message"))
-          .withField(field == null ? null : NodeErrors.decoded(field));
+    GrpcTrailers trailers = new GrpcTrailers(response.headers(), response.trailers());
+    if (!trailers.get(GrpcRequests.STATUS).equals("0")) {
+      throw NodeErrors.of(nodeId, trailers);
     }
     if (body.length() < PREFIX_BYTES
         || body.getByte(0) != 0
@@ -116,14 +114,6 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     } catch (CodecException e) {
       throw unknown("sent a malformed response", e);
     }
-  }
-
-  /**
-   * Reads a trailer, or else the header: a trailers-only response has its status in the headers.
-   */
-  private static @Nullable String either(HttpClientResponse response, String name) {
-    String trailer = response.getTrailer(name);
-    return trailer == null ? response.getHeader(name) : trailer;
   }
 
   private QuorateException errorOf(Throwable failure, HttpClientRequest request) {

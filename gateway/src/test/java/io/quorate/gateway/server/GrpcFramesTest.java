@@ -80,7 +80,7 @@ final class GrpcFramesTest {
             error(
                 3,
                 "invalid%20revision%3A%20it%20must%20be%20less%20than%202%5E63",
-                "invalid_argument"));
+                "invalid_argument quorate-field=revision"));
   }
 
   @Test

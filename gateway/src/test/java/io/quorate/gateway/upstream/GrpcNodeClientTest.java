@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -96,7 +97,7 @@ final class GrpcNodeClientTest {
     int port =
         serve(
             request -> {
-              GrpcRequests.putField(
+              GrpcTrailers.put(
                   request.response().trailers(), QuorateException.invalid(field, "no"));
               answer(request, null, "3", "invalid_argument");
             });
@@ -109,12 +110,18 @@ final class GrpcNodeClientTest {
     assertThat(message("there%20is no role %C3%A4 (100%25)"))
         .isEqualTo("there is no role \u00e4 (100%)");
     assertThat(message("100% sure")).isEqualTo("100% sure");
-    assertThat(NodeErrors.of("n3", "14", "unavailable", "disk full").detail())
-        .isEqualTo("node n3: disk full");
+    assertThat(detail("unavailable", "disk full")).isEqualTo("node n3: disk full");
   }
 
   private static String message(String sent) {
-    return NodeErrors.of("n3", "9", "conflict", sent).detail();
+    return detail("conflict", sent);
+  }
+
+  private static String detail(String code, String message) {
+    MultiMap trailers =
+        MultiMap.caseInsensitiveMultiMap().set("quorate-code", code).set("grpc-message", message);
+    return NodeErrors.of("n3", new GrpcTrailers(MultiMap.caseInsensitiveMultiMap(), trailers))
+        .detail();
   }
 
   @Test

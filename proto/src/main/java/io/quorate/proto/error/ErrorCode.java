@@ -3,6 +3,7 @@ package io.quorate.proto.error;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,8 @@ public enum ErrorCode {
 
   private static final Map<Integer, ErrorCode> BY_ID =
       Stream.of(values()).collect(Collectors.toUnmodifiableMap(ErrorCode::id, code -> code));
+  private static final Map<String, ErrorCode> BY_NAME =
+      Stream.of(values()).collect(Collectors.toUnmodifiableMap(ErrorCode::code, code -> code));
 
   private final int id;
   private final int httpStatus;
@@ -223,5 +226,10 @@ public enum ErrorCode {
   /** The code with that id; an id from a newer peer reads as {@link #INTERNAL}. */
   public static ErrorCode ofId(int id) {
     return BY_ID.getOrDefault(id, INTERNAL);
+  }
+
+  /** The code with that {@linkplain #code name}; empty for a name from a newer peer. */
+  public static Optional<ErrorCode> named(String name) {
+    return Optional.ofNullable(BY_NAME.get(name));
   }
 }

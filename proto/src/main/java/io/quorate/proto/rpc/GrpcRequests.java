@@ -1,8 +1,6 @@
 package io.quorate.proto.rpc;
 
-import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.StreamResetException;
@@ -109,14 +107,9 @@ public final class GrpcRequests {
         .response()
         .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE)
         .putHeader(STATUS, Integer.toString(status))
-        .putHeader("grpc-message", Utils.utf8PercentEncode(detail))
-        .putHeader("quorate-code", code)
+        .putHeader(GrpcTrailers.MESSAGE, Utils.utf8PercentEncode(detail))
+        .putHeader(GrpcTrailers.CODE, code)
         .end();
-  }
-
-  /** Adds an error's field to the trailers, percent-encoded like its message. */
-  public static void putField(MultiMap trailers, QuorateException error) {
-    error.field().ifPresent(field -> trailers.set("quorate-field", Utils.utf8PercentEncode(field)));
   }
 
   /** Whether a call of the public services may send messages for any time. */

@@ -61,7 +61,7 @@ public record Leaders(CatalogView view, Groups groups) {
   /** A group's error, with the leader's address when this node is not the leader. */
   private GrpcFailure failure(String groupId, ErrorCode code, String detail, String leaderId) {
     if (code != ErrorCode.NOT_LEADER) {
-      return new GrpcFailure(code.error(detail), "", view.getEpoch(), -1);
+      return new GrpcFailure(code.error(detail), "", view.getEpoch());
     }
     return notLeader(
         detail,
@@ -80,7 +80,7 @@ public record Leaders(CatalogView view, Groups groups) {
   }
 
   private GrpcFailure notLeader(String detail, String address) {
-    return new GrpcFailure(ErrorCode.NOT_LEADER.error(detail), address, view.getEpoch(), -1);
+    return new GrpcFailure(ErrorCode.NOT_LEADER.error(detail), address, view.getEpoch());
   }
 
   private String leader(Group group) {

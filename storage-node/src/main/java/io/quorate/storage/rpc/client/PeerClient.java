@@ -3,12 +3,11 @@ package io.quorate.storage.rpc.client;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.GrpcTrailers;
 import io.quorate.proto.rpc.Method;
 import io.quorate.storage.identity.ClusterKey;
-import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.NotLeaderException;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
@@ -16,11 +15,7 @@ import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A gRPC client of other nodes' internal services, authenticated as a process of the cluster. Each
@@ -78,26 +73,13 @@ public final class PeerClient {
 
   /** The error that the node put into the trailers, if it did. */
   private static <R> Future<R> failure(GrpcClientResponse<?, R> response, Throwable error) {
-    // A response without a message has its trailers among the headers.
-    MultiMap trailers =
-        response.headers().contains(GrpcFailure.TRAILER_CODE)
-            ? response.headers()
-            : response.trailers();
-    String code = trailers == null ? null : trailers.get(GrpcFailure.TRAILER_CODE);
-    if (code == null) {
+    GrpcTrailers trailers = new GrpcTrailers(response.headers(), response.trailers());
+    if (!trailers.hasCode()) {
       return Future.failedFuture(error);
     }
-    String encoded = Objects.toString(trailers.get("grpc-message"), "").replace("+", "%2B");
-    String detail = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
-    String leader = trailers.get(GrpcFailure.TRAILER_LEADER);
-    if (leader != null && code.equals(ErrorCode.NOT_LEADER.code())) {
-      return Future.failedFuture(new NotLeaderException(detail, leader));
-    }
-    return Future.failedFuture(
-        Stream.of(ErrorCode.values())
-            .filter(known -> known.code().equals(code))
-            .findFirst()
-            .orElse(ErrorCode.INTERNAL)
-            .error(detail));
+    QuorateException sent = trailers.error(ErrorCode.INTERNAL);
+    String leader = trailers.get(GrpcTrailers.LEADER);
+    boolean isRedirect = sent.code() == ErrorCode.NOT_LEADER && !leader.isEmpty();
+    return Future.failedFuture(isRedirect ? new NotLeaderException(sent.detail(), leader) : sent);
   }
 }
