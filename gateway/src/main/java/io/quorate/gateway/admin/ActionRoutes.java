@@ -32,6 +32,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -68,6 +69,13 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
         }
       };
     }
+  }
+
+  /** Starts a change of the catalog with the conditions from a request's headers. */
+  static CatalogChange.Builder conditional(@Nullable String ifMatch, @Nullable String ifNoneMatch) {
+    return CatalogChange.newBuilder()
+        .setIfMatch(Objects.requireNonNullElse(ifMatch, ""))
+        .setIfAbsent(ifNoneMatch != null);
   }
 
   /** Serves all requests of a type. */

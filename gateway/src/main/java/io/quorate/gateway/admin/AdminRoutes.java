@@ -1,13 +1,6 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.client.admin.ClusterRequests.GetCluster;
-import io.quorate.client.admin.ClusterRequests.GetConfiguration;
-import io.quorate.client.admin.ClusterRequests.GetHealth;
-import io.quorate.client.admin.ClusterRequests.GetNode;
-import io.quorate.client.admin.ClusterRequests.ListNodes;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.NodeInfo;
-import io.quorate.client.admin.ProcessConfiguration;
 import io.quorate.gateway.audit.AuditReader;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
@@ -17,18 +10,13 @@ import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.upstream.NodeClient;
-import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.metrics.MetricsHistory;
-import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,18 +48,20 @@ public record AdminRoutes(
   public void mount(Router router) {
     AuditTrail trail = new AuditTrail(vertx, client);
     ActionRoutes routes = new ActionRoutes(router, access, trail, probe::forget);
-    routes.serve(GetCluster.class, call -> view().map(ClusterView::cluster));
-    routes.serve(GetHealth.class, call -> view().map(ClusterView::health));
-    routes.serve(ListNodes.class, call -> view().map(ClusterView::nodes));
-    routes.serve(GetNode.class, call -> node(call.request().node()));
-    routes.serve(GetConfiguration.class, call -> configuration());
-    new GroupActions(nodes, this::view).mount(routes);
+    new ClusterActions(catalogs, client, nodes, settings, this::view, this::newestView)
+        .mount(routes);
+    new NodeActions(client, this::view, this::newestView).mount(routes);
+    GroupActions groups = new GroupActions(nodes, this::view);
+    groups.mount(routes);
+    new SnapshotActions(nodes, groups).mount(routes);
     new MemberActions(catalogs, client, trail, this::view, this::newestView).mount(routes);
     JobActions jobs = new JobActions(client, this::view);
     jobs.mount(routes);
     new MoveActions(catalogs, client, trail, this::newestView).mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
+    ScheduleActions schedules = new ScheduleActions(catalogs, client);
+    schedules.mount(routes);
     RestoreRanges ranges = new RestoreRanges(backups, nodes);
     ranges.mount(routes);
     new RestoreActions(backups, ranges, client, this::view).mount(routes);
@@ -80,10 +70,10 @@ public record AdminRoutes(
     new AutopilotActions(catalogs, client).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);
-    TenantActions tenants =
-        new TenantActions(catalogs, client, new HistoryProbe(nodes), passwordHash);
+    TenantActions tenants = new TenantActions(catalogs, client, passwordHash);
     tenants.mount(routes);
-    new DefinitionActions(tenants, backups).mount(routes);
+    new TenantReports(catalogs, client, new HistoryProbe(nodes), tenants).mount(routes);
+    new DefinitionActions(tenants, schedules).mount(routes);
     new AuditRoutes(access, catalogs, client, new AuditReader(client), clock).mount(router, routes);
     EventStreams events = new EventStreams(vertx, access, this::view, probe::recent);
     router
@@ -109,27 +99,6 @@ public record AdminRoutes(
             });
   }
 
-  private Future<List<ProcessConfiguration>> configuration() {
-    StatusRequest request = StatusRequest.newBuilder().setConfiguration(true).build();
-    return ClusterProbe.askAll(catalogs, nodes, Methods.NODE_STATUS, request)
-        .map(
-            replies -> {
-              List<ProcessConfiguration> all = new ArrayList<>();
-              all.add(process("gateway", settings));
-              replies.forEach((id, reply) -> all.add(process(id, reply.getConfigurationMap())));
-              return all;
-            });
-  }
-
-  private static ProcessConfiguration process(String source, Map<String, String> settings) {
-    return new ProcessConfiguration(
-        source,
-        settings.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey())
-            .map(setting -> new ProcessConfiguration.Entry(setting.getKey(), setting.getValue()))
-            .toList());
-  }
-
   private Future<ClusterView> view() {
     return probe.view(catalogs, nodes);
   }
@@ -142,13 +111,5 @@ public record AdminRoutes(
               probe.forget();
               return view();
             });
-  }
-
-  private Future<NodeInfo> node(String nodeId) {
-    return view()
-        .map(
-            view ->
-                view.node(nodeId)
-                    .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no node " + nodeId)));
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.gateway.admin;
 
+import static io.quorate.gateway.admin.NodeFanOut.DEADLINE_MS;
+
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
@@ -8,7 +10,6 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.StatusPoll;
-import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,16 +18,9 @@ import io.vertx.core.Vertx;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * the number of viewers. Thread-safe; one per process.
  */
 public final class ClusterProbe {
-  static final long DEADLINE_MS = 700;
-
   /** Allows for a node client that reports its own timeout a little late. */
   private static final long GRACE_MS = 50;
 
@@ -82,47 +74,6 @@ public final class ClusterProbe {
     Promise<ClusterView> onCaller = Promise.promise();
     round(catalogs, nodes).onComplete(ended -> caller.runOnContext(here -> onCaller.handle(ended)));
     return onCaller.future();
-  }
-
-  /** Calls all nodes in parallel, and returns by node id the replies that meet the deadline. */
-  static <Q, R> Future<SortedMap<String, R>> askAll(
-      CatalogSource catalogs, NodeClient nodes, Method<Q, R> method, Q request) {
-    return askEach(Memberships.nodeIds(catalogs.current()), nodes, method, nodeId -> request);
-  }
-
-  /** Like {@code askAll} for the given nodes, each with its own request. */
-  static <Q, R> Future<SortedMap<String, R>> askEach(
-      List<String> nodeIds, NodeClient nodes, Method<Q, R> method, Function<String, Q> request) {
-    return askUntil(nodeIds, nodes, method, request, replies -> false);
-  }
-
-  /** Like {@code askEach}, but waits for no further node once the replies are sufficient. */
-  static <Q, R> Future<SortedMap<String, R>> askUntil(
-      List<String> nodeIds,
-      NodeClient nodes,
-      Method<Q, R> method,
-      Function<String, Q> request,
-      Predicate<Collection<R>> areSufficient) {
-    Promise<SortedMap<String, R>> result = Promise.promise();
-    SortedMap<String, R> replies = new TreeMap<>();
-    List<Future<R>> pending = new ArrayList<>();
-    for (String nodeId : nodeIds) {
-      pending.add(
-          nodes
-              .call(nodeId, method, request.apply(nodeId), DEADLINE_MS)
-              .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
-              .andThen(
-                  reply -> {
-                    if (reply.succeeded()) {
-                      replies.put(nodeId, reply.result());
-                      if (areSufficient.test(replies.values())) {
-                        result.tryComplete(new TreeMap<>(replies));
-                      }
-                    }
-                  }));
-    }
-    Future.join(pending).onComplete(ended -> result.tryComplete(replies));
-    return result.future();
   }
 
   /**

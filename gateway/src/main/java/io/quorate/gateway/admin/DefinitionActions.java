@@ -38,22 +38,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Actions on the definitions of tenants. The catalog's leader finds and makes the changes. */
-record DefinitionActions(TenantActions tenants, BackupActions backups) {
+record DefinitionActions(TenantActions tenants, ScheduleActions schedules) {
   /** Matches no state. */
   private static final String NO_TAG = "\"\"";
 
   void mount(ActionRoutes routes) {
     routes.serve(GetDefinition.class, this::get);
     routes.serve(PutDefinition.class, this::put);
-  }
-
-  static CatalogChange.Builder conditional(@Nullable String ifMatch, @Nullable String ifNoneMatch) {
-    return CatalogChange.newBuilder()
-        .setIfMatch(requireNonNullElse(ifMatch, ""))
-        .setIfAbsent(ifNoneMatch != null);
   }
 
   private Future<CurrentDefinition> get(Call<GetDefinition> call) {
@@ -105,13 +98,11 @@ record DefinitionActions(TenantActions tenants, BackupActions backups) {
                           .setDisabled(user.disabled())
                           .setPasswordHash(user.serviceAccount() ? "" : unknown));
               return forAnyLeader(
-                  call, conditional(put.ifMatch(), put.ifNoneMatch()).setApplyTenant(request));
+                  call,
+                  ActionRoutes.conditional(put.ifMatch(), put.ifNoneMatch())
+                      .setApplyTenant(request));
             })
-        .compose(
-            change ->
-                put.dryRun()
-                    ? tenants.client().dryRun(call.actor(), change)
-                    : tenants.client().change(call.actor(), change))
+        .compose(change -> call.submit(tenants.client(), change))
         .map(CatalogChanged::getApplied)
         .map(
             applied ->
@@ -215,7 +206,7 @@ record DefinitionActions(TenantActions tenants, BackupActions backups) {
             wanted.keepWithin(),
             wanted.priority());
     return request.setSchedule(
-        backups.permitted(new Call<>(schedule, call.caller(), call.actor())));
+        schedules.permitted(new Call<>(schedule, call.caller(), call.actor())));
   }
 
   private static CurrentDefinition current(TenantState state) {

@@ -30,7 +30,7 @@ record HistoryProbe(NodeClient nodes) {
             .toList();
     MeasureHistoryRequest request =
         MeasureHistoryRequest.newBuilder().setTenantId(tenantId).addAllGroupIds(groups).build();
-    return ClusterProbe.askUntil(
+    return NodeFanOut.askUntil(
             members,
             nodes,
             Methods.NODE_MEASURE_HISTORY,

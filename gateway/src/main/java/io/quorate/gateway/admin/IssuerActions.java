@@ -41,7 +41,7 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client, IssuerAccess 
     PutIssuer request = call.request();
     return change(
         call,
-        DefinitionActions.conditional(request.ifMatch(), request.ifNoneMatch())
+        ActionRoutes.conditional(request.ifMatch(), request.ifNoneMatch())
             .setPutIssuer(issuer(request)));
   }
 
@@ -59,25 +59,20 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client, IssuerAccess 
     Optional.ofNullable(request.singleSignOn()).ifPresent(update::setSingleSignOn);
     Optional.ofNullable(request.scopes())
         .ifPresent(scopes -> update.getScopesBuilder().addAllNames(scopes));
-    return change(
-        call, DefinitionActions.conditional(request.ifMatch(), null).setUpdateIssuer(update));
+    return change(call, ActionRoutes.conditional(request.ifMatch(), null).setUpdateIssuer(update));
   }
 
   private Future<IssuerInfo> delete(Call<DeleteIssuer> call) {
     var delete = DeleteIssuerRequest.newBuilder().setName(call.request().issuer());
     return change(
-        call,
-        DefinitionActions.conditional(call.request().ifMatch(), null).setDeleteIssuer(delete));
+        call, ActionRoutes.conditional(call.request().ifMatch(), null).setDeleteIssuer(delete));
   }
 
   private Future<IssuerInfo> change(Call<?> call, CatalogChange.Builder change) {
     if (change.getIfAbsent() || !change.getIfMatch().isEmpty()) {
       FormatLevel.SELF_SERVICE.require(catalogs.current(), "a conditional change");
     }
-    return (call.request().dryRun()
-            ? client.dryRun(call.actor(), change)
-            : client.change(call.actor(), change))
-        .map(changed -> info(changed.getIssuer()));
+    return call.submit(client, change).map(changed -> info(changed.getIssuer()));
   }
 
   private static IssuerRecord.Builder issuer(PutIssuer request) {

@@ -1,24 +1,17 @@
 package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.GroupChangeRequest;
-import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.JoinTokenInfo;
 import io.quorate.client.admin.MemberRequests.AddMember;
 import io.quorate.client.admin.MemberRequests.CreateGroup;
-import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.client.admin.MemberRequests.DemoteMember;
 import io.quorate.client.admin.MemberRequests.DrainNode;
 import io.quorate.client.admin.MemberRequests.PromoteMember;
-import io.quorate.client.admin.MemberRequests.RaiseRevisions;
 import io.quorate.client.admin.MemberRequests.RecoverGroup;
 import io.quorate.client.admin.MemberRequests.RemoveMember;
-import io.quorate.client.admin.MemberRequests.RemoveNode;
 import io.quorate.client.admin.MemberRequests.RepairMember;
 import io.quorate.client.admin.MemberRequests.ReplaceMember;
-import io.quorate.client.admin.MemberRequests.RestartNodes;
-import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.audit.AuditTrail;
@@ -26,38 +19,28 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
-import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.MembersPlanRequest;
-import io.quorate.internal.v1.RaiseRevisionsRequest;
-import io.quorate.internal.v1.RemoveNodeRequest;
-import io.quorate.internal.v1.RestartNodesRequest;
-import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
-import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.plan.MembershipPlanner;
 import io.quorate.proto.plan.MembershipPlanner.Result;
-import io.quorate.proto.time.TimeSpan;
-import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Actions on members of groups and on nodes. One per event loop.
+ * Actions that plan and change the members of groups. One per event loop.
  *
  * @param views supplies a recent view of the cluster
  * @param newestViews supplies a view probed after the call, for plans, which may name a node that
@@ -83,13 +66,8 @@ record MemberActions(
     serve(routes, ReplaceMember.class, q -> request("member.replace", q.node(), q.with()));
     serve(routes, RepairMember.class, q -> request("member.repair", q.node(), null));
     serve(routes, RecoverGroup.class, q -> request("group.recover", "", null));
-    routes.serve(RaiseRevisions.class, this::raiseRevisions);
     routes.serve(CreateGroup.class, this::createGroup);
     routes.serve(DrainNode.class, this::drain);
-    routes.serve(UpdateNode.class, call -> update(call).mapEmpty());
-    routes.serve(RemoveNode.class, call -> remove(call).mapEmpty());
-    routes.serve(CreateJoinToken.class, this::createJoinToken);
-    routes.serve(RestartNodes.class, this::restart);
   }
 
   private <Q extends GroupChangeRequest> void serve(
@@ -227,19 +205,6 @@ record MemberActions(
                     : Future.succeededFuture(Optional.empty()));
   }
 
-  private Future<CatalogChanged> update(Call<UpdateNode> call) {
-    var update =
-        UpdateNodeRequest.newBuilder()
-            .setNodeId(call.request().node())
-            .setMaintenance(call.request().maintenance());
-    return call.submit(client, CatalogChange.newBuilder().setUpdateNode(update));
-  }
-
-  private Future<CatalogChanged> remove(Call<RemoveNode> call) {
-    var remove = RemoveNodeRequest.newBuilder().setNodeId(call.request().node());
-    return call.submit(client, CatalogChange.newBuilder().setRemoveNode(remove));
-  }
-
   private Future<MembershipPlan> createGroup(Call<CreateGroup> call) {
     return plan(request("group.create", "", null).addAllVoters(call.request().nodes()))
         .onFailure(call.auditRejection(trail, "group.create", "group"))
@@ -254,54 +219,5 @@ record MemberActions(
   private static GroupPlan named(GroupPlan plan, String groupId) {
     return new GroupPlan(
         groupId, plan.voters(), plan.learners(), 0, plan.failuresTolerated(), 0, plan.warnings());
-  }
-
-  private Future<JoinTokenInfo> createJoinToken(Call<CreateJoinToken> call) {
-    CreateJoinTokenRequest.Builder create = CreateJoinTokenRequest.newBuilder();
-    String ttl = call.request().ttl();
-    if (ttl != null) {
-      create.setTtlMs(TimeSpan.parseMs(ttl).orElseThrow());
-    }
-    return client
-        .change(call.actor(), CatalogChange.newBuilder().setCreateJoinToken(create))
-        .map(changed -> changed.getJoinToken())
-        .map(made -> new JoinTokenInfo(made.getToken(), Timestamps.of(made.getExpiresAtMs())));
-  }
-
-  private Future<JobInfo> restart(Call<RestartNodes> call) {
-    List<String> named = call.request().nodes();
-    return (named.isEmpty()
-            ? newestViews.get().map(MemberActions::restartable)
-            : Future.succeededFuture(named))
-        .compose(
-            nodeIds ->
-                JobActions.begin(
-                    client,
-                    call,
-                    CatalogChange.newBuilder()
-                        .setRestartNodes(RestartNodesRequest.newBuilder().addAllNodeIds(nodeIds))));
-  }
-
-  /** All nodes but dead ones that were replaced, for which a rolling restart would wait forever. */
-  private static List<String> restartable(ClusterView view) {
-    ClusterObservation seen = view.observation();
-    return Memberships.nodeIds(seen.catalog()).stream()
-        .filter(
-            id ->
-                seen.statusOf(id).isPresent()
-                    || !Memberships.groupsOf(seen.catalog(), id).isEmpty())
-        .toList();
-  }
-
-  private Future<JobInfo> raiseRevisions(Call<RaiseRevisions> call) {
-    return newestViews
-        .get()
-        .map(view -> view.groups().stream().mapToLong(GroupInfo::revision).max().orElse(0))
-        .map(highest -> Math.max(highest, Objects.requireNonNullElse(call.request().above(), 0L)))
-        .map(highest -> RaiseRevisionsRequest.newBuilder().setHighestRevision(highest))
-        .compose(
-            raise ->
-                JobActions.begin(
-                    client, call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
   }
 }

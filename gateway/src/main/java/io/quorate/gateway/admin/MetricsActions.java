@@ -54,7 +54,7 @@ record MetricsActions(CatalogSource catalogs, NodeClient nodes, MetricsHistory o
         MetricsRequest.newBuilder().setFromMs(fromMs).setStepMs(stepMs).build();
     List<MetricsInfo.Series> series = new ArrayList<>();
     add(GATEWAY, own.read(fromMs, stepMs), fromMs, series);
-    return ClusterProbe.askAll(catalogs, nodes, Methods.NODE_METRICS, request)
+    return NodeFanOut.askAll(catalogs, nodes, Methods.NODE_METRICS, request)
         .map(
             replies -> {
               replies.forEach((id, reply) -> add(id, reply, fromMs, series));

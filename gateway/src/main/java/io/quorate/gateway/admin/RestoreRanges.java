@@ -128,7 +128,7 @@ record RestoreRanges(BackupActions backups, NodeClient nodes) {
 
   /** Any node can answer, since health reports nodes that differ in this setting. */
   private Future<Boolean> isArchiving() {
-    return ClusterProbe.askUntil(
+    return NodeFanOut.askUntil(
             Memberships.nodeIds(backups.catalogs().current()),
             nodes,
             Methods.NODE_STATUS,

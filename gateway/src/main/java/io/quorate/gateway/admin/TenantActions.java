@@ -1,28 +1,20 @@
 package io.quorate.gateway.admin;
 
-import static java.util.stream.Collectors.toMap;
 
 import io.quorate.client.admin.MoveRequests.ShareGroups;
 import io.quorate.client.admin.NewTenant;
-import io.quorate.client.admin.RetainedHistory;
 import io.quorate.client.admin.StorageQuota;
-import io.quorate.client.admin.TenantActivity;
 import io.quorate.client.admin.TenantInfo;
 import io.quorate.client.admin.TenantRates;
 import io.quorate.client.admin.TenantRequests.AcceptLoss;
 import io.quorate.client.admin.TenantRequests.CreateTenant;
 import io.quorate.client.admin.TenantRequests.DeleteTenant;
 import io.quorate.client.admin.TenantRequests.GetTenant;
-import io.quorate.client.admin.TenantRequests.GetTenantTraffic;
-import io.quorate.client.admin.TenantRequests.GetTenantUsage;
-import io.quorate.client.admin.TenantRequests.ListTenantActivity;
 import io.quorate.client.admin.TenantRequests.ListTenants;
 import io.quorate.client.admin.TenantRequests.ResumeTenant;
 import io.quorate.client.admin.TenantRequests.SuspendTenant;
 import io.quorate.client.admin.TenantRequests.UndeleteTenant;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
-import io.quorate.client.admin.TenantTraffic;
-import io.quorate.client.admin.TenantUsage;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.auth.NewPassword;
 import io.quorate.gateway.catalog.CatalogClient;
@@ -33,11 +25,8 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.RateQuota;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.internal.v1.TrafficCounts;
-import io.quorate.internal.v1.TrafficReply;
 import io.quorate.internal.v1.UndeleteTenantRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
-import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
@@ -46,35 +35,19 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Actions on tenants.
+ * Actions that create, show, change and delete tenants.
  *
  * @param passwordHash hashes a password for storage
  */
 record TenantActions(
-    CatalogSource catalogs,
-    CatalogClient client,
-    HistoryProbe history,
-    Function<String, Future<String>> passwordHash) {
+    CatalogSource catalogs, CatalogClient client, Function<String, Future<String>> passwordHash) {
   private static final int DEFAULT_WARN_PERCENT = 80;
   private static final String DEFAULT_GRACE = "7d";
-
-  private static final io.quorate.internal.v1.TenantUsage NO_USAGE =
-      io.quorate.internal.v1.TenantUsage.getDefaultInstance();
-  private static final io.quorate.internal.v1.TenantTraffic NO_TRAFFIC =
-      io.quorate.internal.v1.TenantTraffic.getDefaultInstance();
-  private static final Comparator<TenantActivity> BUSIEST_FIRST =
-      Comparator.comparingLong(TenantActivity::requestsPerSecond)
-          .thenComparingLong(TenantActivity::bytes)
-          .reversed()
-          .thenComparing(TenantActivity::name);
 
   void mount(ActionRoutes routes) {
     routes.serve(
@@ -86,19 +59,6 @@ record TenantActions(
                     .map(this::info)
                     .toList()));
     routes.serve(GetTenant.class, call -> tenant(call, call.request().tenant()).map(this::info));
-    RecentReports<TenantUsage> usages = new RecentReports<>();
-    routes.serve(
-        GetTenantUsage.class,
-        call ->
-            tenant(call, call.request().tenant())
-                .compose(tenant -> usages.get(call.caller(), () -> usage(tenant))));
-    RecentReports<TenantTraffic> rates = new RecentReports<>();
-    routes.serve(
-        GetTenantTraffic.class,
-        call ->
-            tenant(call, call.request().tenant())
-                .compose(tenant -> rates.get(call.caller(), () -> traffic(tenant))));
-    routes.serve(ListTenantActivity.class, call -> activity());
     routes.serve(CreateTenant.class, this::create);
     routes.serve(UpdateTenant.class, this::update);
     routes.serve(DeleteTenant.class, this::delete);
@@ -124,7 +84,7 @@ record TenantActions(
    * Reads the tenant from the catalog leader: the cached view may lack a recent change. Users of a
    * tenant find only their own, in the cached view.
    */
-  private Future<TenantRecord> tenant(Call<?> call, String name) {
+  Future<TenantRecord> tenant(Call<?> call, String name) {
     if (!call.caller().isStaff()) {
       return Future.succeededFuture(catalogs.tenantOf(call.caller(), name));
     }
@@ -132,45 +92,6 @@ record TenantActions(
         .tenant(name)
         .map(
             found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant")));
-  }
-
-  private Future<TenantUsage> usage(TenantRecord tenant) {
-    var measured = history.measure(catalogs.tenants(), tenant.getTenantId());
-    return client
-        .usage(tenant.getTenantId())
-        .compose(totals -> measured.map(kept -> usage(tenant, totals, kept.orElse(null))));
-  }
-
-  private Future<TenantTraffic> traffic(TenantRecord tenant) {
-    return client.traffic(tenant.getTenantId()).map(traffic -> traffic(tenant, traffic));
-  }
-
-  private Future<List<TenantActivity>> activity() {
-    Future<UsageTotals> usages = client.usage(0);
-    return client.traffic(0).compose(traffic -> usages.map(totals -> activity(totals, traffic)));
-  }
-
-  private List<TenantActivity> activity(UsageTotals totals, TrafficReply reply) {
-    var usages = totals.getTenantsList().stream().collect(toMap(t -> t.getTenantId(), t -> t));
-    var rates = reply.getTenantsList().stream().collect(toMap(t -> t.getTenantId(), t -> t));
-    List<TenantActivity> all = new ArrayList<>();
-    for (TenantRecord tenant : catalogs.current().getTenantsList()) {
-      if (tenant.getShards() > 0) {
-        var usage = usages.getOrDefault(tenant.getTenantId(), NO_USAGE);
-        var traffic = rates.getOrDefault(tenant.getTenantId(), NO_TRAFFIC);
-        all.add(
-            new TenantActivity(
-                tenant.getName(),
-                usage.getKeys(),
-                usage.getBytes(),
-                quotaState(tenant, usage),
-                traffic.getRequestsPerSecond(),
-                traffic.getBytesPerSecond(),
-                totals.getSettled()));
-      }
-    }
-    all.sort(BUSIEST_FIRST);
-    return all;
   }
 
   private Future<TenantInfo> create(Call<CreateTenant> call) {
@@ -302,7 +223,7 @@ record TenantActions(
     return LostShards.isDamaged(tenant) ? "damaged" : "active";
   }
 
-  private static @Nullable StorageQuota quota(TenantRecord tenant) {
+  static @Nullable StorageQuota quota(TenantRecord tenant) {
     if (!tenant.hasStorageQuota()) {
       return null;
     }
@@ -326,54 +247,7 @@ record TenantActions(
     return limit.longValue() == 0 ? null : limit;
   }
 
-  private static int warnPercent(io.quorate.internal.v1.StorageQuota quota) {
+  static int warnPercent(io.quorate.internal.v1.StorageQuota quota) {
     return quota.getWarnPercent() == 0 ? DEFAULT_WARN_PERCENT : quota.getWarnPercent();
-  }
-
-  private static TenantUsage usage(
-      TenantRecord tenant, UsageTotals totals, @Nullable RetainedHistory history) {
-    var usage = totals.getTenantsCount() == 0 ? NO_USAGE : totals.getTenants(0);
-    return new TenantUsage(
-        tenant.getName(),
-        usage.getKeys(),
-        usage.getBytes(),
-        totals.getSettled(),
-        quota(tenant),
-        quotaState(tenant, usage),
-        history);
-  }
-
-  private static String quotaState(TenantRecord tenant, io.quorate.internal.v1.TenantUsage usage) {
-    var quota = tenant.getStorageQuota();
-    double used =
-        Math.max(
-            part(usage.getBytes(), quota.getMaxBytes()), part(usage.getKeys(), quota.getMaxKeys()));
-    return used >= 1 ? "exceeded" : used * 100 >= warnPercent(quota) ? "warning" : "ok";
-  }
-
-  private static double part(long present, long most) {
-    return most == 0 ? 0 : (double) present / most;
-  }
-
-  private static TenantTraffic traffic(TenantRecord tenant, TrafficReply traffic) {
-    TrafficCounts counts = traffic.getSinceStart();
-    return new TenantTraffic(
-        tenant.getName(),
-        traffic.getGateways(),
-        traffic.getRequestsPerSecond(),
-        traffic.getBytesPerSecond(),
-        traffic.getConnections(),
-        traffic.getWatches(),
-        new TenantTraffic.Totals(
-            counts.getReads(),
-            counts.getWrites(),
-            counts.getBatches(),
-            counts.getScans(),
-            counts.getWatches(),
-            counts.getLeases(),
-            counts.getRejected(),
-            counts.getBytesIn(),
-            counts.getBytesOut()),
-        rates(tenant));
   }
 }
