@@ -86,7 +86,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
             .build();
     return nodes
         .call(leader, Methods.NODE_TRANSFER_LEADER, transfer, TRANSFER_TIMEOUT_MS)
-        .map(moved -> new Leadership(group.groupId(), moved.getLeaderId()));
+        .map(transferred -> new Leadership(group.groupId(), transferred.getLeaderId()));
   }
 
   /** The follower that is most caught up. */

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Says in words which replicas a membership change moves, adds and removes. Pure. */
+/** Says in words which replicas a membership change relocates, adds and removes. Pure. */
 final class MemberChangeText {
   private static final int MAX_NAMED = 4;
 

@@ -13,8 +13,8 @@ import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
-import io.quorate.storage.controller.autopilot.ReplicaLayout.Move;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.PlacedGroup;
+import io.quorate.storage.controller.autopilot.ReplicaLayout.Relocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,15 +27,16 @@ import java.util.stream.Stream;
  * up a lost quorum.
  *
  * @param replaceAfterMs how long a replica must have been down before it is replaced
- * @param balanceAfterMs how long the cluster must be stable before other replicas or shards move
+ * @param balanceAfterMs how long the cluster must be stable before replicas are relocated for
+ *     balance, or shards are moved
  */
 public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity capacity) {
   /** How many waiting times a tenant is left alone after a move that was not planned here. */
   private static final int HOLD_WAITS = 12;
 
   /**
-   * A move to a silent or failed node would wait forever, so it is cancelled after at most this
-   * time.
+   * A relocation to a silent or failed node would wait forever, so it is cancelled after at most
+   * this time.
    */
   private static final long GIVE_UP_MS = 60_000;
 
@@ -115,7 +116,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         .anyMatch(group -> group.getStalledMs() < STALLED_MS);
   }
 
-  /** Gives up a move that can't end, because its group could never be changed again. */
+  /** Gives up a relocation that can't end, because its group could never be changed again. */
   private Optional<Verdict> cancellation(JobRecord job, ReplicaLayout layout) {
     return layout.groups.stream()
         .filter(
@@ -175,8 +176,8 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     return job(
         ChangeMembersRequest.newBuilder()
             .setKind("member.replace")
-            .setTarget("group/" + proposal.move().group().id()),
-        List.of(proposal.move()),
+            .setTarget("group/" + proposal.relocation().group().id()),
+        List.of(proposal.relocation()),
         proposal.reason());
   }
 
@@ -249,13 +250,14 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
     return waiting("job %s is running: %s", job.getJobId(), job.getDescription());
   }
 
-  static Verdict job(ChangeMembersRequest.Builder job, List<Move> moves, String reason) {
+  static Verdict job(
+      ChangeMembersRequest.Builder job, List<Relocation> relocations, String reason) {
     job.setAutopilotReason(reason);
-    moves.forEach(
-        move ->
-            job.addPlannedFor(move.group().record())
-                .addSteps(move.members())
-                .setCopyBytes(job.getCopyBytes() + move.group().observed().getSizeBytes()));
+    relocations.forEach(
+        relocation ->
+            job.addPlannedFor(relocation.group().record())
+                .addSteps(relocation.members())
+                .setCopyBytes(job.getCopyBytes() + relocation.group().observed().getSizeBytes()));
     return new Verdict(
         Optional.of(CatalogChange.newBuilder().setChangeMembers(job).build()), reason);
   }

@@ -16,13 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The moves that the autopilot would make if it balanced, its waits were over, and each move
- * succeeded.
+ * The relocations that the autopilot would make if it balanced, its waits were over, and each
+ * relocation succeeded.
  */
 public final class Forecast {
   private final CatalogView.Builder view;
   private final ObservedCluster.Builder observed;
-  private final List<PlannedMove> moves = new ArrayList<>();
+  private final List<PlannedMove> relocations = new ArrayList<>();
 
   private Forecast(CatalogView view, ObservedCluster observed) {
     this.view = view.toBuilder();
@@ -40,7 +40,8 @@ public final class Forecast {
           verdict.change().orElse(CatalogChange.getDefaultInstance()).getChangeMembers();
       if (job.getStepsCount() == 0) {
         return new AutopilotPlan(
-            forecast.moves, verdict.change().map(Forecast::text).orElse("") + verdict.reason());
+            forecast.relocations,
+            verdict.change().map(Forecast::text).orElse("") + verdict.reason());
       }
       for (int i = 0; i < job.getStepsCount(); i++) {
         forecast.apply(job.getPlannedFor(i), job.getSteps(i), verdict.reason());
@@ -49,7 +50,7 @@ public final class Forecast {
           .filter(node -> node.getNodeId().equals(job.getFailedNode()))
           .forEach(node -> node.setAvoidedAtMs(observed.getAtMs()));
     }
-    return new AutopilotPlan(forecast.moves, "further moves may follow");
+    return new AutopilotPlan(forecast.relocations, "further moves may follow");
   }
 
   /**
@@ -82,7 +83,7 @@ public final class Forecast {
     observed.putGroups(group.getGroupId(), seen.build());
     addFreeBytes(from, ReplicaLayout.COPIES_ON_DISK * seen.getSizeBytes());
     addFreeBytes(to, -ReplicaLayout.COPIES_ON_DISK * seen.getSizeBytes());
-    moves.add(new PlannedMove(group.getGroupId(), from, to, seen.getSizeBytes(), reason));
+    relocations.add(new PlannedMove(group.getGroupId(), from, to, seen.getSizeBytes(), reason));
   }
 
   private void addFreeBytes(String nodeId, long bytes) {

@@ -10,8 +10,8 @@ import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.controller.autopilot.Autopilot.Verdict;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
-import io.quorate.storage.controller.autopilot.ReplicaLayout.Move;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.PlacedGroup;
+import io.quorate.storage.controller.autopilot.ReplicaLayout.Relocation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,8 +24,10 @@ import java.util.Optional;
  * @param replaceAfterMs the sum of outages at which a replica is replaced
  */
 record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, long nowMs) {
-  /** As many as a job runs at once. Later moves are planned later, when the node may be back. */
-  private static final int MOVES_PER_JOB = 3;
+  /**
+   * As many as a job runs at once. Later relocations are planned later, when the node may be back.
+   */
+  private static final int RELOCATIONS_PER_JOB = 3;
 
   /** The replicas of a node may go down at different times; a small difference is not shown. */
   private static final long SHOWN_DIFFERENCE_MS = 60_000;
@@ -56,7 +58,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
           trouble);
     }
     List<PlacedGroup> placeable =
-        repairable.stream().filter(group -> bestMove(group, host).isPresent()).toList();
+        repairable.stream().filter(group -> bestRelocation(group, host).isPresent()).toList();
     if (placeable.isEmpty()) {
       return waiting(
           "%s, and no other node can take its replicas; add a node, or free disk space", trouble);
@@ -70,30 +72,31 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
   }
 
   /** A node on which a replica has just failed gets no other before the waiting time has passed. */
-  private Optional<Move> bestMove(PlacedGroup group, Host from) {
+  private Optional<Relocation> bestRelocation(PlacedGroup group, Host from) {
     return layout
-        .bestMove(group, from, ReplicaBalance.LOW_DISK)
+        .bestRelocation(group, from, ReplicaBalance.LOW_DISK)
         .filter(
-            move ->
-                !ReplicaLayout.isWithin(replaceAfterMs, move.to().record.getAvoidedAtMs(), nowMs));
+            relocation ->
+                !ReplicaLayout.isWithin(
+                    replaceAfterMs, relocation.to().record.getAvoidedAtMs(), nowMs));
   }
 
   private Verdict job(Host host, List<PlacedGroup> due) {
     // A job can take over only one other.
     Optional<PlacedGroup> repaired = due.stream().filter(group -> !group.isIdle()).findFirst();
-    List<Move> moves = new ArrayList<>();
+    List<Relocation> relocations = new ArrayList<>();
     repaired.map(List::of).orElse(due).stream()
         .sorted(Comparator.comparingLong(PlacedGroup::bytes).reversed())
         .forEachOrdered(
             group ->
-                bestMove(group, host)
+                bestRelocation(group, host)
                     .ifPresent(
-                        move -> {
-                          move.to().take(group);
-                          moves.add(move);
+                        relocation -> {
+                          relocation.to().take(group);
+                          relocations.add(relocation);
                         }));
     // Large groups were placed first. Small ones, and above all meta, are repaired first.
-    Collections.reverse(moves);
+    Collections.reverse(relocations);
     return Autopilot.job(
         ChangeMembersRequest.newBuilder()
             .setKind(MembershipJob.DRAIN)
@@ -101,7 +104,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
             .setFailedNode(host.isSilent() ? "" : host.id())
             .setReplacesJobId(
                 repaired.map(group -> group.record().getChange().getJobId()).orElse(0L)),
-        moves.stream().limit(MOVES_PER_JOB).toList(),
+        relocations.stream().limit(RELOCATIONS_PER_JOB).toList(),
         outage(host, due));
   }
 

@@ -1,8 +1,8 @@
 package io.quorate.storage.controller.autopilot;
 
 import io.quorate.storage.controller.autopilot.ReplicaLayout.Host;
-import io.quorate.storage.controller.autopilot.ReplicaLayout.Move;
 import io.quorate.storage.controller.autopilot.ReplicaLayout.PlacedGroup;
+import io.quorate.storage.controller.autopilot.ReplicaLayout.Relocation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,9 +11,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Finds the next move of a healthy cluster: for zones, then for a full disk, then for equal data.
- * No rule undoes an earlier one, and a move for data lowers the variance by a margin, so the moves
- * end. Load only chooses among good moves, because it changes faster than replicas can follow.
+ * Finds the next relocation of a healthy cluster: for zones, then for a full disk, then for equal
+ * data. No rule undoes an earlier one, and a relocation for data lowers the variance by a margin,
+ * so the relocations end. Load only chooses among good relocations, because it changes faster than
+ * replicas can follow.
  */
 record ReplicaBalance(ReplicaLayout layout) {
   /** A node gives replicas away below this share of free disk space. */
@@ -28,49 +29,55 @@ record ReplicaBalance(ReplicaLayout layout) {
   /** The difference of two nodes must exceed a replica's size by this factor. */
   private static final double MARGIN = 1.25;
 
-  /** A move and its reason. */
-  record Proposal(Move move, String reason) {}
+  /** A relocation and its reason. */
+  record Proposal(Relocation relocation, String reason) {}
 
   Optional<Proposal> next() {
     return forZones().or(this::forDisk).or(this::forData);
   }
 
   private Optional<Proposal> forZones() {
-    return movable()
+    return relocatable()
         .flatMap(
             group ->
                 group.hosts().stream()
                     .filter(from -> canLeave(group, from) && group.neighbours(from, from) > 0)
-                    .flatMap(from -> bestMove(group, from))
-                    .filter(move -> move.crowding() < 0)
-                    .max(Comparator.comparingLong(move -> move.from().bytes))
+                    .flatMap(from -> bestRelocation(group, from))
+                    .filter(relocation -> relocation.crowding() < 0)
+                    .max(Comparator.comparingLong(relocation -> relocation.from().bytes))
                     .stream())
         .findFirst()
         .map(
-            move ->
+            relocation ->
                 new Proposal(
-                    move,
+                    relocation,
                     "%s has several voters in zone %s"
-                        .formatted(move.group().id(), move.from().record.getZone())));
+                        .formatted(relocation.group().id(), relocation.from().record.getZone())));
   }
 
   private Optional<Proposal> forDisk() {
-    return movable()
+    return relocatable()
         .flatMap(
             group ->
                 group.hosts().stream()
                     .filter(from -> !from.hasFree(LOW_DISK, 0) && canLeave(group, from))
-                    .flatMap(from -> bestMove(group, from)))
-        .filter(move -> move.crowding() <= 0)
-        .max(Comparator.comparingLong(move -> move.group().diskBytes()))
-        .map(move -> new Proposal(move, "the disk of " + move.from().id() + " is nearly full"));
+                    .flatMap(from -> bestRelocation(group, from)))
+        .filter(relocation -> relocation.crowding() <= 0)
+        .max(Comparator.comparingLong(relocation -> relocation.group().diskBytes()))
+        .map(
+            relocation ->
+                new Proposal(
+                    relocation, "the disk of " + relocation.from().id() + " is nearly full"));
   }
 
-  private Stream<Move> bestMove(PlacedGroup group, Host from) {
-    return layout.bestMove(group, from, ROOMY_DISK).filter(move -> !move.to().isAvoided()).stream();
+  private Stream<Relocation> bestRelocation(PlacedGroup group, Host from) {
+    return layout
+        .bestRelocation(group, from, ROOMY_DISK)
+        .filter(relocation -> !relocation.to().isAvoided())
+        .stream();
   }
 
-  private Stream<PlacedGroup> movable() {
+  private Stream<PlacedGroup> relocatable() {
     return layout.groups.stream().filter(PlacedGroup::isHealthy);
   }
 
@@ -99,11 +106,11 @@ record ReplicaBalance(ReplicaLayout layout) {
             || (from.bytes <= mean + slack && to.bytes >= mean - slack)) {
           break;
         }
-        Optional<Move> move = between(groups, from, to);
-        if (move.isPresent()) {
+        Optional<Relocation> relocation = between(groups, from, to);
+        if (relocation.isPresent()) {
           return Optional.of(
               new Proposal(
-                  move.get(),
+                  relocation.get(),
                   "%s has %s%% of the mean data per node, and %s has %s%%"
                       .formatted(
                           from.id(),
@@ -116,30 +123,30 @@ record ReplicaBalance(ReplicaLayout layout) {
     return Optional.empty();
   }
 
-  private static Optional<Move> between(List<PlacedGroup> groups, Host from, Host to) {
+  private static Optional<Relocation> between(List<PlacedGroup> groups, Host from, Host to) {
     long gap = from.bytes - to.bytes;
-    List<Move> moves = new ArrayList<>();
+    List<Relocation> relocations = new ArrayList<>();
     for (PlacedGroup group : groups) {
       if (gap >= MARGIN * group.bytes() && to.canTake(group, ROOMY_DISK)) {
-        moves.add(new Move(group, from, to));
+        relocations.add(new Relocation(group, from, to));
       }
     }
-    moves.removeIf(move -> move.crowding() > 0 || to.isAvoided());
-    if (moves.isEmpty()) {
+    relocations.removeIf(relocation -> relocation.crowding() > 0 || to.isAvoided());
+    if (relocations.isEmpty()) {
       return Optional.empty();
     }
-    ToDoubleFunction<Move> gain =
-        move -> (double) move.group().bytes() * (gap - move.group().bytes());
-    double best = moves.stream().mapToDouble(gain).max().orElseThrow();
-    return moves.stream()
-        .filter(move -> gain.applyAsDouble(move) >= best / 2)
+    ToDoubleFunction<Relocation> gain =
+        relocation -> (double) relocation.group().bytes() * (gap - relocation.group().bytes());
+    double best = relocations.stream().mapToDouble(gain).max().orElseThrow();
+    return relocations.stream()
+        .filter(relocation -> gain.applyAsDouble(relocation) >= best / 2)
         .min(
-            Comparator.<Move>comparingLong(
-                    move ->
+            Comparator.<Relocation>comparingLong(
+                    relocation ->
                         Math.abs(
                             from.load
                                 - to.load
-                                - 2 * move.group().observed().getEntriesPerSecond()))
+                                - 2 * relocation.group().observed().getEntriesPerSecond()))
                 .thenComparing(Comparator.comparingDouble(gain).reversed()));
   }
 }

@@ -133,7 +133,7 @@ final class ReplicaLayout {
     }
 
     /**
-     * The size of files varies with the history and among replicas, so it would make replicas move
+     * The size of files varies with the history and among replicas, so it would relocate replicas
      * back and forth.
      */
     long bytes() {
@@ -182,7 +182,7 @@ final class ReplicaLayout {
   }
 
   /** The replacement of one replica. The new one catches up before the old one leaves. */
-  record Move(PlacedGroup group, Host from, Host to) {
+  record Relocation(PlacedGroup group, Host from, Host to) {
     WantedMembers members() {
       // During a repair, only the change says whether the replica is a learner.
       WantedMembers current =
@@ -200,7 +200,7 @@ final class ReplicaLayout {
       return nodeIds.stream().map(id -> id.equals(from.id()) ? to.id() : id).toList();
     }
 
-    /** Negative if the move spreads the group over more zones, and positive if over fewer. */
+    /** Negative if the relocation spreads the group over more zones, and positive if over fewer. */
     int crowding() {
       return group.neighbours(to, from) - group.neighbours(from, from);
     }
@@ -254,7 +254,7 @@ final class ReplicaLayout {
    * The best place for a replica: in a zone that the group lacks, and then with the least data and
    * load.
    */
-  Optional<Move> bestMove(PlacedGroup group, Host from, double freeShare) {
+  Optional<Relocation> bestRelocation(PlacedGroup group, Host from, double freeShare) {
     return hosts.values().stream()
         .filter(host -> host.canTake(group, freeShare))
         .min(
@@ -262,6 +262,6 @@ final class ReplicaLayout {
                 .thenComparingInt(host -> group.neighbours(host, from))
                 .thenComparingLong(host -> host.bytes)
                 .thenComparingLong(host -> host.load))
-        .map(to -> new Move(group, from, to));
+        .map(to -> new Relocation(group, from, to));
   }
 }

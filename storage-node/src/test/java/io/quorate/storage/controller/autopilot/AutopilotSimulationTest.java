@@ -52,36 +52,43 @@ final class AutopilotSimulationTest {
               .mapToObj(ids::get)
               .toList());
     }
-    int moves = cluster.settle(20);
+    int relocations = cluster.settle(20);
     assertSpread(cluster);
 
     ids.stream()
         .filter(id -> cluster.nodes.get(id).getZone().equals("z1"))
         .forEach(cluster.down::add);
-    assertThat(cluster.settle(40)).as("moves while a zone is down").isZero();
+    assertThat(cluster.settle(40)).as("relocations while a zone is down").isZero();
     cluster.down.clear();
 
     for (int zone = 0; zone < 2; zone++) {
       String dead = ids.get(5 * random.nextInt(nodes / 5) + zone);
       cluster.down.add(dead);
-      assertThat(cluster.settle(14)).as("moves before the node's time is over").isZero();
+      assertThat(cluster.settle(14)).as("relocations before the node's time is over").isZero();
       cluster.settle(20);
       assertThat(cluster.bytesByNode()).containsEntry(dead, 0L);
       assertSpread(cluster);
     }
 
     Map<String, Long> usual = Map.copyOf(cluster.sizes);
-    int lateMoves = 0;
+    int lateRelocations = 0;
     for (int round = 0; round < 10; round++) {
       int phase = round;
       usual.forEach(
           (id, bytes) -> cluster.sizes.put(id, bytes + (id.hashCode() + phase) % 2 * bytes / 50));
-      int moved = cluster.settle(1);
-      lateMoves += round < 6 ? 0 : moved;
+      int relocated = cluster.settle(1);
+      lateRelocations += round < 6 ? 0 : relocated;
     }
-    assertThat(lateMoves).as("moves that follow sizes up and down").isZero();
+    assertThat(lateRelocations).as("relocations that follow sizes up and down").isZero();
     System.out.println(
-        nodes + " nodes, seed " + seed + ": " + moves + " moves to spread " + groups + " groups");
+        nodes
+            + " nodes, seed "
+            + seed
+            + ": "
+            + relocations
+            + " relocations to spread "
+            + groups
+            + " groups");
   }
 
   /**

@@ -53,7 +53,7 @@ final class AutopilotTest {
   }
 
   @Test
-  void nothingMovesDuringARollingRestart() {
+  void nothingIsRelocatedDuringARollingRestart() {
     cluster.down.add("n1");
     cluster.jobs.add(JobRecord.newBuilder().addRestarts("n1").build());
     assertWaits("rolling restart");
@@ -87,8 +87,8 @@ final class AutopilotTest {
     assertThat(cluster.bytesByNode()).containsEntry("n1", 2 * ModelCluster.GIB);
   }
 
-  /** Starts to move g1 from n1 to n4. */
-  private JobRecord.Builder moving() {
+  /** Starts to relocate the replica of g1 from n1 to n4. */
+  private JobRecord.Builder relocating() {
     GroupChange.Builder change =
         cluster.groups.get("g1").addReplicas("n4").getChangeBuilder().setJobId(7);
     change.getBeforeBuilder().addAllVoters(THREE);
@@ -100,8 +100,8 @@ final class AutopilotTest {
   }
 
   @Test
-  void aRepairDoesNotWaitForABalancingMove() {
-    moving();
+  void aRepairDoesNotWaitForABalancingRelocation() {
+    relocating();
     cluster.down.add("n2");
     assertThat(cluster.settle(16)).isEqualTo(3);
   }
@@ -115,8 +115,8 @@ final class AutopilotTest {
   }
 
   @Test
-  void aStalledMoveIsCancelledAndItsTargetIsLeftOutForAnHour() {
-    JobRecord.Builder job = moving();
+  void aStalledRelocationIsCancelledAndItsTargetIsLeftOutForAnHour() {
+    JobRecord.Builder job = relocating();
     cluster.settle(29);
     assertThat(cluster.decide().or(cluster::decide)).isEmpty();
     assertThat(cluster.decide().orElseThrow().hasCancelJob()).isTrue();
@@ -132,7 +132,7 @@ final class AutopilotTest {
 
   @Test
   void aReplacementWhoseTargetDiesTooIsCancelledOnce() {
-    JobRecord.Builder job = moving();
+    JobRecord.Builder job = relocating();
     cluster.down.addAll(List.of("n1", "n4"));
     assertThat(cluster.decide().or(cluster::decide).or(cluster::decide)).isEmpty();
     assertThat(cluster.decide().orElseThrow().getCancelJob().getJobId()).isEqualTo(7);
@@ -141,8 +141,8 @@ final class AutopilotTest {
   }
 
   @Test
-  void aMoveWhoseNewReplicaHasFailedIsCancelled() {
-    moving();
+  void aRelocationWhoseNewReplicaHasFailedIsCancelled() {
+    relocating();
     cluster.failDisk("n4");
     cluster.settle(1);
     assertThat(cluster.decide()).isEmpty();
@@ -151,7 +151,7 @@ final class AutopilotTest {
 
   @Test
   void aStuckChangeOfAnOperatorBlocksOnlyItsGroup() {
-    JobRecord job = moving().clearAutopilotReason().build();
+    JobRecord job = relocating().clearAutopilotReason().build();
     cluster.jobs.set(0, job);
     assertThat(cluster.settle(34)).isZero();
     assertThat(cluster.settle(5)).isEqualTo(2);

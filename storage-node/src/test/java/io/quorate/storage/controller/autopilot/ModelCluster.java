@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A cluster in which the autopilot's moves succeed at once. It checks each move by rules of its
- * own.
+ * A cluster in which the autopilot's relocations succeed at once. It checks each relocation by
+ * rules of its own.
  */
 final class ModelCluster {
   static final long MINUTE_MS = 60_000;
@@ -175,7 +175,7 @@ final class ModelCluster {
     request.getOutagesMap().forEach((id, outages) -> nodes.get(id).setOutages(outages));
   }
 
-  /** Decides once, makes the moves, and returns their number. */
+  /** Decides once, makes the relocations, and returns their number. */
   int step() {
     ChangeMembersRequest job =
         decide().orElse(CatalogChange.getDefaultInstance()).getChangeMembers();
@@ -186,16 +186,21 @@ final class ModelCluster {
     return job.getStepsCount();
   }
 
-  /** Runs until nothing has moved for so many minutes, and returns the number of moves. */
+  /**
+   * Runs until nothing has been relocated for so many minutes, and returns the number of
+   * relocations.
+   */
   int settle(int quietMinutes) {
-    int moves = 0;
+    int relocations = 0;
     for (long lastMs = nowMs; nowMs - lastMs < quietMinutes * MINUTE_MS; ) {
-      int moved = step();
-      moves += moved;
-      lastMs = moved > 0 ? nowMs : lastMs;
-      assertThat(moves).as("moves without an end").isLessThanOrEqualTo(5 * groups.size());
+      int relocated = step();
+      relocations += relocated;
+      lastMs = relocated > 0 ? nowMs : lastMs;
+      assertThat(relocations)
+          .as("relocations without an end")
+          .isLessThanOrEqualTo(5 * groups.size());
     }
-    return moves;
+    return relocations;
   }
 
   private void apply(WantedMembers step) {

@@ -30,13 +30,15 @@ final class ReplacementTest {
     return cluster.groups.get(groupId).getReplicasList();
   }
 
-  /** The node is down for so many minutes, and then replies once. Returns the number of moves. */
+  /**
+   * The node is down for so many minutes, and then replies once. Returns the number of relocations.
+   */
   private int crash(String nodeId, int minutes) {
     cluster.down.add(nodeId);
-    int moves = cluster.settle(minutes);
+    int relocations = cluster.settle(minutes);
     cluster.down.remove(nodeId);
     cluster.restarts.merge(nodeId, 1L, Long::sum);
-    return moves + cluster.step();
+    return relocations + cluster.step();
   }
 
   @Test
@@ -138,7 +140,7 @@ final class ReplacementTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aBrokenNodeDoesNotBlockTheMovesBetweenOthers(boolean crashes) {
+  void aBrokenNodeDoesNotBlockTheRelocationsBetweenOthers(boolean crashes) {
     cluster.record.setBalancingDisabled(false);
     cluster.nodes.get("n1").setMaintenance(true);
     List.of("", "").forEach(cluster::addNode);
