@@ -8,6 +8,7 @@ import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.catalog.MovePhases;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.Shards;
 import io.quorate.storage.mvcc.Keyspaces;
@@ -95,13 +96,11 @@ record MoveState(
   }
 
   boolean isSource() {
-    return phase == MovePhase.MOVE_PHASE_EXPORTING || phase == MovePhase.MOVE_PHASE_FROZEN;
+    return MovePhases.isSource(phase);
   }
 
   boolean isTarget() {
-    return phase == MovePhase.MOVE_PHASE_IMPORTING
-        || phase == MovePhase.MOVE_PHASE_SEALED
-        || phase == MovePhase.MOVE_PHASE_MISMATCHED;
+    return MovePhases.isStaging(phase) || phase == MovePhase.MOVE_PHASE_MISMATCHED;
   }
 
   boolean isUndecided() {
@@ -121,9 +120,8 @@ record MoveState(
             keyspace -> keyspace == Keyspaces.ofTenant(tenantId())));
   }
 
-  /** Whether the group neither serves nor expires anything of the tenant. */
   boolean isPaused() {
-    return phase == MovePhase.MOVE_PHASE_FROZEN || phase == MovePhase.MOVE_PHASE_SEALED;
+    return MovePhases.isPaused(phase);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.storage.move;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
@@ -10,6 +11,7 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.MovePhases;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.job.Claims;
@@ -95,13 +97,17 @@ final class ClusterInventory {
           }
           inventory.getMovesList().stream()
               .filter(status -> isOrphaned(status.getMove().getMoveId()))
-              .forEach(status -> orphans.add(new OrphanedMove(groupId, status)));
+              .forEach(
+                  status ->
+                      orphans.add(
+                          new OrphanedMove(groupId, status, isSuperseded(status.getMove()))));
         });
     for (ShardRangeRecord route : view.getRoutesList()) {
       int tenantId = route.getTenantId();
       List<OrphanedMove> staged =
           orphans.stream()
-              .filter(one -> one.hasCopy() && one.move().getTenantId() == tenantId)
+              .filter(
+                  one -> MovePhases.isStaging(one.phase()) && one.move().getTenantId() == tenantId)
               .toList();
       shards.addAll(ShardCopies.of(route, listings.getOrDefault(tenantId, List.of()), staged));
     }
@@ -114,6 +120,18 @@ final class ClusterInventory {
   private boolean isOrphaned(long moveId) {
     return moveId <= view.getEpoch()
         && running.stream().noneMatch(move -> move.getMoveId() == moveId);
+  }
+
+  private boolean isSuperseded(ShardMove move) {
+    return inventories.values().stream()
+        .flatMap(inventory -> inventory.getMovesList().stream())
+        .filter(status -> MovePhases.isSource(status.getPhase()))
+        .map(MoveStatus::getMove)
+        .anyMatch(
+            later ->
+                later.getMoveId() > move.getMoveId()
+                    && later.getTenantId() == move.getTenantId()
+                    && ShardCopies.overlap(later, move.getFirstShard(), move.getLastShard()));
   }
 
   /** Whether a group has been unused since a removal that the catalog has lost. */

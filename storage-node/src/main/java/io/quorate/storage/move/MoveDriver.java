@@ -12,16 +12,17 @@ import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.MovePhases;
 import io.quorate.proto.catalog.VerifiedCopy;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.rpc.GrpcFailure;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,12 +173,7 @@ public final class MoveDriver {
     return send(move.getSource(), command)
         .thenApply(
             status -> {
-              source =
-                  require(
-                      status,
-                      move.getSource(),
-                      MovePhase.MOVE_PHASE_EXPORTING,
-                      MovePhase.MOVE_PHASE_FROZEN);
+              source = require(status, move.getSource(), MovePhases::isSource);
               if (status.getPhase() == MovePhase.MOVE_PHASE_FROZEN && pausedMs.isEmpty()) {
                 pausedMs = OptionalLong.of(ports.monotonicMs());
               }
@@ -189,23 +185,18 @@ public final class MoveDriver {
     return send(move.getTarget(), command)
         .thenApply(
             status -> {
-              target =
-                  require(
-                      status,
-                      move.getTarget(),
-                      MovePhase.MOVE_PHASE_IMPORTING,
-                      MovePhase.MOVE_PHASE_SEALED);
+              target = require(status, move.getTarget(), MovePhases::isStaging);
               return Pace.AT_ONCE;
             });
   }
 
-  private MoveStatus require(MoveStatus status, String groupId, MovePhase... phases) {
+  private MoveStatus require(MoveStatus status, String groupId, Predicate<MovePhase> isExpected) {
     if (status.getPhase() == MovePhase.MOVE_PHASE_MISMATCHED) {
       throw ErrorCode.CONFLICT.error("the copy in group " + groupId + " differs from the source");
     } else if (status.getHistoryLost()) {
       throw ErrorCode.CONFLICT.error("group " + groupId + " was recovered during the handover");
     } else if (status.getMove().getMoveId() != move.getMoveId()
-        || !List.of(phases).contains(status.getPhase())) {
+        || !isExpected.test(status.getPhase())) {
       throw ErrorCode.CONFLICT.error("group " + groupId + " has ended the move");
     }
     return status;
@@ -303,15 +294,14 @@ public final class MoveDriver {
   }
 
   private MoveStatus requireResolved(MoveStatus status) {
-    if (!isDone(status) && !isCleaning(status)) {
+    if (!isResolved(status)) {
       throw ErrorCode.UNAVAILABLE.error("a recovery has lost the decision of the move");
     }
     return status;
   }
 
-  static boolean isCleaning(MoveStatus status) {
-    return status.getPhase() == MovePhase.MOVE_PHASE_KEEPING
-        || status.getPhase() == MovePhase.MOVE_PHASE_DROPPING;
+  private boolean isResolved(MoveStatus status) {
+    return isDone(status) || MovePhases.isCleaning(status.getPhase());
   }
 
   private boolean isDone(MoveStatus status) {
@@ -348,12 +338,18 @@ public final class MoveDriver {
     return Pace.AT_ONCE;
   }
 
+  /**
+   * The route returns to the source, unless that has released the shards in this move. A source
+   * that was set back to an earlier move may lack them, and the repair then routes them again.
+   */
   private CompletionStage<Pace> reportLostCopy() {
-    return send(move.getSource(), MoveCommand.newBuilder().setBeginExport(true))
+    MoveCommand.Builder probe = MoveCommand.newBuilder().setMove(move).setBeginExport(true);
+    return call(move.getSource(), MoveCall.newBuilder().setCommand(probe))
+        .thenApply(MoveReply::getStatus)
         .thenCompose(
             ofSource ->
                 record(
-                    isDone(ofSource) || isCleaning(ofSource)
+                    ofSource.getMove().getMoveId() >= move.getMoveId() && isResolved(ofSource)
                         ? MoveEvent.newBuilder().setLoseCopy(true)
                         : MoveEvent.newBuilder().setTakeBack(true)));
   }

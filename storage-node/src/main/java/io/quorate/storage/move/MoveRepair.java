@@ -100,8 +100,7 @@ record MoveRepair(ClusterInventory cluster) {
     Map<String, MoveCall> oneForEachTenant = new TreeMap<>();
     for (ShardCopies copies : cluster.shards) {
       int tenantId = copies.route().getTenantId();
-      if (copies.areServed()
-          && !copies.wereStartedEmpty()
+      if (copies.areOtherCopiesSpare()
           && !cluster.isAhead(copies)
           && cluster.running.stream().noneMatch(move -> move.getTenantId() == tenantId)) {
         copies

@@ -1,11 +1,11 @@
 package io.quorate.storage.move;
 
 import io.quorate.internal.v1.MoveCall;
-import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.MovePhases;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
@@ -85,8 +85,7 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
 
   /** A restore needs the points at which the groups' archives join. */
   static MoveStatus withHistoryId(StateView view, MoveStatus status) {
-    if (status.getPhase() != MovePhase.MOVE_PHASE_FROZEN
-        && status.getPhase() != MovePhase.MOVE_PHASE_SEALED) {
+    if (!MovePhases.isPaused(status.getPhase())) {
       return status;
     }
     try {

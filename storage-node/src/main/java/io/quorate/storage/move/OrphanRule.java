@@ -5,6 +5,7 @@ import io.quorate.internal.v1.MoveDecision;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.MovePhases;
 import io.quorate.proto.catalog.MoveWorks;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +28,7 @@ enum OrphanRule {
   COPY_DIFFERS(Side.MISMATCHED, Routes.ANY, Known.ANY, Action.ABORT),
 
   /** The move was committed, or this is the only copy. */
-  TARGET_ADOPTS(Side.SEALED, Routes.HERE, Known.OTHER_SIDE, Action.ADOPT),
+  TARGET_ADOPTS(Side.SEALED, Routes.HERE_AND_CURRENT, Known.OTHER_SIDE, Action.ADOPT),
 
   /** A target adopts an incomplete copy only when the catalog keeps its shards from serving. */
   TARGET_KEEPS_THE_REST(Side.TARGET, Routes.HERE_AS_LOST, Known.OTHER_SIDE, Action.ADOPT),
@@ -42,7 +43,10 @@ enum OrphanRule {
   COPY_WAS_NOT_CHOSEN(Side.TARGET, Routes.ANY, Known.ALL_GROUPS, Action.ABORT),
 
   /** The move was committed, and the new owner has the shards. */
-  SOURCE_RELEASES(Side.SOURCE, Routes.SERVED_ELSEWHERE, Known.ANY, Action.RELEASE),
+  SOURCE_RELEASES(Side.SOURCE, Routes.REPLACED, Known.ANY, Action.RELEASE),
+
+  /** The new owner serves an older copy, or has started the shards empty. */
+  SOURCE_KEEPS_ITS_ROWS(Side.SOURCE, Routes.SERVED_ELSEWHERE, Known.OTHER_SIDE, Action.ABORT),
 
   /** The source keeps its rows, and stays frozen, until the new owner has the shards. */
   SOURCE_WAITS(Side.SOURCE, Routes.ELSEWHERE, Known.ANY, Action.WAIT),
@@ -64,11 +68,11 @@ enum OrphanRule {
     boolean is(OrphanedMove orphan) {
       return switch (this) {
         case ANY -> true;
-        case SOURCE -> orphan.isSource();
-        case TARGET -> orphan.hasCopy();
-        case SEALED -> orphan.isSealed();
-        case MISMATCHED -> orphan.status().getPhase() == MovePhase.MOVE_PHASE_MISMATCHED;
-        case CLEANING -> MoveDriver.isCleaning(orphan.status());
+        case SOURCE -> MovePhases.isSource(orphan.phase());
+        case TARGET -> MovePhases.isStaging(orphan.phase());
+        case SEALED -> orphan.hasWholeCopy();
+        case MISMATCHED -> orphan.phase() == MovePhase.MOVE_PHASE_MISMATCHED;
+        case CLEANING -> MovePhases.isCleaning(orphan.phase());
       };
     }
   }
@@ -78,10 +82,12 @@ enum OrphanRule {
     ANY,
     OUTDATED,
     HERE,
+    HERE_AND_CURRENT,
     HERE_AS_LOST,
     ELSEWHERE,
     SERVED,
-    SERVED_ELSEWHERE;
+    SERVED_ELSEWHERE,
+    REPLACED;
 
     boolean are(List<ShardCopies> moved, String groupId, ClusterInventory cluster) {
       boolean here =
@@ -93,6 +99,7 @@ enum OrphanRule {
         case ANY -> true;
         case OUTDATED -> moved.stream().anyMatch(cluster::isAhead);
         case HERE -> here;
+        case HERE_AND_CURRENT -> here && moved.stream().noneMatch(ShardCopies::haveLeft);
         case HERE_AS_LOST ->
             here
                 && moved.stream()
@@ -100,6 +107,7 @@ enum OrphanRule {
         case ELSEWHERE -> elsewhere;
         case SERVED -> served;
         case SERVED_ELSEWHERE -> served && elsewhere;
+        case REPLACED -> elsewhere && moved.stream().allMatch(ShardCopies::areOtherCopiesSpare);
       };
     }
   }
@@ -161,7 +169,10 @@ enum OrphanRule {
       case ABORT ->
           Optional.of(
               MoveCodec.abortEitherSide(
-                  command, orphan.isFrozen() ? cluster.floorOfTarget(orphan) : 0));
+                  command,
+                  orphan.phase() == MovePhase.MOVE_PHASE_FROZEN
+                      ? cluster.floorOfTarget(orphan)
+                      : 0));
     };
   }
 

@@ -4,31 +4,26 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardMove;
 
-/** One group's side of an unfinished move that no job drives. Only a recovery leaves one. */
-record OrphanedMove(String groupId, MoveStatus status) {
+/**
+ * One group's side of an unfinished move that no job drives. Only a recovery leaves one.
+ *
+ * @param isSuperseded whether a group is the source of a later move of the same shards
+ */
+record OrphanedMove(String groupId, MoveStatus status, boolean isSuperseded) {
   ShardMove move() {
     return status.getMove();
+  }
+
+  MovePhase phase() {
+    return status.getPhase();
   }
 
   long moveId() {
     return move().getMoveId();
   }
 
-  /** Whether the group is the target, and has verified its copy. */
-  boolean isSealed() {
-    return status.getPhase() == MovePhase.MOVE_PHASE_SEALED;
-  }
-
-  /** Whether the group is the target, and has a copy that may be incomplete. */
-  boolean hasCopy() {
-    return isSealed() || status.getPhase() == MovePhase.MOVE_PHASE_IMPORTING;
-  }
-
-  boolean isFrozen() {
-    return status.getPhase() == MovePhase.MOVE_PHASE_FROZEN;
-  }
-
-  boolean isSource() {
-    return isFrozen() || status.getPhase() == MovePhase.MOVE_PHASE_EXPORTING;
+  /** Whether the group is the target, and has a verified copy that is not known to lack writes. */
+  boolean hasWholeCopy() {
+    return phase() == MovePhase.MOVE_PHASE_SEALED && !isSuperseded;
   }
 }

@@ -42,6 +42,10 @@ enum RouteRule {
   /** The normal case. */
   ROUTE_IS_RIGHT(Catalog.ANY, Routed.OWNS, AnyGroup.ANY, Action.KEEP),
 
+  /** The shards were on their way back, and a group ignores an epoch before its own release. */
+  COPY_HAS_RETURNED(
+      Catalog.ANY, Routed.HAS_VERIFIED_COPY, AnyGroup.HAS_RELEASED, Action.TO_VERIFIED_COPY),
+
   /** The target has lost only the commit, and {@link OrphanRule} lets it adopt its copy. */
   TARGET_IS_SEALED(Catalog.ANY, Routed.HAS_VERIFIED_COPY, AnyGroup.ANY, Action.KEEP),
 
@@ -107,7 +111,7 @@ enum RouteRule {
         case HAS_RELEASED -> copies.haveLeft();
         case IS_SILENT -> !cluster.knowsAllGroups();
         case RELEASED_AND_ONE_SILENT -> copies.haveLeft() && !cluster.knowsAllGroups();
-        case HAS_VERIFIED_COPY -> copies.bestCopy().filter(OrphanedMove::isSealed).isPresent();
+        case HAS_VERIFIED_COPY -> copies.bestCopy().filter(OrphanedMove::hasWholeCopy).isPresent();
       };
     }
   }

@@ -67,7 +67,7 @@ record ShardCopies(
     return parts;
   }
 
-  private static boolean overlap(ShardMove move, int first, int last) {
+  static boolean overlap(ShardMove move, int first, int last) {
     return move.getFirstShard() <= last && first <= move.getLastShard();
   }
 
@@ -94,13 +94,15 @@ record ShardCopies(
 
   /** The routed group's verified copy, which it only has to adopt. */
   Optional<OrphanedMove> routedCopy() {
-    return staged.stream().filter(one -> areRoutedTo(one.groupId()) && one.isSealed()).findFirst();
+    return staged.stream()
+        .filter(one -> areRoutedTo(one.groupId()) && one.hasWholeCopy())
+        .findFirst();
   }
 
   /** The newest verified copy, or else the newest incomplete one. */
   Optional<OrphanedMove> bestCopy() {
     return staged.stream()
-        .max(Comparator.comparing(OrphanedMove::isSealed).thenComparing(OrphanedMove::moveId));
+        .max(Comparator.comparing(OrphanedMove::hasWholeCopy).thenComparing(OrphanedMove::moveId));
   }
 
   /** Whether a group has released the shards in a move that the catalog has lost. */
@@ -125,16 +127,23 @@ record ShardCopies(
         .filter(owner -> routedCopy().filter(copy -> copy.moveId() >= owner.epoch()).isEmpty());
   }
 
-  /** The newest other owner from before the shards were last marked as lost. */
+  /**
+   * The newest owner from before the shards were last marked as lost. The group that has started
+   * them again is none, although it may have adopted their remains at an earlier epoch.
+   */
   Optional<Listing> ownerBeforeLoss() {
-    long lostEpoch =
-        route.getHandoversList().stream()
-            .filter(Handover::getLost)
-            .mapToLong(Handover::getEpoch)
-            .max()
-            .orElse(0);
-    return newest(
-        owners().filter(owner -> owner.epoch() < lostEpoch && !areRoutedTo(owner.groupId)));
+    return route.getHandoversList().stream()
+        .filter(Handover::getLost)
+        .max(Comparator.comparingLong(Handover::getEpoch))
+        .flatMap(
+            loss ->
+                newest(
+                    owners()
+                        .filter(
+                            owner ->
+                                owner.epoch() < loss.getEpoch()
+                                    && !owner.groupId.equals(loss.getTarget())
+                                    && !areRoutedTo(owner.groupId))));
   }
 
   private static Optional<Listing> newest(Stream<Listing> owners) {
@@ -142,10 +151,14 @@ record ShardCopies(
   }
 
   /**
-   * Whether the routed group has not got the shards from their former owners, which then keep their
-   * rows: these may be the only copy of keys that were given up.
+   * Whether former owners may delete their rows, because the routed group serves the newest copy.
+   * If it has started the shards empty, their rows may be the only copy of keys that were given up.
    */
-  boolean wereStartedEmpty() {
+  boolean areOtherCopiesSpare() {
+    return areServed() && formerOwner().isEmpty() && !wereStartedEmpty();
+  }
+
+  private boolean wereStartedEmpty() {
     return MoveWorks.lastHandover(route).getLost()
         || (route.getHandoversCount() > 0
             && routedOwner()

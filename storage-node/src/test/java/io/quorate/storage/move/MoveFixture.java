@@ -74,13 +74,17 @@ final class MoveFixture implements MoveDriver.Ports {
   }
 
   Outcome put(String groupId, int key, byte[] value, Lifetime lifetime) {
+    return put(groupId, key, value, lifetime, catalog.view().getEpoch());
+  }
+
+  Outcome put(String groupId, int key, byte[] value, Lifetime lifetime, long epoch) {
     return groups
         .get(groupId)
         .apply(
             new Operation.Put(
                 TENANT,
                 key % 4,
-                catalog.view().getEpoch(),
+                epoch,
                 Condition.ALWAYS,
                 new byte[] {(byte) key},
                 value,
@@ -139,11 +143,14 @@ final class MoveFixture implements MoveDriver.Ports {
 
   /** Runs the repair to its end, and assigns new and lost shards as the groups' leaders do. */
   void repairAll(Map<String, LostRemoval> lostRemovals) {
-    for (int round = 0;
-        !repair(Set.of(), lostRemovals).run(catalog::change, this::serve) || assign();
-        round++) {
+    for (int round = 0; repairOnce(lostRemovals); round++) {
       assertThat(round).as("rounds of the repair").isLessThan(30);
     }
+  }
+
+  /** Returns whether there was anything to do. */
+  boolean repairOnce(Map<String, LostRemoval> lostRemovals) {
+    return !repair(Set.of(), lostRemovals).run(catalog::change, this::serve) || assign();
   }
 
   private boolean assign() {

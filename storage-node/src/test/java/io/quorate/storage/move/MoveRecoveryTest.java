@@ -7,6 +7,8 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
+import io.quorate.internal.v1.MoveEvent;
+import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.RemoveGroupRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.LostShards;
@@ -224,6 +226,45 @@ final class MoveRecoveryTest {
     assertThat(cluster.catalog.view().getRoutes(0).getGroupId())
         .isEqualTo(isLossAccepted ? "g2" : "g1");
     assertThat(LostShards.isDamaged(cluster.tenant())).isFalse();
+  }
+
+  @Test
+  void aCopyOfLostShardsIsAlsoKeptIfItTurnsUpDuringItsMove() throws IOException {
+    MoveFixture cluster = after(2, log("g1").size(), 0);
+    repairAll(cluster);
+    cluster.catalog.change(CatalogChange.newBuilder().setAcceptLoss("acme"));
+    cluster.groups.put("g1", after(0, frozen(), 0).groups.get("g1"));
+    repairAll(cluster);
+
+    assertThat(cluster.keys("g1")).hasSize(KEYS);
+    assertThat(cluster.ownership("g1").inventory().getMovesList()).isEmpty();
+  }
+
+  @Test
+  void theCopyOfAnAbortedAttemptDoesNotReplaceItsSource() throws IOException {
+    MoveFixture cluster = after(0, frozen(), sealed());
+    MachineFixture lagging = after(0, 0, sealed()).groups.get("g2");
+    cluster.record(MoveEvent.newBuilder().setAbort("test").build());
+    cluster.runUntil(() -> cluster.isIn("g1", MovePhase.MOVE_PHASE_EXPORTING));
+    cluster.put("g1", KEYS, new byte[1], Lifetime.FOREVER);
+    cluster.runUntil(() -> cluster.job.getMove().hasDecision());
+    cluster.groups.put("g2", lagging);
+    cluster.catalog.recover();
+    repairAll(cluster);
+
+    assertThat(owners(cluster))
+        .singleElement()
+        .satisfies(id -> assertThat(cluster.keys(id)).hasSize(KEYS + 1));
+  }
+
+  @Test
+  void aCommittedJobEndsAlthoughNeitherGroupHasEverHadItsShards() throws IOException {
+    MoveFixture cluster = after(1, 0, 0);
+    cluster.groups.put("g1", new MachineFixture(Files.createTempDirectory(directory, "empty")));
+    cluster.runUntil(() -> !cluster.job.getMove().getAbortReason().isEmpty());
+    repairAll(cluster);
+    cluster.finish();
+    assertThat(LostShards.text(cluster.tenant())).isEqualTo("0-3");
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -58,6 +59,8 @@ final class RepairTablesTest {
           committed().source(MOVE_PHASE_FROZEN).target(MOVE_PHASE_IMPORTING).gives("g1 at 11");
       case EPOCH_IS_OUTDATED -> uncommitted().owns("g1", 1).released("g2", 7).gives("g1 at 11");
       case ROUTE_IS_RIGHT -> committed().released("g1", COMMIT).owns("g2", COMMIT).gives(KEEP);
+      case COPY_HAS_RETURNED ->
+          committed().released("g2", 7).in("g2", MOVE_PHASE_SEALED, 8).gives("g2 at 11");
       case TARGET_IS_SEALED ->
           committed().source(MOVE_PHASE_FROZEN).target(MOVE_PHASE_SEALED).gives(KEEP);
       case OWNER_IS_UNKNOWN -> committed().silent("g1").gives(KEEP);
@@ -92,6 +95,8 @@ final class RepairTablesTest {
           committed().target(MOVE_PHASE_SEALED).in("g3", MOVE_PHASE_IMPORTING, 2).gives("abort");
       case SOURCE_RELEASES ->
           committed().owns("g2", COMMIT).source(MOVE_PHASE_FROZEN).gives("release at 5");
+      case SOURCE_KEEPS_ITS_ROWS ->
+          lostAndAccepted().owns("g2", 6).source(MOVE_PHASE_FROZEN).gives("abort");
       case SOURCE_WAITS ->
           committed().target(MOVE_PHASE_SEALED).source(MOVE_PHASE_FROZEN).gives(WAIT);
       case SOURCE_RESUMES -> uncommitted().source(MOVE_PHASE_EXPORTING).gives("abort");
@@ -121,6 +126,43 @@ final class RepairTablesTest {
         .extracting(orphan -> OrphanRule.of(orphan, cluster))
         .containsExactly(row);
     assertThat(step(groupId, cluster)).isEqualTo(example.action());
+  }
+
+  @Test
+  void aFormerOwnerReleasesItsShardsOnlyWhenItsCopyIsNotTheNewest() {
+    State state =
+        uncommitted().routed(Handover.newBuilder().setEpoch(7).setSource("g1")).owns("g1", COMMIT);
+    state.view.addGroupsBuilder().setGroupId("silent");
+    assertThat(new MoveRepair(state.owns("g2", 7).inventory()).releases())
+        .extracting(MoveCall::getGroupId)
+        .containsExactly("g1");
+
+    MoveRepair setBack =
+        new MoveRepair(state.silent("g2").owns("g2", 3).released("g3", 9).inventory());
+    assertThat(setBack.changes()).isEmpty();
+    assertThat(setBack.releases()).isEmpty();
+  }
+
+  @Test
+  void aTargetAdoptsNoCopyAtAnEpochBeforeItsOwnRelease() {
+    State state = committed().released("g2", 7).in("g2", MOVE_PHASE_SEALED, 8);
+    assertThat(step("g2", state.in("g1", MOVE_PHASE_DROPPING, 8).silent("g3").inventory()))
+        .isEqualTo(WAIT);
+  }
+
+  @Test
+  void theRemainsOfLostShardsAreNotFoundWhenTheyMoveOn() {
+    State state = lost().owns("g2", COMMIT).owns("g3", 8);
+    state
+        .view
+        .getRoutesBuilder(0)
+        .setGroupId("g3")
+        .setEpoch(8)
+        .addHandoversBuilder()
+        .setEpoch(8)
+        .setSource("g2")
+        .setTarget("g3");
+    assertThat(correction(state.inventory())).isEqualTo(KEEP);
   }
 
   private static String correction(ClusterInventory cluster) {
@@ -165,8 +207,12 @@ final class RepairTablesTest {
     return uncommitted().routed(Handover.newBuilder().setEpoch(COMMIT).setSource("g1"));
   }
 
+  private static State lostAndAccepted() {
+    return committed().routed(Handover.newBuilder().setEpoch(6).setLost(true));
+  }
+
   private static State lost() {
-    State state = committed().routed(Handover.newBuilder().setEpoch(6).setLost(true));
+    State state = lostAndAccepted();
     state.view.setTenants(0, LostShards.with(state.view.getTenants(0), 0, 0, true));
     return state;
   }
@@ -220,7 +266,10 @@ final class RepairTablesTest {
 
     private State lists(String groupId, ShardInventory.Owned.Builder owned) {
       groups.put(
-          groupId, groups.get(groupId).toBuilder().addOwned(owned.setTenantId(TENANT)).build());
+          groupId,
+          groups.getOrDefault(groupId, ShardInventory.getDefaultInstance()).toBuilder()
+              .addOwned(owned.setTenantId(TENANT))
+              .build());
       return this;
     }
 
