@@ -1,12 +1,17 @@
 package io.quorate.proto.catalog;
 
+import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.BackupWorkOrBuilder;
+import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /** Queries on the copy phases of backup and restore jobs. */
 public final class BackupWorks {
@@ -60,5 +65,21 @@ public final class BackupWorks {
   public static boolean uses(JobRecord job, String backupId) {
     return job.getBackup().getBackupId().equals(backupId)
         || job.getOverwrite().getBackupId().equals(backupId);
+  }
+
+  /** The revision at which a job has backed up a group, or will; empty if it is not known. */
+  public static OptionalLong savedRevision(JobRecord job, String groupId) {
+    BackupWork backup = job.getBackup();
+    if (backup.getRestore()) {
+      return OptionalLong.empty();
+    }
+    // A part that an earlier version wrote has a revision of its own.
+    return LongStream.concat(
+            backup.getPartsList().stream()
+                .filter(part -> part.getGroupId().equals(groupId))
+                .mapToLong(BackupPart::getRevision),
+            Optional.ofNullable(backup.getCut().getGroupsMap().get(groupId)).stream()
+                .mapToLong(HistoryPoint::getRevision))
+        .findFirst();
   }
 }

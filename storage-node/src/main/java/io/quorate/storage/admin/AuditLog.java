@@ -187,4 +187,11 @@ public final class AuditLog {
     head.setPruned(AuditLine.position(oldest, AuditLine.digest(line)));
     return true;
   }
+
+  /** Also logs the action in the tenant's own audit log, subject to its audit rate limit. */
+  static void includeTenant(TenantRecord tenant, CatalogTransaction catalog) {
+    if (tenant.getShards() > 0) {
+      catalog.audit().setTenant(tenant.getName());
+    }
+  }
 }

@@ -31,7 +31,7 @@ final class BackupSchedules {
     ScheduleBackupsRequest request = change.getScheduleBackups();
     catalog.describe("backup.schedule", "tenant/" + request.getTenant());
     TenantRecord.Builder tenant = catalog.tenant(request.getTenant()).toBuilder();
-    Backups.ofTenant(tenant.build(), catalog);
+    AuditLog.includeTenant(tenant.build(), catalog);
     if (request.getSchedule().getTrial() && tenant.getShards() == 0) {
       throw invalid(
           "cluster backups can't be test-restored: omit trial (--no-try), or schedule tenant"

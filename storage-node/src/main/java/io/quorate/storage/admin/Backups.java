@@ -90,7 +90,7 @@ final class Backups {
       String action, Use use, String name, String group, CatalogTransaction catalog) {
     catalog.describe(action, group.isEmpty() ? "tenant/" + name : "group/" + group);
     TenantRecord tenant = catalog.tenant(group.isEmpty() ? name : Principal.SYSTEM_TENANT);
-    ofTenant(tenant, catalog);
+    AuditLog.includeTenant(tenant, catalog);
     catalog.claims().require(Claim.tenant(use, tenant));
     return tenant;
   }
@@ -160,13 +160,6 @@ final class Backups {
                 route ->
                     cut.getGroupsOrThrow(route.getGroupId()).getRevision()
                         >= MoveWorks.lastHandover(route).getTargetRevision());
-  }
-
-  /** Also logs the action in the tenant's own audit log, subject to its audit rate limit. */
-  static void ofTenant(TenantRecord tenant, CatalogTransaction catalog) {
-    if (tenant.getShards() > 0) {
-      catalog.audit().setTenant(tenant.getName());
-    }
   }
 
   static JobRecord restore(

@@ -41,6 +41,11 @@ import java.util.TreeMap;
  * renewals, depend only on records read by name. Not thread-safe.
  */
 public final class CatalogTransaction {
+  // Every node and gateway holds all of these in memory.
+  static final int MAX_TENANTS = 10_000;
+  static final int MAX_GROUPS = 1_000;
+  static final int MAX_NODES = 1_000;
+
   /** Never reached: reverts are limited, and each other job has groups or nodes of its own. */
   private static final int MAX_RUNNING_JOBS = 10_000;
 
@@ -133,7 +138,7 @@ public final class CatalogTransaction {
   }
 
   List<TenantRecord> tenants() {
-    return list(CatalogKeys.TENANTS, TenantCreation.MAX_TENANTS, TenantRecord.parser());
+    return list(CatalogKeys.TENANTS, MAX_TENANTS, TenantRecord.parser());
   }
 
   /**
@@ -171,7 +176,7 @@ public final class CatalogTransaction {
   }
 
   List<GroupRecord> groups() {
-    return list(CatalogKeys.GROUPS, GroupCreation.MAX_GROUPS, GroupRecord.parser());
+    return list(CatalogKeys.GROUPS, MAX_GROUPS, GroupRecord.parser());
   }
 
   GroupChoice groupChoice(TenantDirectory placement) {
@@ -205,7 +210,7 @@ public final class CatalogTransaction {
   }
 
   List<NodeRecord> nodes() {
-    return list(CatalogKeys.NODES, NodeChanges.MAX_NODES, NodeRecord.parser());
+    return list(CatalogKeys.NODES, MAX_NODES, NodeRecord.parser());
   }
 
   /** Reads a record's raw bytes, for records that are not protobuf messages. */

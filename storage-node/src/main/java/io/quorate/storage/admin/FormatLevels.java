@@ -57,7 +57,8 @@ public final class FormatLevels {
     catalog.detail("to", Integer.toString(level));
     for (NodeRecord listed : catalog.nodes()) {
       // Read by name for a guard: a node's record changes without an audit line.
-      NodeRecord node = NodeChanges.node(listed.getNodeId(), catalog);
+      NodeRecord node =
+          catalog.require(CatalogKeys.node(listed.getNodeId()), NodeRecord.parser(), "node");
       if (node.getFormatLevel() < level) {
         throw conflict(
             "node %s understands only format level %s: upgrade it, or remove it"

@@ -14,16 +14,15 @@ import java.util.Set;
  * new cluster. Pure.
  */
 final class GroupCreation {
-  static final int MAX_GROUPS = 1_000;
-
   private GroupCreation() {}
 
   static GroupRecord apply(CreateGroupRequest request, CatalogTransaction catalog) {
     catalog.describe("group.create", "group");
     AutopilotRules.requireOn(request.getAutopilotReason(), catalog);
     List<GroupRecord> groups = catalog.groups();
-    if (groups.size() >= MAX_GROUPS) {
-      throw conflict("the cluster has reached its limit of " + MAX_GROUPS + " groups");
+    if (groups.size() >= CatalogTransaction.MAX_GROUPS) {
+      throw conflict(
+          "the cluster has reached its limit of " + CatalogTransaction.MAX_GROUPS + " groups");
     }
     int number = groups.size(); // the count includes meta, which has no number
     Set<String> removed = Set.copyOf(catalog.cluster().getRemovedGroupsList());
@@ -33,7 +32,7 @@ final class GroupCreation {
     }
     String groupId = "g" + number;
     catalog.audit().setTarget("group/" + groupId);
-    MemberChanges.requireValid(
+    NodeChanges.requireMembers(
         WantedMembers.newBuilder().addAllVoters(request.getVotersList()).build(), catalog);
     GroupRecord group =
         GroupRecord.newBuilder()

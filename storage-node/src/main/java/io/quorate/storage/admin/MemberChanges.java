@@ -1,6 +1,5 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.storage.admin.AdminErrors.checkArgument;
 import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
@@ -67,7 +66,7 @@ public final class MemberChanges implements JobKind {
       if (step.getLearnersCount() > 0) {
         catalog.detail(step.getGroupId() + ".learners", String.join(",", step.getLearnersList()));
       }
-      requireValid(step, catalog);
+      NodeChanges.requireMembers(step, catalog);
       if (!step.getSurvivor().isEmpty()) {
         NodeChanges.markLost(catalog.group(step.getGroupId()), step.getSurvivor(), catalog);
       }
@@ -143,14 +142,6 @@ public final class MemberChanges implements JobKind {
       beginSteps(rest, catalog);
       var unused = Jobs.save(rest, catalog);
     }
-  }
-
-  static void requireValid(WantedMembers step, CatalogTransaction catalog) {
-    List<String> all = Memberships.all(step);
-    checkArgument(
-        step.getVotersCount() > 0 && Set.copyOf(all).size() == all.size(),
-        "a group needs a voter, and no node may be listed twice");
-    all.forEach(nodeId -> NodeChanges.node(nodeId, catalog));
   }
 
   private static void requireUnchanged(

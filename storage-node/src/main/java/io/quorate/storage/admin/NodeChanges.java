@@ -11,8 +11,10 @@ import io.quorate.internal.v1.JoinRequest;
 import io.quorate.internal.v1.JoinToken;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.UpdateNodeRequest;
+import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
@@ -24,6 +26,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -35,7 +38,6 @@ final class NodeChanges {
   private static final long DEFAULT_TTL_MS = TimeUnit.HOURS.toMillis(1);
   private static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(7);
   private static final int TOKEN_BYTES = 24;
-  static final int MAX_NODES = 1_000;
 
   private static final Pattern NODE_ID = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
@@ -49,7 +51,7 @@ final class NodeChanges {
     checkArgument(
         ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS,
         "the TTL of a join token must be from 1 second to 7 days");
-    for (String name : catalog.names(CatalogKeys.JOIN_TOKENS, MAX_NODES)) {
+    for (String name : catalog.names(CatalogKeys.JOIN_TOKENS, CatalogTransaction.MAX_NODES)) {
       if (!isValid(catalog.get(name, JoinToken.parser()), catalog.nowMs())) {
         catalog.delete(name);
       }
@@ -196,5 +198,13 @@ final class NodeChanges {
     catalog.claims().require(Claim.node(Use.NODE_REMOVAL, nodeId));
     catalog.delete(CatalogKeys.node(nodeId));
     return node;
+  }
+
+  static void requireMembers(WantedMembers step, CatalogTransaction catalog) {
+    List<String> all = Memberships.all(step);
+    checkArgument(
+        step.getVotersCount() > 0 && Set.copyOf(all).size() == all.size(),
+        "a group needs a voter, and no node may be listed twice");
+    all.forEach(nodeId -> node(nodeId, catalog));
   }
 }

@@ -26,8 +26,6 @@ import java.util.regex.Pattern;
  * never reused, so it can't see data that another tenant has left. Pure.
  */
 final class TenantCreation {
-  /** Bounded, since every node and gateway holds all tenants in memory. */
-  static final int MAX_TENANTS = 10_000;
 
   static final int DEFAULT_SHARDS = 16;
 
@@ -43,10 +41,10 @@ final class TenantCreation {
         NAME.matcher(name).matches(),
         "a tenant name must be 1 to 63 characters of a-z, 0-9 and -, and not begin with -");
     TenantDirectory others = catalog.placement();
-    if (others.view().getTenantsCount() >= MAX_TENANTS) {
+    if (others.view().getTenantsCount() >= CatalogTransaction.MAX_TENANTS) {
       throw conflict(
           "the cluster has reached its limit of "
-              + MAX_TENANTS
+              + CatalogTransaction.MAX_TENANTS
               + " tenants; deleted ones count until they are purged. Delete some, or use another cluster");
     }
     if (catalog.findTenant(name).isPresent()) {

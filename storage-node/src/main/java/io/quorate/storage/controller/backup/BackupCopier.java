@@ -1,10 +1,8 @@
 package io.quorate.storage.controller.backup;
 
-import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.BackupWorks;
@@ -14,13 +12,10 @@ import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.backup.BackupWriter;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.throttle.BackgroundThrottle;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 
 /** Does one group's step of a backup or restore, on the group's leader. Blocks. */
 final class BackupCopier {
@@ -93,24 +88,8 @@ final class BackupCopier {
     } else if (group.isMeta()) {
       restoreStart.run(group, job, view, paced, cancelled, result);
     } else {
-      long saved = savedRevision(job, group.groupId()).orElse(0);
+      long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
       new BackupReader(store, group, work, paced, cancelled, copied, saved).restore(view);
     }
-  }
-
-  /** The revision at which a job has backed up a group, or will; empty if it is not known. */
-  static OptionalLong savedRevision(JobRecord job, String groupId) {
-    BackupWork backup = job.getBackup();
-    if (backup.getRestore()) {
-      return OptionalLong.empty();
-    }
-    // A part that an earlier version wrote has a revision of its own.
-    return LongStream.concat(
-            backup.getPartsList().stream()
-                .filter(part -> part.getGroupId().equals(groupId))
-                .mapToLong(BackupPart::getRevision),
-            Optional.ofNullable(backup.getCut().getGroupsMap().get(groupId)).stream()
-                .mapToLong(HistoryPoint::getRevision))
-        .findFirst();
   }
 }

@@ -37,7 +37,7 @@ final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
   private final BackupCopier copier;
 
   BackupSteps(BackupCopier copier, BooleanSupplier stopping, LongSupplier nanoTime) {
-    super("backups", 1, stopping, nanoTime);
+    super("backups", 1, new BackupHolds(), stopping, nanoTime);
     this.copier = copier;
   }
 
@@ -68,7 +68,7 @@ final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
   @Override
   protected Copy begin(Group group, JobRecord job, CatalogView view) {
     // The time that other groups' steps took does not count against this one.
-    group.historyHolds().renew(JobHistory.holder(job));
+    group.historyHolds().renew(needs.holder(job));
     return new Copy(group, job, view, nanoTime.getAsLong());
   }
 

@@ -81,13 +81,15 @@ public final class NodeBackups {
             origin::beganAtMs,
             new RestoreStart(store, catalog, archiver, recordCutSoon));
     this.steps = new BackupSteps(copier, stopping, System::nanoTime);
-    this.history = new JobHistory(config.raft().historyMs());
+    RevertHolds revertHolds = new RevertHolds(config.raft().historyMs());
+    this.history = new JobHistory(new BackupHolds(), revertHolds);
     this.reverts =
         new RevertSteps(
             restores,
             (group, tenantId) ->
                 usage.total(group.groupId(), tenantId, group.machine().share(tenantId)),
             new RevertCalls(nodeId, new RevertService(groups, feed), pageCalls, feed, stopping),
+            revertHolds,
             stopping);
     var unused =
         feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));

@@ -39,8 +39,9 @@ final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase> {
       BackgroundThrottle throttle,
       TenantUsages usages,
       RevertHistory.Remote formerOwners,
+      RevertHolds holds,
       BooleanSupplier stopping) {
-    super("reverts", THREADS, stopping, System::nanoTime);
+    super("reverts", THREADS, holds, stopping, System::nanoTime);
     this.throttle = throttle;
     this.usages = usages;
     this.formerOwners = formerOwners;

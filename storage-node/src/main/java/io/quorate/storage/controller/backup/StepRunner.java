@@ -37,6 +37,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
 
   protected final LongSupplier nanoTime;
+  protected final HistoryNeeds needs;
   private final BooleanSupplier stopping;
   private final Map<Key, S> steps = new ConcurrentHashMap<>();
   private final Map<Integer, CompletableFuture<?>> lastAttempts = new HashMap<>();
@@ -104,8 +105,13 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   }
 
   protected StepRunner(
-      String name, int threadCount, BooleanSupplier stopping, LongSupplier nanoTime) {
+      String name,
+      int threadCount,
+      HistoryNeeds needs,
+      BooleanSupplier stopping,
+      LongSupplier nanoTime) {
     this.threads = Executors.newFixedThreadPool(threadCount, new DefaultThreadFactory(name, true));
+    this.needs = needs;
     this.stopping = stopping;
     this.nanoTime = nanoTime;
   }
@@ -146,8 +152,7 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   }
 
   private void tick(Key key, S step) {
-    Optional<QuorateException> broken =
-        step.group.historyHolds().failure(JobHistory.holder(step.job));
+    Optional<QuorateException> broken = step.group.historyHolds().failure(needs.holder(step.job));
     if (broken.isPresent() && step.needsHistory()) {
       // The step's thread may hang in the backup store, so nothing waits for it.
       end(key, step, step.failed(broken.get()), broken.get());

@@ -103,7 +103,7 @@ class BackupStepsTest {
   }
 
   private void tick() {
-    new JobHistory(600_000).tick(group, catalog.build());
+    new JobHistory(new BackupHolds()).tick(group, catalog.build());
     steps.tick(group, catalog.build());
   }
 
@@ -193,7 +193,7 @@ class BackupStepsTest {
 
   @Test
   void aStepThatBeginsLateHasTheWholeDay() throws InterruptedException {
-    new JobHistory(600_000).tick(group, catalog.build());
+    new JobHistory(new BackupHolds()).tick(group, catalog.build());
     housekeeping.tick();
     nowNanos.addAndGet(TimeUnit.HOURS.toNanos(23));
     tickUntilItHangs();
