@@ -87,7 +87,7 @@
  * <h2>Classes</h2>
  *
  * <pre>
- * driver          MoveJobs runs a MoveDriver for each job, which calls each group's MoveService
+ * driver          MoveDrivers runs a MoveDriver for each job, which calls each group's MoveService
  * catalog         TenantMoves and GroupRemoval decide a MoveOutcome; Rerouting writes the routes
  * state machine   MoveRun applies the steps to a MoveState; ShardExport reads the source's pages
  * repair          MoveRepairRunner runs each MoveRepair on a new ClusterInventory
