@@ -8,9 +8,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
-import io.quorate.proto.job.Claim;
-import io.quorate.proto.job.Claims;
-import io.quorate.proto.job.Use;
+import io.quorate.proto.job.MoveJob;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -73,9 +71,8 @@ final class GroupAssessment {
         members,
         found,
         dedicatedTo,
-        Claims.of(observation.catalog()).holders(Claim.group(Use.GROUP_REMOVAL, groupId)).stream()
+        MoveJob.removalOf(groupId, observation.catalog())
             .map(job -> Long.toUnsignedString(job.getJobId()))
-            .findFirst()
             .orElse(null));
   }
 

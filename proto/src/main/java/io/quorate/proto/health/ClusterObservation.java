@@ -115,7 +115,11 @@ public record ClusterObservation(
     status
         .getCopiesList()
         .forEach(
-            copy -> work.merge(copy.getJobId(), copy.getKeys() + copy.getBytesDone(), Long::sum));
+            copy ->
+                work.merge(
+                    copy.getJobId(),
+                    copy.getWork() + copy.getKeys() + copy.getBytesDone(),
+                    Long::sum));
     return work;
   }
 }

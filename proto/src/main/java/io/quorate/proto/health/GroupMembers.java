@@ -177,14 +177,18 @@ public final class GroupMembers {
           .setMissingEntries(missingEntries(member))
           .setLearner(member.learner())
           .setHeard(leader != null && !member.cutOff())
-          .setCaughtUp(isCaughtUp(member, most));
+          .setCaughtUp(isCaughtUp(member, most))
+          .setCopyProgress(copyProgress(replicas.getOrDefault(member.nodeId(), UNKNOWN)));
     }
     for (String nodeId : Memberships.added(group.getChange())) {
-      ReplicaStatus copy = replicas.getOrDefault(nodeId, UNKNOWN);
       observed.setCopyProgress(
-          observed.getCopyProgress() + copy.getCopiedBytes() + copy.getAppliedIndex());
+          observed.getCopyProgress() + copyProgress(replicas.getOrDefault(nodeId, UNKNOWN)));
     }
     return observed.build();
+  }
+
+  private static long copyProgress(ReplicaStatus replica) {
+    return replica.getCopiedBytes() + replica.getAppliedIndex();
   }
 
   /**

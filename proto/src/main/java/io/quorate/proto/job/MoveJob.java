@@ -1,5 +1,6 @@
 package io.quorate.proto.job;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveWork;
@@ -8,9 +9,17 @@ import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A job that moves shards of one tenant, or that empties a group and then removes it. */
 public record MoveJob(JobRecord record) implements Job {
+  /** The job that removes a group. It is cheaper to find than by its claim. */
+  public static Optional<JobRecord> removalOf(String groupId, CatalogView view) {
+    return view.getJobsList().stream()
+        .filter(job -> job.getMove().getRemovedGroup().equals(groupId))
+        .findFirst();
+  }
+
   @Override
   public List<Claim> claims() {
     MoveWork work = record.getMove();

@@ -11,6 +11,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
 import io.quorate.internal.v1.ObservedGroup;
+import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -244,12 +245,25 @@ public final class MemberChanges implements JobKind {
     return JobKind.super.deadline(job).filter(any -> !job.getKind().equals(MembershipJob.RECOVERY));
   }
 
+  /** A new member that has caught up applies the group's writes, which is no progress. */
   @Override
   public long workDone(JobRecord job, JobContext context) {
-    return job.getChangingList().stream()
-        .map(id -> context.observed().getGroupsOrDefault(id, ObservedGroup.getDefaultInstance()))
-        .mapToLong(ObservedGroup::getCopyProgress)
-        .sum();
+    long work = 0;
+    for (GroupRecord group : context.view().getGroupsList()) {
+      ObservedGroup seen =
+          context
+              .observed()
+              .getGroupsOrDefault(group.getGroupId(), ObservedGroup.getDefaultInstance());
+      if (group.getChange().getJobId() == job.getJobId()) {
+        List<String> added = Memberships.added(group.getChange());
+        work +=
+            seen.getMembersList().stream()
+                .filter(member -> added.contains(member.getNodeId()) && !member.getCaughtUp())
+                .mapToLong(ObservedMember::getCopyProgress)
+                .sum();
+      }
+    }
+    return work;
   }
 
   /** Marks the nodes to which a cancelled job of the autopilot was adding replicas. */

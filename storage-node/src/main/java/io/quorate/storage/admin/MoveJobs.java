@@ -86,7 +86,9 @@ public final class MoveJobs implements JobKind {
     if (job.getMove().getEmptiedAtMs() != 0) {
       return Optional.of(GroupRemoval.deadline(job.getMove()));
     }
-    return isCleaningUp(job) ? Optional.empty() : Optional.of(Deadline.WITHOUT_PROGRESS);
+    return isCleaningUp(job) || job.getMove().hasDecision()
+        ? Optional.empty()
+        : Optional.of(Deadline.WITHOUT_PROGRESS);
   }
 
   /**

@@ -9,9 +9,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.job.Claim;
-import io.quorate.proto.job.Claims;
-import io.quorate.proto.job.Use;
+import io.quorate.proto.job.MoveJob;
 import io.quorate.storage.apply.HistoryHold.Holder;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.Position;
@@ -168,7 +166,7 @@ public final class Archiver {
         current.backlog() > MANY_REVISIONS
             || current.writer.archived().isEmpty()
             || view.getJobsList().stream().anyMatch(Archiver::waitsForArchive)
-            || Claims.of(view).isHeld(Claim.group(Use.GROUP_REMOVAL, groupId));
+            || MoveJob.removalOf(groupId, view).isPresent();
     long waitMs = isUrgent ? Math.min(intervalMs, LEAST_INTERVAL_MS) : intervalMs;
     if (millisSince(current.startedNanos) >= waitMs && !current.isBusy) {
       current.isBusy = true;

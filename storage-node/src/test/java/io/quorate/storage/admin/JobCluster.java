@@ -14,6 +14,7 @@ import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
+import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.WantedMembers;
@@ -84,6 +85,9 @@ final class JobCluster {
 
   /** By job, what the node reports of its work. */
   final Map<Long, Long> work = new HashMap<>();
+
+  /** What is observed in each group. */
+  List<ObservedMember> members = List.of();
 
   private long nodeStartedAtMs = 1;
   private long revision = 10;
@@ -178,7 +182,8 @@ final class JobCluster {
                     .putAllJobWork(work)
                     .build());
     for (GroupRecord group : view.getGroupsList()) {
-      observed.putGroups(group.getGroupId(), ObservedGroup.getDefaultInstance());
+      observed.putGroups(
+          group.getGroupId(), ObservedGroup.newBuilder().addAllMembers(members).build());
       LedGroup.Builder led = node.addGroupsBuilder().setGroupId(group.getGroupId());
       working(view).forEach(job -> report(job, group, led));
     }

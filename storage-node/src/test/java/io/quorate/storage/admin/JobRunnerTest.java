@@ -8,6 +8,7 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobSummary;
+import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.audit.AuditLine;
@@ -19,9 +20,11 @@ import io.quorate.proto.job.Job;
 import io.quorate.proto.job.Use;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.admin.JobCluster.Start;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class JobRunnerTest {
   private static final long MINUTE_MS = 60_000;
@@ -110,9 +113,27 @@ final class JobRunnerTest {
     assertThat(cluster.job(jobId).getEndedAtMs()).isPositive();
   }
 
-  @Test
-  void theCleanUpOfACommittedMoveIsNotGivenUp() {
-    long jobId = cluster.begin(Start.MOVE);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewMemberMakesProgressOnlyUntilItHasCaughtUp(boolean isCaughtUp) {
+    beginStuck(Start.MEMBERS);
+    for (int step = 1; step <= 6; step++) {
+      cluster.members =
+          List.of(
+              ObservedMember.newBuilder()
+                  .setNodeId("n2")
+                  .setCaughtUp(isCaughtUp)
+                  .setCopyProgress(step)
+                  .build());
+      cluster.run(10 * MINUTE_MS, 1);
+    }
+    assertThat(cluster.runner.findings()).hasSize(isCaughtUp ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MOVE", "REMOVAL"})
+  void theCleanUpOfACommittedMoveIsNotGivenUp(Start start) {
+    long jobId = cluster.begin(start);
     cluster.step();
     cluster.stuck.add(jobId);
     cluster.run(HOUR_MS, 30);

@@ -78,11 +78,6 @@ final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
         steps().filter(copy -> copy.result().isEmpty()).map(Copy::priority));
   }
 
-  /** Progress of the steps whose results the catalog does not have yet. Thread-safe. */
-  List<CopyProgress> progress() {
-    return steps().map(Copy::report).toList();
-  }
-
   final class Copy extends StepRunner.Step<BackupStep> {
     private final String groupId;
     private final BackupStep emptyResult;
@@ -181,14 +176,12 @@ final class BackupSteps extends StepRunner<BackupStep, BackupSteps.Copy> {
       return job.getPriority();
     }
 
-    private CopyProgress report() {
-      CopyProgress.Builder report = progress.report(copied.sum());
+    @Override
+    protected CopyProgress.Builder progress() {
+      CopyProgress.Builder report =
+          super.progress().mergeFrom(progress.report(copied.sum()).build());
       result().ifPresent(done -> report.setBytesDone(done.getBytes()).clearBytesPerSecond());
-      return report
-          .setJobId(job.getJobId())
-          .setBackupId(emptyResult.getBackupId())
-          .setGroupId(groupId)
-          .build();
+      return report.setBackupId(emptyResult.getBackupId());
     }
   }
 }

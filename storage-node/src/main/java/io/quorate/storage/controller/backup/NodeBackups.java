@@ -146,7 +146,10 @@ public final class NodeBackups {
    * Adds findings, the progress of running steps and the origin of this copy to the node's status.
    */
   public void addTo(NodeStatus.Builder status, StatusRequest request) {
-    status.addAllFindings(findings()).addAllCopies(steps.progress());
+    status
+        .addAllFindings(findings())
+        .addAllCopies(steps.progress())
+        .addAllCopies(reverts.progress());
     // A clone's catalog has the original's addresses, so its nodes may call this one.
     String caller = request.getCallerAddress();
     if (caller.isEmpty()

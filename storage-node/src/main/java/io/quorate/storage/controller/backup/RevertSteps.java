@@ -79,7 +79,7 @@ final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase> {
     /** A group that has checked its history still needs it to write. */
     @Override
     protected boolean needsHistory() {
-      return true;
+      return !job.getRevert().getWriting() || super.needsHistory();
     }
 
     @Override

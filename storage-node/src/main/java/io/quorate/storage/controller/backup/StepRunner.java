@@ -2,10 +2,14 @@ package io.quorate.storage.controller.backup;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.HistoryHold.Holder;
+import io.quorate.storage.apply.HistoryHold.Kind;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.HistoryHolds;
 import io.quorate.storage.rpc.GrpcFailure;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -68,6 +73,15 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
     volatile boolean cancelled;
     volatile @Nullable R result;
 
+    /**
+     * The most checks for cancellation in one attempt. Every loop makes one for each block of its
+     * work, and an attempt that fails at the same point again does not raise the number.
+     */
+    final AtomicLong work = new AtomicLong();
+
+    /** The work of all steps at the last tick. */
+    long seenWork;
+
     protected Step(Group group, JobRecord job, long nowNanos) {
       this.group = group;
       this.job = job;
@@ -97,6 +111,13 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
 
     protected final void attemptAt(long nanos) {
       dueNanos = OptionalLong.of(nanos);
+    }
+
+    protected CopyProgress.Builder progress() {
+      return CopyProgress.newBuilder()
+          .setJobId(job.getJobId())
+          .setGroupId(group.groupId())
+          .setWork(work.get());
     }
 
     public final Optional<R> result() {
@@ -147,16 +168,25 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
           S step = steps.computeIfAbsent(key, first -> begin(group, job, view));
           step.job = job;
           step.view = view;
-          tick(key, step);
+          tick(key, step, steps().mapToLong(any -> any.work.get()).sum());
         });
   }
 
-  private void tick(Key key, S step) {
-    Optional<QuorateException> broken = step.group.historyHolds().failure(needs.holder(step.job));
+  private void tick(Key key, S step, long allWork) {
+    HistoryHolds holds = step.group.historyHolds();
+    Holder holder = needs.holder(step.job);
+    Optional<QuorateException> broken = holds.failure(holder);
     if (broken.isPresent() && step.needsHistory()) {
       // The step's thread may hang in the backup store, so nothing waits for it.
       end(key, step, step.failed(broken.get()), broken.get());
-    } else if (step.dueNanos.stream().anyMatch(due -> nanoTime.getAsLong() - due >= 0)) {
+      return;
+    }
+    // A job that writes must not end halfway only because it is slow, or is queued behind others.
+    if (holder.kind() == Kind.ROLLBACK && allWork != step.seenWork) {
+      holds.renew(holder);
+    }
+    step.seenWork = allWork;
+    if (step.dueNanos.stream().anyMatch(due -> nanoTime.getAsLong() - due >= 0)) {
       step.queue().ifPresent(queue -> submit(queue, key, step));
     }
   }
@@ -170,11 +200,15 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   }
 
   private void attempt(Key key, S step) {
+    AtomicLong checks = new AtomicLong();
+    BooleanSupplier cancelled =
+        () -> {
+          step.work.accumulateAndGet(checks.incrementAndGet(), Math::max);
+          // A replica that failed gets no more ticks: its step must not hold the thread.
+          return step.cancelled || stopping.getAsBoolean() || !step.group.replica().isLeader();
+        };
     try {
-      // A replica that failed gets no more ticks: its step must not hold the thread.
-      step.attempt(
-              () -> step.cancelled || stopping.getAsBoolean() || !step.group.replica().isLeader())
-          .ifPresent(result -> end(key, step, result, null));
+      step.attempt(cancelled).ifPresent(result -> end(key, step, result, null));
     } catch (CancellationException e) {
       LOG.info("job step cancelled job={} group={}", key.jobId(), key.groupId());
       if (step.result == null) {
@@ -215,6 +249,11 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
   /** The steps whose results the catalog does not have yet. Thread-safe. */
   protected final Stream<S> steps() {
     return steps.values().stream();
+  }
+
+  /** The progress of those steps. Thread-safe. */
+  public final List<CopyProgress> progress() {
+    return steps().map(step -> step.progress().build()).toList();
   }
 
   /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */

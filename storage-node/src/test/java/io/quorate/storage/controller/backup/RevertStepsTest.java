@@ -145,13 +145,7 @@ class RevertStepsTest {
   @Test
   void aRevertEndsWhenItsHoldIsBroken() throws InterruptedException {
     run(false);
-    Housekeeping housekeeping =
-        new Housekeeping(
-            group,
-            Housekeeping.Settings.DEFAULT,
-            Housekeeping.Host.of(catalog.build()),
-            tenant -> 0,
-            nowMs::get);
+    Housekeeping housekeeping = housekeeping();
     housekeeping.tick();
     nowMs.addAndGet(TimeUnit.HOURS.toMillis(25));
     housekeeping.tick();
@@ -170,5 +164,41 @@ class RevertStepsTest {
     assertThat(group.machine().storedHolds().byJob()).containsOnlyKeys(1L);
     updateHolds(catalog.setRevision(11).build());
     assertThat(group.machine().storedHolds().byJob()).isEmpty();
+  }
+
+  private Housekeeping housekeeping() {
+    return new Housekeeping(
+        group,
+        Housekeeping.Settings.DEFAULT,
+        Housekeeping.Host.of(catalog.build()),
+        tenant -> 0,
+        nowMs::get);
+  }
+
+  @Test
+  void workIsReportedAndRenewsTheHold() throws InterruptedException {
+    Housekeeping housekeeping = housekeeping();
+    run(false);
+    housekeeping.tick();
+    nowMs.addAndGet(TimeUnit.HOURS.toMillis(20));
+    assertThat(run(true).getError()).isEmpty();
+    assertThat(steps.progress().get(0).getWork()).isPositive();
+    steps.tick(group, catalog.build());
+    nowMs.addAndGet(TimeUnit.HOURS.toMillis(20));
+    housekeeping.tick();
+    assertThat(group.historyHolds().breaks()).isZero();
+  }
+
+  @Test
+  void aHoldThatBreaksAfterTheLastWriteFailsNothing() throws InterruptedException {
+    Housekeeping housekeeping = housekeeping();
+    run(false);
+    run(true);
+    housekeeping.tick();
+    nowMs.addAndGet(TimeUnit.HOURS.toMillis(25));
+    housekeeping.tick();
+    steps.tick(group, catalog.build());
+    assertThat(group.historyHolds().breaks()).isOne();
+    assertThat(steps.results("g1").get(0).getError()).isEmpty();
   }
 }
