@@ -1,6 +1,8 @@
 package io.quorate.system.workload;
 
 import io.quorate.cli.bench.load.LoadPlan;
+import io.quorate.cli.bench.workload.Distribution;
+import io.quorate.cli.bench.workload.Mix;
 import io.quorate.cli.bench.workload.Workload;
 import java.time.Duration;
 
@@ -28,7 +30,17 @@ public final class LoadPlans {
 
   /** Writes all keys once. */
   public static LoadPlan filling(Workload workload, int links) {
+    Workload inserts =
+        new Workload(
+            Mix.INSERTS,
+            Distribution.UNIFORM,
+            workload.keys(),
+            workload.keySpace(),
+            workload.valueBytes(),
+            workload.seed(),
+            0,
+            workload.withRequestIds());
     return new LoadPlan(
-        workload.filling(), links, 1, 0, Duration.ZERO, Duration.ZERO, workload.keys(), TIMEOUT);
+        inserts, links, 1, 0, Duration.ZERO, Duration.ZERO, workload.keys(), TIMEOUT);
   }
 }

@@ -1,24 +1,24 @@
 package io.quorate.cli.bench.grpc;
 
+import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
+import static io.netty.handler.codec.http2.Http2CodecUtil.SETTINGS_ENABLE_PUSH;
+import static io.netty.handler.codec.http2.Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE;
+import static io.netty.handler.codec.http2.Http2Flags.ACK;
+import static io.netty.handler.codec.http2.Http2Flags.END_HEADERS;
+import static io.netty.handler.codec.http2.Http2Flags.END_STREAM;
+import static io.netty.handler.codec.http2.Http2FrameTypes.DATA;
+import static io.netty.handler.codec.http2.Http2FrameTypes.HEADERS;
+import static io.netty.handler.codec.http2.Http2FrameTypes.PING;
+import static io.netty.handler.codec.http2.Http2FrameTypes.RST_STREAM;
+import static io.netty.handler.codec.http2.Http2FrameTypes.SETTINGS;
+import static io.netty.handler.codec.http2.Http2FrameTypes.WINDOW_UPDATE;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 
 /** Writes the HTTP/2 frames of a client (RFC 9113). */
 public final class Http2Frames {
-  static final int HEADER_BYTES = 9;
-
-  private static final int DATA = 0;
-  private static final int HEADERS = 1;
-  private static final int RST_STREAM = 3;
-  private static final int SETTINGS = 4;
-  private static final int PING = 6;
-  private static final int WINDOW_UPDATE = 8;
-  private static final int END_STREAM = 1;
-  private static final int ACK = 1;
-  private static final int END_HEADERS = 4;
-  private static final int SETTING_ENABLE_PUSH = 2;
-  private static final int SETTING_INITIAL_WINDOW = 4;
-  private static final int CANCEL = 8;
 
   private Http2Frames() {}
 
@@ -26,31 +26,31 @@ public final class Http2Frames {
   public static void preface(int windowBytes, ByteBuf out) {
     out.writeBytes(Http2CodecUtil.connectionPrefaceBuf());
     header(12, SETTINGS, 0, 0, out);
-    out.writeShort(SETTING_ENABLE_PUSH).writeInt(0);
-    out.writeShort(SETTING_INITIAL_WINDOW).writeInt(windowBytes);
+    out.writeShort(SETTINGS_ENABLE_PUSH).writeInt(0);
+    out.writeShort(SETTINGS_INITIAL_WINDOW_SIZE).writeInt(windowBytes);
     windowUpdate(0, windowBytes, out);
   }
 
   /** Reserves space for a frame header; returns its offset. */
   public static int begin(ByteBuf out) {
     int at = out.writerIndex();
-    out.writeZero(HEADER_BYTES);
+    out.writeZero(FRAME_HEADER_LENGTH);
     return at;
   }
 
   /** Completes a HEADERS frame whose payload was written after {@link #begin}. */
   public static void endHeaders(int at, int streamId, ByteBuf out) {
-    patch(at, out.writerIndex() - at - HEADER_BYTES, HEADERS, END_HEADERS, streamId, out);
+    patch(at, out.writerIndex() - at - FRAME_HEADER_LENGTH, HEADERS, END_HEADERS, streamId, out);
   }
 
   /** Completes a DATA frame that was started by {@link #begin}, and ends the stream. */
   public static void endData(int at, int streamId, ByteBuf out) {
-    patch(at, out.writerIndex() - at - HEADER_BYTES, DATA, END_STREAM, streamId, out);
+    patch(at, out.writerIndex() - at - FRAME_HEADER_LENGTH, DATA, END_STREAM, streamId, out);
   }
 
   /** Completes a DATA frame, and keeps the stream open. */
   public static void keepData(int at, int streamId, ByteBuf out) {
-    patch(at, out.writerIndex() - at - HEADER_BYTES, DATA, 0, streamId, out);
+    patch(at, out.writerIndex() - at - FRAME_HEADER_LENGTH, DATA, 0, streamId, out);
   }
 
   static void data(int streamId, ByteBuf from, int length, boolean last, ByteBuf out) {
@@ -74,7 +74,7 @@ public final class Http2Frames {
 
   static void cancel(int streamId, ByteBuf out) {
     header(4, RST_STREAM, 0, streamId, out);
-    out.writeInt(CANCEL);
+    out.writeInt((int) Http2Error.CANCEL.code());
   }
 
   private static void header(int length, int type, int flags, int streamId, ByteBuf out) {

@@ -1,22 +1,21 @@
 package io.quorate.cli.bench.grpc;
 
+import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 
 /** Writes protobuf fields directly into a request buffer. */
 public final class ProtoFields {
-  private static final int VARINT = 0;
-  private static final int BYTES = 2;
 
   private ProtoFields() {}
 
   /** Writes the tag and length of a bytes field; the caller writes its content next. */
   public static void bytes(int field, int length, ByteBuf out) {
-    varint((field << 3) | BYTES, out);
+    varint((field << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED, out);
     varint(length, out);
   }
 
   public static void number(int field, int value, ByteBuf out) {
-    varint((field << 3) | VARINT, out);
+    varint((field << 3) | WireFormat.WIRETYPE_VARINT, out);
     varint(value, out);
   }
 

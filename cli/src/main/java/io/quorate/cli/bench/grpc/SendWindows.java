@@ -1,5 +1,8 @@
 package io.quorate.cli.bench.grpc;
 
+import static io.netty.handler.codec.http2.Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
+import static io.netty.handler.codec.http2.Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 
@@ -8,12 +11,10 @@ import java.util.ArrayDeque;
  * back. The link's capacity bounds that queue. Runs on one event loop.
  */
 final class SendWindows {
-  private static final int DEFAULT_WINDOW = 65_535;
-  private static final int DEFAULT_FRAME = 16_384;
 
   private final ArrayDeque<StreamCall> waiting = new ArrayDeque<>();
-  private long connection = DEFAULT_WINDOW;
-  private long initial = DEFAULT_WINDOW;
+  private long connection = DEFAULT_WINDOW_SIZE;
+  private long initial = DEFAULT_WINDOW_SIZE;
 
   long initial() {
     return initial;
@@ -21,7 +22,7 @@ final class SendWindows {
 
   /** Reserves the windows for a request, if it can be sent now as a single frame. */
   boolean takesWhole(StreamCall exchange, int bytes) {
-    if (bytes > DEFAULT_FRAME || bytes > connection || bytes > exchange.sendWindow) {
+    if (bytes > DEFAULT_MAX_FRAME_SIZE || bytes > connection || bytes > exchange.sendWindow) {
       return false;
     }
     connection -= bytes;
@@ -39,7 +40,7 @@ final class SendWindows {
   private boolean sendNow(StreamCall exchange, ByteBuf out) {
     ByteBuf rest = exchange.unsent;
     while (rest != null) {
-      long most = Math.min(DEFAULT_FRAME, Math.min(connection, exchange.sendWindow));
+      long most = Math.min(DEFAULT_MAX_FRAME_SIZE, Math.min(connection, exchange.sendWindow));
       int length = (int) Math.min(most, rest.readableBytes());
       if (length <= 0) {
         return false;

@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.target;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -18,12 +19,7 @@ public final class RenewedToken implements Supplier<String>, AutoCloseable {
   private final Supplier<String> token;
   private final Consumer<String> complaints;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread renewer = new Thread(task, "token-renewal");
-            renewer.setDaemon(true);
-            return renewer;
-          });
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("token-renewal", true));
   private volatile String authorization;
   private String lastComplaint = "";
 

@@ -28,12 +28,6 @@ public record Workload(
     this(mix, distribution, keys, keySpace, valueBytes, seed, keys, false);
   }
 
-  /** Returns a workload that writes each key once, in order, if run for that many operations. */
-  public Workload filling() {
-    return new Workload(
-        Mix.INSERTS, Distribution.UNIFORM, keys, keySpace, valueBytes, seed, 0, withRequestIds);
-  }
-
   public Workload withRequestIds(boolean wanted) {
     return new Workload(mix, distribution, keys, keySpace, valueBytes, seed, firstInsert, wanted);
   }

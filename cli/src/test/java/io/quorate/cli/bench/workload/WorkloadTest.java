@@ -71,10 +71,13 @@ class WorkloadTest {
 
   @Test
   void loopsInsertDifferentKeysAndTogetherAllOfThem() {
+    Workload filling =
+        new Workload(
+            Mix.INSERTS, Distribution.UNIFORM, 1_000, new KeySpace("k/", 0), 16, 1, 0, false);
     Set<Long> keys = new HashSet<>();
     LoadOperation operation = new LoadOperation();
     for (int share = 0; share < 3; share++) {
-      OperationStream stream = of(Mix.PUTS).filling().stream(share, 3);
+      OperationStream stream = filling.stream(share, 3);
       for (int i = 0; i < 100; i++) {
         stream.next(operation);
         assertThat(operation.kind()).isEqualTo(OperationKind.INSERT);
