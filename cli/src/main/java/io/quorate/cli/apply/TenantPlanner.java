@@ -1,5 +1,7 @@
 package io.quorate.cli.apply;
 
+import static io.quorate.cli.ExpectedError.emptyIf;
+
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.ApiKeyInfo;
 import io.quorate.client.admin.DefinitionRequests.CurrentDefinition;
@@ -11,7 +13,6 @@ import io.quorate.client.admin.TenantDefinition.Schedule;
 import io.quorate.client.admin.TenantDefinition.User;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +46,9 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
    */
   TenantChange plan(TenantDefinition declared, Set<String> revoked) {
     String name = declared.name();
-    CurrentDefinition read = read(name);
+    CurrentDefinition read =
+        emptyIf(ErrorCode.NOT_FOUND, () -> client.admin().call(new GetDefinition(name)))
+            .orElse(null);
     TenantDefinition current = read == null ? null : read.definition();
     Map<String, User> currentUsers = Definitions.users(current);
     Map<String, User> users = Definitions.users(declared);
@@ -80,17 +83,6 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
         Definitions.with(result, remaining.values(), resulting.values()),
         keys,
         put(wanted, deletes, false, read));
-  }
-
-  private @Nullable CurrentDefinition read(String tenant) {
-    try {
-      return client.admin().call(new GetDefinition(tenant));
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-      return null;
-    }
   }
 
   private static PutDefinition put(

@@ -170,7 +170,7 @@ public final class BenchCommand extends ResultCommand {
       return nodes;
     }
     try {
-      return connection.admin(shell).nodes().stream()
+      return admin().nodes().stream()
           .filter(node -> node.state().equals("up"))
           .map(NodeInfo::address)
           .toList();

@@ -38,6 +38,13 @@ final class Conversion {
   private long flagged;
   private long oversized;
 
+  /**
+   * NDJSON lines, which can be read until the input is closed, and what their conversion found.
+   *
+   * @param bytes 0 if unknown
+   */
+  record Records(InputStream lines, long bytes, long leased, long oversized, long flagsDropped) {}
+
   private Conversion(BulkInput input, Shell shell) throws IOException {
     this.input = input;
     this.shell = shell;
@@ -49,8 +56,7 @@ final class Conversion {
    *
    * @param requireFlags whether a JSON array is taken for Consul's only if its records have flags
    */
-  static Conversion of(
-      BulkInput input, ConversionOptions options, boolean requireFlags, Shell shell)
+  static Records of(BulkInput input, ConversionOptions options, boolean requireFlags, Shell shell)
       throws IOException {
     Conversion conversion = new Conversion(input, shell);
     if (input.format() == InputFormat.ETCD_SNAPSHOT) {
@@ -62,16 +68,16 @@ final class Conversion {
           "warning: the values are imported as text; if they are base64, as in an export of Consul, use `quorate kv convert` first");
     }
     conversion.finish(options.skipOversized);
-    return conversion;
+    return conversion.records();
   }
 
   /** Converts a map, or records whose values need not be strings. */
-  static Conversion ofJson(BulkInput input, boolean isMap, boolean jsonValues, Shell shell)
+  static Records ofJson(BulkInput input, boolean isMap, boolean jsonValues, Shell shell)
       throws IOException {
     Conversion conversion = new Conversion(input, shell);
     boolean unused = JsonRecords.read(input, isMap, jsonValues, conversion::addLine);
     conversion.flush();
-    return conversion;
+    return conversion.records();
   }
 
   private void add(ForeignRecord record) throws IOException {
@@ -147,31 +153,13 @@ final class Conversion {
     }
     if (flagged > 0) {
       shell.say(
-          String.format(
-              Locale.ROOT,
-              "warning: left out the Consul flags of %s; the values are kept",
-              Units.count(flagged, "key")));
+          "warning: left out the Consul flags of %s; the values are kept"
+              .formatted(Units.count(flagged, "key")));
     }
   }
 
-  /** The records, until the input is closed. */
-  InputStream records() throws IOException {
-    return Channels.newInputStream(records.position(0));
-  }
-
-  long size() throws IOException {
-    return records.size();
-  }
-
-  long leased() {
-    return leased;
-  }
-
-  long flagged() {
-    return flagged;
-  }
-
-  long oversized() {
-    return oversized;
+  private Records records() throws IOException {
+    return new Records(
+        Channels.newInputStream(records.position(0)), records.size(), leased, oversized, flagged);
   }
 }

@@ -43,17 +43,17 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
     Thread onSignal = new Thread(this::markFailed, "convert-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (BulkInput input = BulkInput.open(file, shell)) {
-      Conversion conversion = Conversion.of(input, options, false, shell);
-      conversion.records().transferTo(shell.out());
+      Conversion.Records records = Conversion.of(input, options, false, shell);
+      records.lines().transferTo(shell.out());
       if (shell.out().checkError()) {
         throw new IOException("the output can't be written, so it is incomplete");
       }
-      if (conversion.leased() > 0) {
+      if (records.leased() > 0) {
         shell.say(
             String.format(
                 Locale.ROOT,
                 "warning: %,d keys have a lease; `kv import` skips them",
-                conversion.leased()));
+                records.leased()));
       }
       return ExitCode.OK;
     } catch (Throwable e) {

@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.bulk.Conversion.Records;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Units;
@@ -13,7 +14,6 @@ import io.quorate.client.Kv;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,13 +125,6 @@ public final class ImportCommand extends ResultCommand {
       long flagsDropped,
       @Nullable Long overwritten) {}
 
-  /**
-   * The NDJSON lines to import, and what their conversion left out.
-   *
-   * @param bytes 0 if unknown
-   */
-  private record Records(InputStream lines, long bytes, long oversized, long flagsDropped) {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check(
@@ -152,22 +145,19 @@ public final class ImportCommand extends ResultCommand {
               + " does not begin with a record such as {\"key\":\"a\",\"value\":\"1\"}; if it is one object that maps keys to values, add --map");
     }
     if (isMap || jsonValues) {
-      Conversion converted = Conversion.ofJson(in, isMap, jsonValues, shell);
-      return new Records(converted.records(), converted.size(), 0, 0);
+      return Conversion.ofJson(in, isMap, jsonValues, shell);
     }
     if (in.format() != InputFormat.RECORDS && in.format() != InputFormat.JSON_MAP) {
-      Conversion converted = Conversion.of(in, conversionOptions, true, shell);
-      return new Records(
-          converted.records(), converted.size(), converted.oversized(), converted.flagged());
+      return Conversion.of(in, conversionOptions, true, shell);
     }
     if (in.size() == 0 || dryRun || keepGoing) {
-      return new Records(in.stream(), in.size(), 0, 0);
+      return new Records(in.stream(), in.size(), 0, 0, 0);
     }
     LineReader.check(in.stream(), in.name());
     if (in.size() <= CHECKED_FIRST_BYTES) {
       RecordParser.check(Channels.newInputStream(in.file().position(0)), in.name());
     }
-    return new Records(Channels.newInputStream(in.file().position(0)), in.size(), 0, 0);
+    return new Records(Channels.newInputStream(in.file().position(0)), in.size(), 0, 0, 0);
   }
 
   private int run(BulkInput in) throws IOException, InterruptedException {
@@ -219,7 +209,7 @@ public final class ImportCommand extends ResultCommand {
             records.flagsDropped(),
             start.lines(),
             progress.elapsedMs());
-    output.print(shell, report, ImportCommand::text);
+    print(report, ImportCommand::text);
     return report.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
   }
 
@@ -303,8 +293,7 @@ public final class ImportCommand extends ResultCommand {
             + (overwritten == null || overwritten == 0
                 ? ""
                 : ", " + Units.count(overwritten, "existing key") + " overwritten");
-    output.print(
-        shell,
+    print(
         new Checked(
             outcome.imported(),
             outcome.skipped(),

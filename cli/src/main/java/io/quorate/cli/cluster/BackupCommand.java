@@ -1,5 +1,7 @@
 package io.quorate.cli.cluster;
 
+import static io.quorate.cli.ExpectedError.emptyIf;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
@@ -29,7 +31,6 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.proto.admin.StoredBackups;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -346,15 +347,12 @@ public final class BackupCommand extends CommandGroup {
   }
 
   private static String description(Admin admin, String backup) {
-    try {
-      BackupInfo present = admin.call(new GetBackup(backup));
-      return "a backup of %s with %s keys"
-          .formatted(Objects.requireNonNullElse(present.group(), present.tenant()), present.keys());
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.BACKUP_DAMAGED) {
-        throw e;
-      }
-      return "a damaged backup";
-    }
+    BackupInfo present =
+        emptyIf(ErrorCode.BACKUP_DAMAGED, () -> admin.call(new GetBackup(backup))).orElse(null);
+    return present == null
+        ? "a damaged backup"
+        : "a backup of %s with %s keys"
+            .formatted(
+                Objects.requireNonNullElse(present.group(), present.tenant()), present.keys());
   }
 }

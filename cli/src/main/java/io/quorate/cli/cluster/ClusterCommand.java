@@ -182,7 +182,7 @@ public final class ClusterCommand extends CommandGroup {
         "Exit code 5 when the group has no leader. To change it: quorate cluster transfer"
       },
       footer = {"  quorate cluster leader", "  quorate cluster leader g1"})
-  int leader(
+  void leader(
       @Mixin ResultOptions options,
       @Parameters(
               paramLabel = "GROUP",
@@ -196,15 +196,20 @@ public final class ClusterCommand extends CommandGroup {
               .text("LEADER", GroupInfo::leader)
               .number("TERM", GroupInfo::term);
       options.print(table, options.admin().groups());
-      return ExitCode.OK;
+      return;
     }
-    String leader = options.admin().group(group).leader();
+    options.print(
+        new Leadership(group, requireLeader(options.admin().group(group))), Leadership::leader);
+  }
+
+  static String requireLeader(GroupInfo group) {
+    String leader = group.leader();
     if (leader == null) {
       throw new CliException(
-          ExitCode.UNAVAILABLE, group + " has no leader; quorate cluster health says why");
+          ExitCode.UNAVAILABLE,
+          group.groupId() + " has no leader; quorate cluster health says why");
     }
-    options.print(new Leadership(group, leader), Leadership::leader);
-    return ExitCode.OK;
+    return leader;
   }
 
   @Command(

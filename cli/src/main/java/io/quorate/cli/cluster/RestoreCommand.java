@@ -38,27 +38,26 @@ import picocli.CommandLine.Parameters;
       "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored"
     })
 public final class RestoreCommand extends CommandGroup {
-  private static final String AT =
-      "Replay archived changes up to TIME: " + TimeArgument.FORMS + ", or latest.";
 
-  /** The options of all commands that start a restore. */
-  static final class RunOptions {
+  /** The time that a restore reaches. */
+  static class TimeOption {
     @Option(
         names = "--at",
         paramLabel = "TIME",
         converter = TimeArgument.OrLatest.class,
-        description = AT)
+        description = "Replay archived changes up to TIME: " + TimeArgument.FORMS + ", or latest.")
     @Nullable TimeArgument time;
-
-    @Mixin WaitOption waitOption = new WaitOption();
-
-    @Mixin DryRun dryRun = new DryRun();
-
-    @Mixin PriorityOption priority = new PriorityOption();
 
     @Nullable String at() {
       return time == null ? null : time.forRequest();
     }
+  }
+
+  /** The options of all commands that start a restore. */
+  static final class RunOptions extends TimeOption {
+    @Mixin WaitOption waitOption = new WaitOption();
+    @Mixin DryRun dryRun = new DryRun();
+    @Mixin PriorityOption priority = new PriorityOption();
   }
 
   @Command(
@@ -87,13 +86,8 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "PREFIX",
               description = "Only keys with this prefix.")
           @Nullable String prefix,
-      @Option(
-              names = "--at",
-              paramLabel = "TIME",
-              converter = TimeArgument.OrLatest.class,
-              description = AT)
-          @Nullable TimeArgument time) {
-    String at = time == null ? null : time.forRequest();
+      @Mixin TimeOption time) {
+    String at = time.at();
     BackupChoice.Chosen chosen =
         choice.choose(shell, options, target == null ? choice.source : target, at);
     String backup = chosen.id();

@@ -43,11 +43,7 @@ final class TransferCommand extends ResultCommand {
     Admin admin = admin();
     if (dryRun) {
       GroupInfo present = admin.group(group);
-      String leader = present.leader();
-      if (leader == null) {
-        throw new CliException(
-            ExitCode.UNAVAILABLE, group + " has no leader; quorate cluster health says why");
-      }
+      String leader = ClusterCommand.requireLeader(present);
       if (present.members().stream()
           .filter(member -> !member.learner() && member.state().equals("up"))
           .map(member -> member.nodeId())

@@ -5,7 +5,6 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
-import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.client.Tokens;
@@ -102,11 +101,6 @@ public final class ConnectionOptions {
     if (!name.equals(current)) {
       shell.say("warning: commands use context " + name + " until QUORATE_CONTEXT is unset");
     }
-  }
-
-  /** Connects as staff. */
-  public Admin admin(Shell shell) {
-    return open(shell, Audience.STAFF).client().admin();
   }
 
   public Connection open(Shell shell, Audience audience) {

@@ -29,7 +29,7 @@ public class GatewayOptions extends ShellCommand {
 
   /** Connects as staff. */
   public Admin admin() {
-    return connection.admin(shell);
+    return client(Audience.STAFF).admin();
   }
 
   /**

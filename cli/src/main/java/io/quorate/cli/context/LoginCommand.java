@@ -14,7 +14,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.Console;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -153,8 +152,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       tokens = signIn(client.auth(), tenantName);
     }
     String address = client.server().toString();
-    String contextName =
-        Objects.requireNonNullElse(name, tenantName + "@" + URI.create(address).getAuthority());
+    String contextName = Objects.requireNonNullElse(name, Context.defaultName(tenantName, address));
     Context context =
         new Context(contextName, address, caFile, tenantName, userName, null, null, null)
             .withTokens(tokens);

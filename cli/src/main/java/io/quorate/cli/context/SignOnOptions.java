@@ -1,7 +1,5 @@
 package io.quorate.cli.context;
 
-import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.client.Auth;
@@ -72,13 +70,11 @@ final class SignOnOptions {
 
   private static String onlyIssuer(Auth auth) {
     List<String> issuers = auth.signOnIssuers();
-    if (issuers.size() != 1) {
-      throw new CliException(
-          ExitCode.USAGE,
-          issuers.isEmpty()
-              ? "the cluster has no issuer with single sign-on; an operator can add one with `quorate issuer create`"
-              : "choose an issuer with --issuer: " + String.join(", ", issuers));
-    }
+    UsageChecks.check(
+        issuers.size() == 1,
+        issuers.isEmpty()
+            ? "the cluster has no issuer with single sign-on; an operator can add one with `quorate issuer create`"
+            : "choose an issuer with --issuer: " + String.join(", ", issuers));
     return issuers.get(0);
   }
 

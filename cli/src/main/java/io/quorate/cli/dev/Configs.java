@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration files of a dev cluster: written at creation and updated at each start. Their
  * paths are relative, so that the cluster's directory can be moved and copied.
  */
-final class Configs {
+record Configs(DevLayout layout, int cores) {
   private static final int DEFAULT_SHARDS = 16;
   private static final String JOIN = "join";
   private static final String BACKUP = "backup";
@@ -33,16 +33,8 @@ final class Configs {
   /** YAML is read and written through Jackson's tree model. */
   private static final ObjectMapper YAML = new ObjectMapper();
 
-  private final DevLayout layout;
-  private final int cores;
-
   Configs(DevLayout layout) {
     this(layout, Runtime.getRuntime().availableProcessors());
-  }
-
-  Configs(DevLayout layout, int cores) {
-    this.layout = layout;
-    this.cores = cores;
   }
 
   /** Writes the files of a new cluster. The gateway's is last and marks the set as complete. */

@@ -14,17 +14,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Generates a dev cluster's shared secret, master key, admin password and certificates. */
-final class Secrets {
+record Secrets(DevLayout layout) {
   private static final int PASSWORD_LENGTH = 24;
 
   private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(3_650);
-
-  private final SecureRandom random = new SecureRandom();
-  private final DevLayout layout;
-
-  Secrets(DevLayout layout) {
-    this.layout = layout;
-  }
 
   /** Writes the missing secrets and returns the password's hash, in PHC format. */
   String create() throws IOException {
@@ -44,7 +37,7 @@ final class Secrets {
   /** Generates the secret that authenticates processes to each other. All must be stopped. */
   void renewClusterSecret() throws IOException {
     byte[] secret = new byte[32];
-    random.nextBytes(secret);
+    new SecureRandom().nextBytes(secret);
     PrivateFiles.write(layout.secretFile(), HexFormat.of().formatHex(secret));
   }
 

@@ -1,7 +1,10 @@
 package io.quorate.cli.etcd;
 
+import static io.quorate.cli.ExpectedError.emptyIf;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
 import io.quorate.cli.context.ConnectionOptions.Connection;
@@ -116,10 +119,9 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
           ExitCode.CONFLICT,
           "etcd's API is off for this tenant; staff turn it on with: quorate tenant update %s --etcd"
               .formatted(access.tenant()));
-    } else if (user.equals("ca")) {
-      throw new CliException(
-          ExitCode.USAGE, "the user can't be named ca, since ca.pem is the authority's file");
     }
+    UsageChecks.check(
+        !user.equals("ca"), "the user can't be named ca, since ca.pem is the authority's file");
     Admin admin = connection.client().admin();
     createUser(admin, user, roles);
     if (!access.tls()) {
@@ -143,18 +145,15 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
   }
 
   private void createUser(Admin admin, String user, List<String> roles) {
-    try {
-      if (admin.call(new UserRequests.GetUser(user, tenant)).disabled()) {
-        throw new CliException(
-            ExitCode.CONFLICT,
-            "user %s is disabled; enable it first with `quorate user enable`, or choose another name"
-                .formatted(user));
-      }
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
+    var known =
+        emptyIf(ErrorCode.NOT_FOUND, () -> admin.call(new UserRequests.GetUser(user, tenant)));
+    if (known.isEmpty()) {
       var unused = admin.call(new CreateUser(user, roles, null, true, tenant));
+    } else if (known.get().disabled()) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "user %s is disabled; enable it first with `quorate user enable`, or choose another name"
+              .formatted(user));
     }
   }
 

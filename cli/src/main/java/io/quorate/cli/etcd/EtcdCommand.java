@@ -8,6 +8,7 @@ import io.quorate.cli.DryRun;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.identity.TenantOption;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
@@ -38,28 +39,14 @@ import picocli.CommandLine.Parameters;
     })
 public final class EtcdCommand extends CommandGroup {
 
-  /** The tenant that a command acts on. */
-  static final class TenantChoice {
-    @Option(
-        names = "--tenant",
-        paramLabel = "NAME",
-        description = "For staff: the tenant (default: the context's).")
-    @Nullable String name;
-
-    EtcdClientSetup setup(ResultOptions options) {
-      return new EtcdClientSetup(
-          options.connect(name == null ? Audience.ANY : Audience.STAFF), name);
-    }
-  }
-
   @Command(
       name = "show",
       header = "Show the etcd endpoints, and the tenant's client CAs.",
       footer = "  quorate etcd show --tenant k8s")
-  void show(@Mixin ResultOptions options, @Mixin TenantChoice tenant) {
-    EtcdClientSetup setup = tenant.setup(options);
+  void show(@Mixin ResultOptions options, @Mixin TenantOption scope) {
+    EtcdClientSetup setup = setup(options, scope);
     options.print(
-        setup.connection().client().admin().call(new GetEtcdAccess(tenant.name)),
+        setup.connection().client().admin().call(new GetEtcdAccess(scope.tenant)),
         access -> describe(setup, access));
   }
 
@@ -77,7 +64,7 @@ public final class EtcdCommand extends CommandGroup {
       })
   void client(
       @Mixin ResultOptions options,
-      @Mixin TenantChoice tenant,
+      @Mixin TenantOption scope,
       @Parameters(paramLabel = "USER", description = "The client's user.") String user,
       @Option(
               names = "--role",
@@ -94,7 +81,7 @@ public final class EtcdCommand extends CommandGroup {
           @Nullable Path directory)
       throws IOException {
     options.print(
-        tenant.setup(options).run(user, roles, directory), EtcdClientSetup.Credentials::text);
+        setup(options, scope).run(user, roles, directory), EtcdClientSetup.Credentials::text);
   }
 
   @Command(
@@ -113,7 +100,7 @@ public final class EtcdCommand extends CommandGroup {
       })
   void trust(
       @Mixin ResultOptions options,
-      @Mixin TenantChoice tenant,
+      @Mixin TenantOption scope,
       @Parameters(
               paramLabel = "FILE",
               arity = "0..*",
@@ -143,9 +130,9 @@ public final class EtcdCommand extends CommandGroup {
                   .replaceAll("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----", "")
                   .getBytes(UTF_8)));
     }
-    EtcdClientSetup setup = tenant.setup(options);
+    EtcdClientSetup setup = setup(options, scope);
     Admin admin = setup.connection().client().admin();
-    EtcdAccess before = admin.call(new GetEtcdAccess(tenant.name));
+    EtcdAccess before = admin.call(new GetEtcdAccess(scope.tenant));
     long trusted =
         Stream.concat(
                 given.stream().map(ClientCa::fingerprint),
@@ -181,7 +168,7 @@ public final class EtcdCommand extends CommandGroup {
         admin.call(
             new SetClientCas(
                 none ? null : pem,
-                tenant.name,
+                scope.tenant,
                 files == null ? null : proof.pem(before, given, files),
                 takeOver ? true : null)),
         access -> describe(setup, access));
@@ -193,16 +180,16 @@ public final class EtcdCommand extends CommandGroup {
       footer = "  quorate etcd distrust 3fa94c1b")
   void distrust(
       @Mixin ResultOptions options,
-      @Mixin TenantChoice tenant,
+      @Mixin TenantOption scope,
       @Parameters(
               paramLabel = "SHA256",
               description = "The start of its fingerprint, from `quorate etcd show`.")
           String fingerprint,
       @Mixin Confirmation confirmation,
       @Mixin DryRun dryRun) {
-    EtcdClientSetup setup = tenant.setup(options);
+    EtcdClientSetup setup = setup(options, scope);
     Admin admin = setup.connection().client().admin();
-    EtcdAccess before = admin.call(new GetEtcdAccess(tenant.name));
+    EtcdAccess before = admin.call(new GetEtcdAccess(scope.tenant));
     List<ClientCaInfo> named =
         before.clientCas().stream().filter(ca -> ca.fingerprint().startsWith(fingerprint)).toList();
     UsageChecks.check(
@@ -219,8 +206,13 @@ public final class EtcdCommand extends CommandGroup {
             .map(ClientCaInfo::pem)
             .collect(Collectors.joining());
     options.print(
-        admin.call(new SetClientCas(kept.isEmpty() ? null : kept, tenant.name)),
+        admin.call(new SetClientCas(kept.isEmpty() ? null : kept, scope.tenant)),
         access -> describe(setup, access));
+  }
+
+  private static EtcdClientSetup setup(ResultOptions options, TenantOption scope) {
+    return new EtcdClientSetup(
+        options.connect(scope.tenant == null ? Audience.ANY : Audience.STAFF), scope.tenant);
   }
 
   private static String describe(EtcdClientSetup setup, EtcdAccess access) {

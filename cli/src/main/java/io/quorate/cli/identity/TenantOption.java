@@ -7,13 +7,13 @@ import io.quorate.client.Identities;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The tenant whose users or roles a command manages: the caller's own or, for staff, any. */
-class TenantOption {
+/** The tenant that a command acts on: the caller's own or, for staff, any. */
+public class TenantOption {
   @Option(
       names = "--tenant",
       paramLabel = "NAME",
       description = "For staff: the tenant (default: the context's).")
-  @Nullable String tenant;
+  public @Nullable String tenant;
 
   Identities identities(GatewayOptions options) {
     return tenant == null

@@ -1,5 +1,7 @@
 package io.quorate.cli.kv;
 
+import static io.quorate.cli.ExpectedError.emptyIf;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
@@ -155,14 +157,7 @@ final class DeleteCommand extends ResultCommand {
 
   /** Returns the result of a read; empty for a user who may only write the keys. */
   private static <T> Optional<T> ifReadable(Supplier<T> read) {
-    try {
-      return Optional.of(read.get());
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.PERMISSION_DENIED) {
-        throw e;
-      }
-      return Optional.empty();
-    }
+    return emptyIf(ErrorCode.PERMISSION_DENIED, read);
   }
 
   private void report(long count) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -185,10 +186,9 @@ final class RevertCommand extends ResultCommand {
 
   /** The code of a failed job decides the exit code. */
   private static RuntimeException failure(JobInfo job, @Nullable String errorCode) {
-    for (ErrorCode code : ErrorCode.values()) {
-      if (code.code().equals(errorCode)) {
-        return new CliException(ExitCode.of(code), String.valueOf(job.error()));
-      }
+    Optional<ErrorCode> code = Optional.ofNullable(errorCode).flatMap(ErrorCode::named);
+    if (code.isPresent()) {
+      return new CliException(ExitCode.of(code.get()), String.valueOf(job.error()));
     }
     return ErrorCode.CONFLICT.error(
         "job %s is %s%s"

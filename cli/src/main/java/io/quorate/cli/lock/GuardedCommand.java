@@ -26,23 +26,13 @@ import java.util.function.Supplier;
  * therefore terminated before the release and, if keep-alives fail, before the lease can expire. A
  * signal interrupts the calling thread, and the JVM exits after that thread has released the lock.
  */
-final class GuardedCommand {
+record GuardedCommand(Shell shell, Held held) {
   private static final String LEASE_VARIABLE = "QUORATE_LEASE";
   private static final int END_SECONDS = 10;
   private static final int RELEASE_SECONDS = 30;
 
   /** The last 1/RESERVE_PART of the lease's time is the grace period after SIGTERM. */
   private static final int RESERVE_PART = 10;
-
-  private final Shell shell;
-  private final Held held;
-  private final Lease lease;
-
-  private GuardedCommand(Shell shell, Held held) {
-    this.shell = shell;
-    this.held = held;
-    this.lease = held.lease();
-  }
 
   /**
    * Acquires a lock or leadership, runs the command to completion, and releases it. Without a
@@ -79,14 +69,14 @@ final class GuardedCommand {
       if (command.isEmpty()) {
         shell.out().println(held.fencingToken());
         shell.out().flush();
-        throw lost(lease.onLost().toCompletableFuture().get().detail());
+        throw lost(held.lease().onLost().toCompletableFuture().get().detail());
       }
       ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
       Map<String, String> environment = builder.environment();
       Shell.restoreLocale(environment);
       environment.put("QUORATE_FENCING_TOKEN", Long.toString(held.fencingToken()));
       environment.put("QUORATE_KEY", new String(held.key(), StandardCharsets.UTF_8));
-      environment.put(LEASE_VARIABLE, Long.toString(lease.id()));
+      environment.put(LEASE_VARIABLE, Long.toString(held.lease().id()));
       return await(builder.start());
     } catch (ExecutionException e) {
       throw new IllegalStateException("the loss of a lease is a value", e);
@@ -96,6 +86,7 @@ final class GuardedCommand {
   }
 
   private int await(Process process) throws InterruptedException, ExecutionException {
+    Lease lease = held.lease();
     CompletableFuture<QuorateException> loss = lease.onLost().toCompletableFuture();
     CompletableFuture<?> end = CompletableFuture.anyOf(process.onExit(), loss);
     ProcessTree tree = new ProcessTree(process, LEASE_VARIABLE + "=" + lease.id());

@@ -1,6 +1,5 @@
 package io.quorate.cli.tenant;
 
-import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
@@ -124,12 +123,10 @@ final class CreateCommand extends ResultCommand {
   }
 
   private NewTenant.@Nullable Owner first() throws IOException {
-    if (owner == null && passwordFile == null) {
-      return null;
-    }
-    if (owner == null || passwordFile == null) {
-      throw new CliException(ExitCode.USAGE, "--owner and --password-file go together");
-    }
-    return new NewTenant.Owner(owner, shell.readSecret(passwordFile));
+    UsageChecks.check(
+        (owner == null) == (passwordFile == null), "--owner and --password-file go together");
+    return owner == null || passwordFile == null
+        ? null
+        : new NewTenant.Owner(owner, shell.readSecret(passwordFile));
   }
 }
