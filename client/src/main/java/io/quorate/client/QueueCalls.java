@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * belongs to the lease, and so survives the failure of a gateway. A wait ends at its deadline or
  * when the lease is lost. Thread-safe.
  */
-final class QueueCalls {
+record QueueCalls(Transport transport, QueueName.Kind kind) {
   /** Below the usual idle timeouts of gateways and proxies. */
   private static final long MAX_WAIT_MS = 20_000;
 
@@ -27,14 +27,6 @@ final class QueueCalls {
 
   /** Stands for an unlimited wait. */
   static final Duration FOREVER = Duration.ofDays(3_650);
-
-  private final Transport transport;
-  private final QueueName.Kind kind;
-
-  QueueCalls(Transport transport, QueueName.Kind kind) {
-    this.transport = transport;
-    this.kind = kind;
-  }
 
   QueueName name(String name) {
     return new QueueName(kind, name.getBytes(StandardCharsets.UTF_8));

@@ -18,15 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Extracts the operation names from a JSON transaction; they are needed to decode its results. The
  * rest is skipped, since the server validates it.
  */
-final class TransactionJson {
+record TransactionJson(JsonParser json) {
   private static final JsonFactory FACTORY =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
-
-  private final JsonParser json;
-
-  private TransactionJson(JsonParser json) {
-    this.json = json;
-  }
 
   static Transaction read(byte[] body) throws MalformedJsonException {
     try (JsonParser parser = FACTORY.createParser(body)) {
