@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.fake.MovableClock;
+import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.GrantRecord;
@@ -57,7 +58,7 @@ final class BearerTokenTest {
 
     assertThat(principal)
         .isEqualTo(
-            new Principal(
+            TestCatalogs.principal(
                 "ada", 7, "acme", Set.of(Role.WRITER), clock.seconds() + 900, "k1", "s1", 3));
   }
 

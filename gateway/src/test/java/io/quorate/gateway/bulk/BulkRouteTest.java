@@ -9,6 +9,7 @@ import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
 import io.quorate.gateway.quota.RateLimits;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.proto.auth.DataRights;
 import io.quorate.proto.auth.KeyRanges;
 import io.quorate.proto.auth.Principal;
@@ -139,7 +140,17 @@ final class BulkRouteTest {
     KeyRanges ranges = KeyRanges.of(List.of(KeyRange.ofPrefix(bytes("fi"))));
     Principal caller =
         new Principal(
-            "u", 2, "t", Set.of(), Set.of("r"), new DataRights(ranges, ranges), 1, "k", "s", 1);
+            "u",
+            2,
+            "t",
+            Set.of(),
+            Set.of("r"),
+            new DataRights(ranges, ranges),
+            1,
+            "k",
+            "s",
+            1,
+            TokenBasis.getDefaultInstance());
     BulkBody.read(afterOne(bytes("fine"), 1, 0), 8).requireRights(caller);
     BulkBody outside = BulkBody.read(afterOne(bytes("other"), 1, 0), 8);
     assertThatThrownBy(() -> outside.requireRights(caller))

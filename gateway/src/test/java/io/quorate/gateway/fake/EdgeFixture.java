@@ -182,7 +182,8 @@ public final class EdgeFixture implements AutoCloseable {
           long at = Long.parseLong(authorization.substring(FADING.length()));
           boolean isOver = System.currentTimeMillis() / 1_000 >= at;
           return isOver
-              ? new Principal("u", FakeCluster.TENANT, "t", Set.of(), Long.MAX_VALUE, "k1", "s", 1)
+              ? TestCatalogs.principal(
+                  "u", FakeCluster.TENANT, "t", Set.of(), Long.MAX_VALUE, "k1", "s", 1)
               : principal(FakeCluster.TENANT, Role.OWNER);
         }
         return switch (authorization) {
@@ -200,7 +201,7 @@ public final class EdgeFixture implements AutoCloseable {
     }
 
     private static Principal principal(int tenantId, Role role, long expiresAtSeconds) {
-      return new Principal(
+      return TestCatalogs.principal(
           "u", tenantId, "t" + tenantId, Set.of(role), expiresAtSeconds, "k1", "s", 1);
     }
 

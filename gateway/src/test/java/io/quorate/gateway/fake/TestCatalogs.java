@@ -4,6 +4,8 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TokenBasis;
+import io.quorate.proto.auth.DataRights;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import java.util.List;
@@ -20,9 +22,33 @@ public record TestCatalogs(CatalogView current) implements CatalogSource {
   }
 
   public static Principal principal(int tenantId, String tenant, Set<Role> roles) {
-    return new Principal("u", tenantId, tenant, roles, Long.MAX_VALUE, "k", "s", 1);
+    return principal("u", tenantId, tenant, roles, Long.MAX_VALUE, "k", "s", 1);
   }
 
   @Override
   public void suspectStale() {}
+
+  /** Returns a caller with built-in roles only. */
+  public static Principal principal(
+      String subject,
+      int tenantId,
+      String tenant,
+      Set<Role> roles,
+      long expiresAtSeconds,
+      String keyId,
+      String sessionId,
+      int generation) {
+    return new Principal(
+        subject,
+        tenantId,
+        tenant,
+        roles,
+        Set.of(),
+        DataRights.of(roles, List.of()),
+        expiresAtSeconds,
+        keyId,
+        sessionId,
+        generation,
+        TokenBasis.getDefaultInstance());
+  }
 }

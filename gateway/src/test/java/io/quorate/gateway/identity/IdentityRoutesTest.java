@@ -9,6 +9,7 @@ import io.quorate.gateway.auth.PasswordVerifier;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.fake.FakeIdentity;
 import io.quorate.gateway.fake.RoutedServer;
+import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.openapi.ContractClient;
@@ -218,7 +219,7 @@ final class IdentityRoutesTest {
   private static Principal principal(String authorization) {
     Role role = Role.ofId(authorization.substring("Bearer ".length())).orElseThrow();
     boolean staff = role.isStaff();
-    return new Principal(
+    return TestCatalogs.principal(
         staff ? "root" : "boss",
         staff ? 1 : 2,
         staff ? "system" : "acme",

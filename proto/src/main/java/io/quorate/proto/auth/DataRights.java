@@ -14,7 +14,7 @@ public record DataRights(KeyRanges read, KeyRanges write) {
   public static final DataRights NONE = new DataRights(KeyRanges.NONE, KeyRanges.NONE);
 
   /** Combines the built-in roles with the grants of custom roles. */
-  static DataRights of(Set<Role> roles, List<GrantRecord> grants) {
+  public static DataRights of(Set<Role> roles, List<GrantRecord> grants) {
     return new DataRights(
         Permission.DATA_READ.isOf(roles) ? KeyRanges.ALL : union(grants, GrantRecord::getRead),
         Permission.DATA_WRITE.isOf(roles) ? KeyRanges.ALL : union(grants, GrantRecord::getWrite));

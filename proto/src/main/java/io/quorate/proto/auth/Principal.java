@@ -1,7 +1,6 @@
 package io.quorate.proto.auth;
 
 import io.quorate.internal.v1.TokenBasis;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -57,55 +56,6 @@ public record Principal(
         throw new IllegalArgumentException("role " + role.id() + " is not for tenant " + tenant);
       }
     }
-  }
-
-  /** Creates a principal that is not an issuer's user. */
-  public Principal(
-      String subject,
-      int tenantId,
-      String tenant,
-      Set<Role> roles,
-      Set<String> customRoles,
-      DataRights data,
-      long expiresAtSeconds,
-      String keyId,
-      String sessionId,
-      int generation) {
-    this(
-        subject,
-        tenantId,
-        tenant,
-        roles,
-        customRoles,
-        data,
-        expiresAtSeconds,
-        keyId,
-        sessionId,
-        generation,
-        TokenBasis.getDefaultInstance());
-  }
-
-  /** Creates a principal with built-in roles only. */
-  public Principal(
-      String subject,
-      int tenantId,
-      String tenant,
-      Set<Role> roles,
-      long expiresAtSeconds,
-      String keyId,
-      String sessionId,
-      int generation) {
-    this(
-        subject,
-        tenantId,
-        tenant,
-        roles,
-        Set.of(),
-        DataRights.of(roles, List.of()),
-        expiresAtSeconds,
-        keyId,
-        sessionId,
-        generation);
   }
 
   /** The names of all roles, in order. */

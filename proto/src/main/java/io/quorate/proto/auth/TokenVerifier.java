@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.proto.auth.SignedToken.Algorithm;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -145,7 +146,9 @@ public final class TokenVerifier {
     Set<String> custom = new HashSet<>();
     roleNames.forEach(name -> Role.ofId(name).ifPresentOrElse(roles::add, () -> custom.add(name)));
     DataRights data = DataRights.of(roles, customRoles.grants(tenantId, custom));
-    return new Principal(subject, tenantId, tenant, roles, custom, data, Long.MAX_VALUE, "", "", 1);
+    TokenBasis basis = TokenBasis.getDefaultInstance();
+    return new Principal(
+        subject, tenantId, tenant, roles, custom, data, Long.MAX_VALUE, "", "", 1, basis);
   }
 
   /** Whether the newest catalog lists a generation of a session as revoked. */

@@ -49,13 +49,13 @@ public final class ByteWriter {
   }
 
   public ByteWriter u8(int value) {
-    ensure(1);
+    reserve(1);
     bytes[size++] = (byte) value;
     return this;
   }
 
   public ByteWriter i32(int value) {
-    ensure(4);
+    reserve(4);
     INT.set(bytes, size, value);
     size += 4;
     return this;
@@ -70,7 +70,7 @@ public final class ByteWriter {
   }
 
   public ByteWriter i64(long value) {
-    ensure(8);
+    reserve(8);
     LONG.set(bytes, size, value);
     size += 8;
     return this;
@@ -78,7 +78,7 @@ public final class ByteWriter {
 
   /** An unsigned varint: 1 to 10 bytes. */
   public ByteWriter varint(long value) {
-    ensure(varintBytes(value));
+    reserve(varintBytes(value));
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       bytes[size++] = (byte) ((rest & 0x7F) | 0x80);
@@ -93,7 +93,7 @@ public final class ByteWriter {
   }
 
   public ByteWriter raw(byte[] source, int offset, int length) {
-    ensure(length);
+    reserve(length);
     System.arraycopy(source, offset, bytes, size, length);
     size += length;
     return this;
@@ -112,14 +112,14 @@ public final class ByteWriter {
    */
   public ByteWriter sized(int expected, Consumer<? super ByteWriter> content) {
     int start = size;
-    ensure(10 + expected);
+    reserve(10 + expected);
     size += varintBytes(expected);
     int expectedAt = size;
     content.accept(this);
     int length = size - expectedAt;
     int at = start + varintBytes(length);
     if (at != expectedAt) {
-      ensure(at - expectedAt);
+      reserve(at - expectedAt);
       System.arraycopy(bytes, expectedAt, bytes, at, length);
     }
     size = start;
@@ -149,10 +149,6 @@ public final class ByteWriter {
 
   /** Makes room for so many more bytes at once, where growing step by step would copy much. */
   public void reserve(int more) {
-    ensure(more);
-  }
-
-  private void ensure(int more) {
     if (bytes.length - size < more) {
       bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), bytes.length * 2));
     }

@@ -31,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  * using part of it would misroute writes.
  */
 public final class RoutingTable {
-  private final long epoch;
-  private final boolean hasCutsAndTimes;
-  private final boolean hasVersionReads;
-  private final boolean hasIngestion;
-  private final boolean hasEtcdApi;
-  private final boolean hasContinuedReads;
   private final Map<String, HostPort> nodes = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final TenantDirectory directory;
@@ -46,14 +40,7 @@ public final class RoutingTable {
   private final Map<Integer, TenantRoute> tenants = new ConcurrentHashMap<>();
 
   private RoutingTable(TenantDirectory directory) {
-    CatalogView view = directory.view();
     this.directory = directory;
-    this.epoch = view.getEpoch();
-    this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
-    this.hasVersionReads = FormatLevel.UNDO.isActiveIn(view);
-    this.hasIngestion = FormatLevel.LARGE_DATA.isActiveIn(view);
-    this.hasContinuedReads = FormatLevel.ETCD_ACCESS.isActiveIn(view);
-    this.hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(view);
   }
 
   /**
@@ -127,32 +114,32 @@ public final class RoutingTable {
 
   /** Whether all nodes can take consistent cuts and find the revision of a past time. */
   public boolean hasCutsAndTimes() {
-    return hasCutsAndTimes;
+    return FormatLevel.RECOVERY.isActiveIn(directory.view());
   }
 
   /** Whether all nodes can apply sorted blocks. */
   public boolean hasIngestion() {
-    return hasIngestion;
+    return FormatLevel.LARGE_DATA.isActiveIn(directory.view());
   }
 
   /** Whether all nodes have the format level {@link FormatLevel#UNDO}. */
   public boolean hasVersionReads() {
-    return hasVersionReads;
+    return FormatLevel.UNDO.isActiveIn(directory.view());
   }
 
   /** Whether all nodes have the format level {@link FormatLevel#ETCD_ACCESS}. */
   public boolean hasContinuedReads() {
-    return hasContinuedReads;
+    return FormatLevel.ETCD_ACCESS.isActiveIn(directory.view());
   }
 
   /** Whether all nodes have the format level {@link FormatLevel#ETCD_API}. */
   public boolean hasEtcdApi() {
-    return hasEtcdApi;
+    return FormatLevel.ETCD_API.isActiveIn(directory.view());
   }
 
   /** The epoch that operations routed by this table carry. */
   public long epoch() {
-    return epoch;
+    return directory.view().getEpoch();
   }
 
   /**

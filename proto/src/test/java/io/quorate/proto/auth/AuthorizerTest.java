@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.GrantRecord;
 import io.quorate.internal.v1.RoleRecord;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
@@ -96,8 +97,8 @@ class AuthorizerTest {
 
   @Test
   void builtInRolesAreForAllKeysAndStaffHasNone() {
-    Principal reader = new Principal("u", 2, "t", Set.of(Role.READER), 1, "k", "s", 1);
-    Principal staff = new Principal("u", 1, "system", Set.of(Role.ADMIN), 1, "k", "s", 1);
+    Principal reader = holder(Role.READER, 2, "t");
+    Principal staff = holder(Role.ADMIN, 1, "system");
 
     assertThat(reader.data().read().isAll()).isTrue();
     assertThat(reader.data().write().isEmpty()).isTrue();
@@ -160,5 +161,21 @@ class AuthorizerTest {
 
   private static byte[] key(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Principal holder(Role role, int tenantId, String tenant) {
+    DataRights data = DataRights.of(Set.of(role), List.of());
+    return new Principal(
+        "u",
+        tenantId,
+        tenant,
+        Set.of(role),
+        Set.of(),
+        data,
+        1,
+        "k",
+        "s",
+        1,
+        TokenBasis.getDefaultInstance());
   }
 }

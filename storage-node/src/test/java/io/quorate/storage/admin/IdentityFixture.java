@@ -15,7 +15,9 @@ import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.proto.auth.DataRights;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Revocations;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -104,7 +106,19 @@ final class IdentityFixture {
         new CatalogTransaction(catalog, nowMs)
             .list(CatalogKeys.REVOCATIONS, 1_000, RevocationRecord.parser());
     return !new Revocations(records)
-        .revokes(new Principal("u", TENANT_ID, TENANT, Set.of(), 1, "k", sessionId, generation));
+        .revokes(
+            new Principal(
+                "u",
+                TENANT_ID,
+                TENANT,
+                Set.of(),
+                Set.of(),
+                DataRights.NONE,
+                1,
+                "k",
+                sessionId,
+                generation,
+                TokenBasis.getDefaultInstance()));
   }
 
   boolean isGood(SessionRecord session) {

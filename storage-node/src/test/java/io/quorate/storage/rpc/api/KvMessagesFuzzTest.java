@@ -9,6 +9,8 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TokenBasis;
+import io.quorate.proto.auth.DataRights;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.bytes.ByteReader;
@@ -29,6 +31,7 @@ import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.ScanRequest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -51,7 +54,18 @@ class KvMessagesFuzzTest {
           .build();
   private static final KvSession SESSION =
       new KvSession(
-          new Principal("u", TENANT, "t", Set.of(Role.WRITER), 1, "k", "s", 1),
+          new Principal(
+              "u",
+              TENANT,
+              "t",
+              Set.of(Role.WRITER),
+              Set.of(),
+              DataRights.of(Set.of(Role.WRITER), List.of()),
+              1,
+              "k",
+              "s",
+              1,
+              TokenBasis.getDefaultInstance()),
           RoutingTable.of(CATALOG),
           null,
           null,
