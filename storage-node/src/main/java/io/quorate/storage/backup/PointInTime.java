@@ -18,18 +18,21 @@ import java.util.function.BooleanSupplier;
  * Finds the state that a point-in-time restore reaches: the last archived cut at or before the
  * wanted time. It reads and verifies all changes up to there, and refuses unless one unbroken chain
  * leads to a cut within a second of that time. Blocks; not thread-safe.
+ *
+ * @param ownHistory the point of {@code meta} that the restoring cluster has archived last; its
+ *     history is preferred to those of other copies
+ * @param cancelled checked while files are read
  */
-public final class PointInTime {
+public record PointInTime(
+    BackupStore store,
+    BackupInfo backup,
+    Optional<HistoryPoint> ownHistory,
+    BooleanSupplier cancelled) {
   /** The timestamp that stands for the end of the archive. */
   public static final long LATEST = Long.MAX_VALUE;
 
   /** How much older than the wanted time the restored state may be. */
   static final long PRECISION_MS = 1_000;
-
-  private final BackupStore store;
-  private final BackupInfo backup;
-  private final Optional<HistoryPoint> ownHistory;
-  private final BooleanSupplier cancelled;
 
   /**
    * What a restore reaches.
@@ -38,24 +41,6 @@ public final class PointInTime {
    * @param isConsistent false if the files are an earlier version's, which have no cuts
    */
   public record Target(Cut cut, boolean isConsistent) {}
-
-  /**
-   * Prepares the search in the archive after a backup.
-   *
-   * @param ownHistory the point of {@code meta} that the restoring cluster has archived last; its
-   *     history is preferred to those of other copies
-   * @param cancelled checked while files are read
-   */
-  public PointInTime(
-      BackupStore store,
-      BackupInfo backup,
-      Optional<HistoryPoint> ownHistory,
-      BooleanSupplier cancelled) {
-    this.store = store;
-    this.backup = backup;
-    this.ownHistory = ownHistory;
-    this.cancelled = cancelled;
-  }
 
   /**
    * Returns the state at a time, or at {@link #LATEST}.

@@ -19,12 +19,12 @@ import java.util.Optional;
  * Begins the repair job of a replica whose node reports it as damaged, at the leader of {@code
  * meta}. The job deletes the replica, so the other voters must be a quorum by themselves, and must
  * have caught up with a leader. Pure.
+ *
+ * @param nowMs monotonic
  */
-final class AutomaticRepair {
-  private AutomaticRepair() {}
+record AutomaticRepair(CatalogView view, NodeStates states, ObservedCluster observed, long nowMs) {
 
-  static Optional<CatalogChange.Builder> next(
-      CatalogView view, NodeStates states, ObservedCluster observed, long nowMs) {
+  Optional<CatalogChange.Builder> next() {
     return view.getGroupsList().stream()
         // A recovered catalog may not know the group's members.
         .filter(group -> group.getKnownEpoch() == 0)
@@ -32,21 +32,14 @@ final class AutomaticRepair {
             group ->
                 group.getReplicasList().stream()
                     .filter(nodeId -> states.isDamaged(nodeId, group, nowMs))
-                    .flatMap(
-                        nodeId -> repair(nodeId, group, view, states, observed, nowMs).stream()))
+                    .flatMap(nodeId -> repair(nodeId, group).stream()))
         .findFirst()
         .map(job -> CatalogChange.newBuilder().setChangeMembers(job));
   }
 
-  private static Optional<ChangeMembersRequest.Builder> repair(
-      String nodeId,
-      GroupRecord group,
-      CatalogView view,
-      NodeStates states,
-      ObservedCluster observed,
-      long nowMs) {
+  private Optional<ChangeMembersRequest.Builder> repair(String nodeId, GroupRecord group) {
     boolean isIdle = MembershipJob.isIdle(group, view);
-    if (!isIdle && !isCopyOfRepair(nodeId, group.getChange(), view)) {
+    if (!isIdle && !isCopyOfRepair(nodeId, group.getChange())) {
       return Optional.empty();
     }
     WantedMembers members = isIdle ? Memberships.of(group) : group.getChange().getWanted();
@@ -82,7 +75,7 @@ final class AutomaticRepair {
   }
 
   /** Whether the replica is the new copy of a running repair, which would wait for it forever. */
-  private static boolean isCopyOfRepair(String nodeId, GroupChange change, CatalogView view) {
+  private boolean isCopyOfRepair(String nodeId, GroupChange change) {
     return Memberships.all(change.getWanted()).contains(nodeId)
         && !Memberships.all(change.getBefore()).contains(nodeId)
         && MembershipJob.repairOf(change, view)

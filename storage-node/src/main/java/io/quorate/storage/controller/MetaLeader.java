@@ -144,7 +144,7 @@ public final class MetaLeader {
     return FormatLevels.next(view, states.nodes())
         .or(() -> jobs.next(context, false))
         .or(() -> MemberAdoption.next(view, states, context.monotonicMs()))
-        .or(() -> AutomaticRepair.next(view, states, context.observed(), context.monotonicMs()))
+        .or(new AutomaticRepair(view, states, context.observed(), context.monotonicMs())::next)
         .or(() -> nextOfAutopilot(view))
         .or(() -> nextOfTenants(catalog, context));
   }

@@ -24,36 +24,18 @@ import java.util.function.Supplier;
 /**
  * What a node reports to the leader of {@code meta}: its state, and tenants' usage in the groups
  * that it leads. Also finds that leader's address. Thread-safe.
+ *
+ * @param process returns the part of the state that describes this process
  */
-public final class NodeReporter implements UsageReporter.Node {
-
-  private final Supplier<NodeState.Builder> process;
-  private final Replicas replicas;
-  private final NodeAddresses addresses;
-  private final CatalogFeed feed;
-  private final MembershipSteps members;
-  private final NodeBackups backups;
-  private final LeaderSpreader spreader;
-
-  /**
-   * @param process returns the part of the state that describes this process
-   */
-  public NodeReporter(
-      Supplier<NodeState.Builder> process,
-      Replicas replicas,
-      NodeAddresses addresses,
-      CatalogFeed feed,
-      MembershipSteps members,
-      NodeBackups backups,
-      LeaderSpreader spreader) {
-    this.process = process;
-    this.replicas = replicas;
-    this.addresses = addresses;
-    this.feed = feed;
-    this.members = members;
-    this.backups = backups;
-    this.spreader = spreader;
-  }
+public record NodeReporter(
+    Supplier<NodeState.Builder> process,
+    Replicas replicas,
+    NodeAddresses addresses,
+    CatalogFeed feed,
+    MembershipSteps members,
+    NodeBackups backups,
+    LeaderSpreader spreader)
+    implements UsageReporter.Node {
 
   @Override
   public Map<String, UsageShares> usage() {

@@ -12,23 +12,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Health findings of the node as a whole; replicas have their own. Thread-safe. */
-public final class NodeFindings {
-
-  private final Supplier<NodeIdentity> identity;
-  private final CatalogFeed feed;
-  private final DiskSpace disk;
-  private final Optional<LiveCredentials> tls;
-
-  public NodeFindings(
-      Supplier<NodeIdentity> identity,
-      CatalogFeed feed,
-      DiskSpace disk,
-      Optional<LiveCredentials> tls) {
-    this.identity = identity;
-    this.feed = feed;
-    this.disk = disk;
-    this.tls = tls;
-  }
+public record NodeFindings(
+    Supplier<NodeIdentity> identity,
+    CatalogFeed feed,
+    DiskSpace disk,
+    Optional<LiveCredentials> tls) {
 
   /** Adds the findings, and the facts that they are based on, to the node's status. */
   public void addTo(NodeStatus.Builder status) {

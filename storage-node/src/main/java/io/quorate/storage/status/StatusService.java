@@ -26,41 +26,18 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The methods of {@code quorate.internal.v1.Node} that return a node's status and metrics. */
-public final class StatusService implements Service {
-
-  private final NodeConfig config;
-  private final long startedAtMs;
-  private final Replicas replicas;
-  private final NodeFindings findings;
-  private final ReadProbes probes;
-  private final NodeBackups backups;
-  private final MoveDrivers moves;
-  private final JobRunner jobs;
-  private final MetricsHistory history;
-  private final Supplier<List<DuplicateProcess>> duplicates;
-
-  public StatusService(
-      NodeConfig config,
-      long startedAtMs,
-      Replicas replicas,
-      NodeFindings findings,
-      ReadProbes probes,
-      NodeBackups backups,
-      MoveDrivers moves,
-      JobRunner jobs,
-      MetricsHistory history,
-      Supplier<List<DuplicateProcess>> duplicates) {
-    this.config = config;
-    this.startedAtMs = startedAtMs;
-    this.replicas = replicas;
-    this.findings = findings;
-    this.probes = probes;
-    this.backups = backups;
-    this.moves = moves;
-    this.jobs = jobs;
-    this.history = history;
-    this.duplicates = duplicates;
-  }
+public record StatusService(
+    NodeConfig config,
+    long startedAtMs,
+    Replicas replicas,
+    NodeFindings findings,
+    ReadProbes probes,
+    NodeBackups backups,
+    MoveDrivers moves,
+    JobRunner jobs,
+    MetricsHistory history,
+    Supplier<List<DuplicateProcess>> duplicates)
+    implements Service {
 
   @Override
   public void bind(GrpcServer server) {

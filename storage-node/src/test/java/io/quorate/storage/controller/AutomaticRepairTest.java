@@ -70,11 +70,12 @@ class AutomaticRepairTest {
   }
 
   private Optional<ChangeMembersRequest> next(long nowMs) {
-    return AutomaticRepair.next(
+    return new AutomaticRepair(
             view.build(),
             states,
             new ClusterObservation(Instant.EPOCH, view.build(), statuses).observed(),
             nowMs)
+        .next()
         .map(change -> change.getChangeMembers());
   }
 

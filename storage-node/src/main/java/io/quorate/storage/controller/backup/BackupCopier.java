@@ -17,41 +17,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Does one group's step of a backup or restore, on the group's leader. Blocks. */
-final class BackupCopier {
-
-  private final String nodeId;
-  private final BackupStore store;
-  private final BackgroundThrottle throttle;
-  private final BackgroundThrottle restores;
-  private final BackupCompletion.Witness witness;
-  private final LongSupplier copyBeganAtMs;
-  private final RestoreStart restoreStart;
-
-  /**
-   * @param throttle limits backups
-   * @param restores limits restores
-   */
-  BackupCopier(
-      String nodeId,
-      BackupStore store,
-      BackgroundThrottle throttle,
-      BackgroundThrottle restores,
-      BackupCompletion.Witness witness,
-      LongSupplier copyBeganAtMs,
-      RestoreStart restoreStart) {
-    this.nodeId = nodeId;
-    this.store = store;
-    this.throttle = throttle;
-    this.restores = restores;
-    this.witness = witness;
-    this.copyBeganAtMs = copyBeganAtMs;
-    this.restoreStart = restoreStart;
-  }
-
-  String nodeId() {
-    return nodeId;
-  }
+/**
+ * Does one group's step of a backup or restore, on the group's leader. Blocks.
+ *
+ * @param throttle limits backups
+ * @param restores limits restores
+ */
+record BackupCopier(
+    String nodeId,
+    BackupStore store,
+    BackgroundThrottle throttle,
+    BackgroundThrottle restores,
+    BackupCompletion.Witness witness,
+    LongSupplier copyBeganAtMs,
+    RestoreStart restoreStart) {
 
   /** Whether a restore must wait for the archive to reach the requested time. */
   boolean awaitsArchive(Group group, JobRecord job, CatalogView view) {

@@ -23,26 +23,12 @@ import java.util.function.Function;
  * taken before its job is accepted, so an in-place restore can tell all later writes from the keys
  * that it has saved. A restore to a time is rejected here if there is no archive, before it has
  * created a tenant or made a backup. Thread-safe and non-blocking.
+ *
+ * @param storeThread runs the calls to the store, which block
  */
-final class BackupPreparation implements CatalogService.Preparation {
-
-  private final CatalogFeed feed;
-  private final Cuts cuts;
-  private final BackupStore store;
-  private final Executor storeThread;
-  private final boolean isArchiving;
-
-  /**
-   * @param storeThread runs the calls to the store, which block
-   */
-  BackupPreparation(
-      CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread, boolean isArchiving) {
-    this.feed = feed;
-    this.cuts = cuts;
-    this.store = store;
-    this.storeThread = storeThread;
-    this.isArchiving = isArchiving;
-  }
+record BackupPreparation(
+    CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread, boolean isArchiving)
+    implements CatalogService.Preparation {
 
   @Override
   public CompletionStage<CatalogChange> prepare(

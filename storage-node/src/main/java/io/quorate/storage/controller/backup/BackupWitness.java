@@ -17,19 +17,11 @@ import java.util.concurrent.CompletionException;
 /**
  * Checks that another node finds a backup's files, which shows that the store is shared. Blocks.
  */
-final class BackupWitness implements BackupCompletion.Witness {
+record BackupWitness(String nodeId, PeerCalls peers) implements BackupCompletion.Witness {
   private static final long TIMEOUT_MS = 10_000;
 
   /** Bounds the wait when many nodes are down; the next attempt picks other nodes at random. */
   private static final int MAX_NODES = 5;
-
-  private final String nodeId;
-  private final PeerCalls peers;
-
-  BackupWitness(String nodeId, PeerCalls peers) {
-    this.nodeId = nodeId;
-    this.peers = peers;
-  }
 
   @Override
   public void requireFound(BackupFilesRequest files, CatalogView catalog) {
