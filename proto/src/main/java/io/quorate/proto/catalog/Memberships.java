@@ -94,4 +94,12 @@ public final class Memberships {
   public static long revisionFloor(GroupRecord group) {
     return Math.max(group.getRevisionFloor(), group.getChange().getRevisionFloor());
   }
+
+  /** The ids of the groups that hold tenants' keys, which are all but {@code meta}. */
+  public static List<String> dataGroupIds(List<GroupRecord> groups) {
+    return groups.stream()
+        .map(GroupRecord::getGroupId)
+        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
+        .toList();
+  }
 }

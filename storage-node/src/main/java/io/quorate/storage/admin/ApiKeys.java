@@ -84,12 +84,12 @@ final class ApiKeys {
   }
 
   static void deleteAll(Identity identity, String username) {
-    ofUser(identity, username).forEach(key -> delete(identity, key));
+    ofUser(identity.catalog(), identity.tenantId(), username).forEach(key -> delete(identity, key));
   }
 
   /** Revokes the access tokens of the user's keys; new ones, if issued, have the current roles. */
   static void voidTokens(Identity identity, String username) {
-    for (ApiKeyRecord key : ofUser(identity, username)) {
+    for (ApiKeyRecord key : ofUser(identity.catalog(), identity.tenantId(), username)) {
       int next = key.getGeneration() + 1;
       identity.catalog().put(name(key), key.toBuilder().setGeneration(next).build());
       revoke(identity, key, next);
@@ -113,12 +113,12 @@ final class ApiKeys {
         .require(name, ApiKeyRecord.parser(), "API key; `quorate api-key list` shows the ids");
   }
 
-  private static String name(ApiKeyRecord key) {
+  static String name(ApiKeyRecord key) {
     return CatalogKeys.apiKey(key.getTenantId(), key.getKeyId());
   }
 
-  private static List<ApiKeyRecord> ofUser(Identity identity, String username) {
-    return all(identity.catalog(), identity.tenantId()).stream()
+  static List<ApiKeyRecord> ofUser(CatalogTransaction catalog, int tenantId, String username) {
+    return all(catalog, tenantId).stream()
         .filter(key -> key.getUsername().equals(username))
         .toList();
   }

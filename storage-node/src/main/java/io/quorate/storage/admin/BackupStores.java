@@ -52,10 +52,8 @@ final class BackupStores {
       List<String> deleted,
       CatalogTransaction catalog) {
     catalog
-        .findTenant(work.getTenant().getName())
-        .filter(
-            tenant ->
-                work.getGroup().isEmpty() && tenant.getTenantId() == work.getTenant().getTenantId())
+        .findTenant(work.getTenant().getName(), work.getTenant().getTenantId())
+        .filter(tenant -> work.getGroup().isEmpty())
         .ifPresent(
             tenant -> catalog.put(tenant.toBuilder().setLastBackupAtMs(startedAtMs).build()));
     String scheduled = CatalogKeys.scheduledBackups(work.getTenant().getTenantId());

@@ -2,7 +2,6 @@ package io.quorate.storage.admin;
 
 import static io.quorate.storage.admin.AdminErrors.notFound;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.internal.v1.Actor;
@@ -15,6 +14,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Claims;
@@ -103,7 +103,7 @@ public final class CatalogTransaction {
 
   /** A record; empty when it is absent. */
   <T> Optional<T> get(String name, Parser<T> parser) {
-    return getBytes(name).map(bytes -> parse(name, bytes, parser));
+    return getBytes(name).map(bytes -> new CatalogRecord(name, bytes, 0).parse(parser));
   }
 
   /**
@@ -127,10 +127,12 @@ public final class CatalogTransaction {
   }
 
   Optional<TenantRecord> findTenant(int tenantId) {
-    return placement()
-        .find(tenantId)
-        .flatMap(known -> findTenant(known.getName()))
-        .filter(tenant -> tenant.getTenantId() == tenantId);
+    return placement().find(tenantId).flatMap(known -> findTenant(known.getName(), tenantId));
+  }
+
+  /** Empty also if a later tenant has taken the name. */
+  Optional<TenantRecord> findTenant(String name, int tenantId) {
+    return findTenant(name).filter(tenant -> tenant.getTenantId() == tenantId);
   }
 
   TenantRecord tenant(String name) {
@@ -165,6 +167,10 @@ public final class CatalogTransaction {
 
   void put(TenantRecord tenant) {
     put(CatalogKeys.tenant(tenant.getName()), tenant);
+  }
+
+  void put(GroupRecord group) {
+    put(CatalogKeys.group(group.getGroupId()), group);
   }
 
   /** Writes a tenant if it has changed, and returns it. */
@@ -203,10 +209,7 @@ public final class CatalogTransaction {
 
   /** All groups but {@code meta}. */
   List<String> dataGroupIds() {
-    return groups().stream()
-        .map(GroupRecord::getGroupId)
-        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
-        .toList();
+    return Memberships.dataGroupIds(groups());
   }
 
   List<NodeRecord> nodes() {
@@ -226,15 +229,13 @@ public final class CatalogTransaction {
 
   /** Records as they were before this transaction, in the order of their names. */
   <T> List<T> list(String prefix, int limit, Parser<T> parser) {
-    return reader.list(prefix, "", limit).stream()
-        .map(record -> parse(record.key(), record.value(), parser))
-        .toList();
+    return reader.list(prefix, "", limit).stream().map(record -> record.parse(parser)).toList();
   }
 
   /** As {@link #list}, with what this transaction has written. */
   <T> List<T> listWritten(String prefix, Parser<T> parser) {
     return result().list(prefix, "", Integer.MAX_VALUE).stream()
-        .map(record -> parse(record.key(), record.value(), parser))
+        .map(record -> record.parse(parser))
         .toList();
   }
 
@@ -289,15 +290,6 @@ public final class CatalogTransaction {
             changes.add(
                 new Mutation(CatalogKeys.bytes(name), value.isEmpty(), value.orElse(new byte[0]))));
     return new CatalogUpdate(expected, changes);
-  }
-
-  /** A parse failure is a broken invariant: this version or an older one wrote the record. */
-  private static <T> T parse(String name, byte[] value, Parser<T> parser) {
-    try {
-      return parser.parseFrom(value);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("catalog record " + name + " is damaged", e);
-    }
   }
 
   /** The catalog with this transaction's writes, on which a further change can be planned. */

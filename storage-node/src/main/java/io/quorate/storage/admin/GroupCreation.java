@@ -39,7 +39,7 @@ final class GroupCreation {
             .setGroupId(groupId)
             .addAllReplicas(request.getVotersList())
             .build();
-    catalog.put(CatalogKeys.group(groupId), group);
+    catalog.put(group);
     var unused = CatalogNumbers.nextEpoch(catalog);
     return group;
   }

@@ -19,10 +19,14 @@ import java.util.function.Consumer;
  */
 record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
 
+  Identity(TenantRecord tenant, CatalogTransaction catalog) {
+    this(tenant.getName(), tenant.getTenantId(), catalog);
+  }
+
   /** Changes the users of a tenant even if it is deleted, since staff can undelete it. */
   static void change(TenantRecord tenant, CatalogTransaction catalog, Consumer<Identity> change) {
     TenantRecord open = catalog.update(tenant, tenant.toBuilder().clearRemoveAtMs().build());
-    change.accept(new Identity(tenant.getName(), tenant.getTenantId(), catalog));
+    change.accept(new Identity(tenant, catalog));
     var unused = catalog.update(open, tenant);
   }
 

@@ -102,7 +102,7 @@ final class LostHistory {
     long known =
         groups.stream().mapToLong(Memberships::revisionFloor).reduce(highestRevision, Math::max);
     long floor = CounterFloors.revision(known, catalog.nowMs());
-    groups.forEach(group -> put(group.toBuilder().setRevisionFloor(floor), catalog));
+    groups.forEach(group -> catalog.put(group.toBuilder().setRevisionFloor(floor).build()));
     job.setRevisionFloor(floor);
     catalog.detail("revision_floor", Long.toString(floor));
   }
@@ -126,7 +126,7 @@ final class LostHistory {
         // A leader may still report the old epoch as done, although later changes have undone it.
         next.getChangeBuilder().setEpoch(CatalogNumbers.nextEpoch(catalog));
       }
-      put(next, catalog);
+      catalog.put(next.build());
     }
     Jobs.catalogWentBack(catalog);
     ExternalRevocations.catalogWentBack(catalog);
@@ -149,9 +149,5 @@ final class LostHistory {
 
   private static List<GroupRecord> groups(CatalogTransaction catalog) {
     return catalog.listWritten(CatalogKeys.GROUPS, GroupRecord.parser());
-  }
-
-  private static void put(GroupRecord.Builder group, CatalogTransaction catalog) {
-    catalog.put(CatalogKeys.group(group.getGroupId()), group.build());
   }
 }

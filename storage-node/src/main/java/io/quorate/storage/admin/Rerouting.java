@@ -71,9 +71,7 @@ final class Rerouting {
     GroupRecord source = catalog.group(from);
     GroupRecord target = catalog.group(to);
     if (MoveWorks.lengthensRevisions(source, target)) {
-      catalog.put(
-          CatalogKeys.group(to),
-          target.toBuilder().setRevisionFloor(source.getRevisionFloor()).build());
+      catalog.put(target.toBuilder().setRevisionFloor(source.getRevisionFloor()).build());
     }
   }
 

@@ -91,7 +91,7 @@ final class RestoredCopies {
         ? copy.catalog()
             .findTenant(tenant.getRestoredBy())
             .filter(source -> source.getRemoveAtMs() == 0)
-            .map(source -> identity(source, copy.catalog()))
+            .map(source -> new Identity(source, copy.catalog()))
         : Optional.empty();
   }
 
@@ -154,9 +154,5 @@ final class RestoredCopies {
       throw conflict(
           "this copy is only for the user who has restored it; ask the cluster's staff to add users");
     }
-  }
-
-  private static Identity identity(TenantRecord tenant, CatalogTransaction catalog) {
-    return new Identity(tenant.getName(), tenant.getTenantId(), catalog);
   }
 }

@@ -100,10 +100,7 @@ final class RoleChanges {
 
   private static void requireTenant(String tenant, int tenantId, CatalogTransaction catalog) {
     TenantRecord record =
-        catalog
-            .findTenant(tenant)
-            .filter(known -> known.getTenantId() == tenantId)
-            .orElseThrow(() -> notFound("there is no such tenant"));
+        catalog.findTenant(tenant, tenantId).orElseThrow(() -> notFound("there is no such tenant"));
     checkArgument(
         record.getShards() > 0, "tenant " + tenant + " holds no data, and its roles are built in");
   }

@@ -46,7 +46,7 @@ final class SessionSwitches {
             .orElseThrow(SessionSwitches::denied);
     checkArgument(
         tenant.getTenantId() != first.getTenantId(), "your session is in that tenant already");
-    Identity to = new Identity(tenant.getName(), tenant.getTenantId(), catalog);
+    Identity to = new Identity(tenant, catalog);
     if (to.findUser(username).isPresent()) {
       throw ErrorCode.PERMISSION_DENIED.error(
           ExternalAccess.disabled(username, to.tenant()).detail());

@@ -84,13 +84,8 @@ final class SlidingSessions {
     if (user.getDisabled() || endsAtMs <= nowMs) {
       throw Identity.unauthenticated();
     }
-    key.ifPresent(
-        used ->
-            identity
-                .catalog()
-                .put(
-                    CatalogKeys.apiKey(used.getTenantId(), used.getKeyId()),
-                    used.toBuilder().setLastUsedAtMs(nowMs).build()));
+    key.map(used -> used.toBuilder().setLastUsedAtMs(nowMs).build())
+        .ifPresent(used -> identity.catalog().put(ApiKeys.name(used), used));
     return put(identity, user, session.setRenewedAtMs(nowMs).setEndsAtMs(endsAtMs));
   }
 

@@ -72,7 +72,6 @@ final class TenantMoves {
             .setCopyBytes(request.getCopyBytes());
     if (request.getIsolates()) {
       catalog.put(
-          CatalogKeys.group(request.getTarget()),
           catalog.group(request.getTarget()).toBuilder()
               .setHotTenantId(tenant.getTenantId())
               .build());

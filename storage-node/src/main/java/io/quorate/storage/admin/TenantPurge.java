@@ -41,13 +41,7 @@ final class TenantPurge {
       if (removed.isEmpty()) {
         catalog.detail("step", "name released");
       }
-      catalog.put(
-          CatalogKeys.removedTenant(tenantId),
-          RemovedTenant.newBuilder()
-              .setTenantId(tenantId)
-              .setName(name)
-              .setHasRecords(hasMore)
-              .build());
+      putRemoved(name, tenantId, hasMore, catalog);
     }
     return TenantRecord.newBuilder().setTenantId(tenantId).setName(name).build();
   }
@@ -55,8 +49,7 @@ final class TenantPurge {
   private static void begin(String name, int tenantId, CatalogTransaction catalog) {
     TenantRecord tenant =
         catalog
-            .findTenant(name)
-            .filter(present -> present.getTenantId() == tenantId)
+            .findTenant(name, tenantId)
             .filter(present -> present.getRemoveAtMs() > 0)
             .filter(present -> present.getRemoveAtMs() <= catalog.nowMs())
             .orElseThrow(() -> conflict("the tenant's grace period has not ended"));
@@ -67,12 +60,17 @@ final class TenantPurge {
   /** Takes the first step without a grace period, for a tenant that has no keys. */
   static void discard(TenantRecord tenant, CatalogTransaction catalog) {
     release(tenant, catalog);
+    putRemoved(tenant.getName(), tenant.getTenantId(), true, catalog);
+  }
+
+  private static void putRemoved(
+      String name, int tenantId, boolean hasRecords, CatalogTransaction catalog) {
     catalog.put(
-        CatalogKeys.removedTenant(tenant.getTenantId()),
+        CatalogKeys.removedTenant(tenantId),
         RemovedTenant.newBuilder()
-            .setTenantId(tenant.getTenantId())
-            .setName(tenant.getName())
-            .setHasRecords(true)
+            .setTenantId(tenantId)
+            .setName(name)
+            .setHasRecords(hasRecords)
             .build());
   }
 

@@ -5,15 +5,18 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 import io.quorate.internal.v1.ApplyTenantRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateTenantRequest;
+import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteRoleRequest;
+import io.quorate.internal.v1.DeleteUserRequest;
+import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.PutRoleRequest;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.TenantApplied;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
+import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.TenantDirectory;
@@ -200,39 +203,32 @@ final class TenantReconciliation {
                         && !enabled.contains(user.getUsername())
                     ? user.toBuilder().setDisabled(true).build()
                     : user)
-        .sorted(Comparator.comparing(user -> !managesUsers(user)))
+        .sorted(Comparator.comparing(user -> !UserChanges.managesUsers(user)))
         .forEach(user -> putUser(user, existing.get(user.getUsername())));
   }
 
   private void putUser(UserRecord user, @Nullable UserRecord current) {
     Part part = Part.item("user", user.getUsername());
     if (current == null) {
-      CatalogChange.Builder create = plan();
-      create
-          .getIdentityBuilder()
-          .setTenant(name)
-          .getCreateUserBuilder()
-          .setUsername(user.getUsername())
-          .addAllRoles(user.getRolesList())
-          .setPasswordHash(user.getPasswordHash())
-          .setOneTime(true);
-      include(part, create);
+      CreateUserRequest.Builder create =
+          CreateUserRequest.newBuilder()
+              .setUsername(user.getUsername())
+              .addAllRoles(user.getRolesList())
+              .setPasswordHash(user.getPasswordHash())
+              .setOneTime(true);
+      include(part, IdentityChange.newBuilder().setCreateUser(create));
     } else if (current.getPasswordHash().isEmpty() != user.getPasswordHash().isEmpty()) {
       throw part.conflict(
           "service_account is %s, which can't be changed; correct it, or delete the user first"
               .formatted(current.getPasswordHash().isEmpty()));
     }
     if (current == null ? user.getDisabled() : !current.equals(DeclaredState.of(user))) {
-      CatalogChange.Builder update = plan();
-      update
-          .getIdentityBuilder()
-          .setTenant(name)
-          .getUpdateUserBuilder()
-          .setUsername(user.getUsername())
-          .setDisabled(user.getDisabled())
-          .getRolesBuilder()
-          .addAllNames(user.getRolesList());
-      include(part, update);
+      UpdateUserRequest.Builder update =
+          UpdateUserRequest.newBuilder()
+              .setUsername(user.getUsername())
+              .setDisabled(user.getDisabled());
+      update.getRolesBuilder().addAllNames(user.getRolesList());
+      include(part, IdentityChange.newBuilder().setUpdateUser(update));
     }
   }
 
@@ -240,13 +236,9 @@ final class TenantReconciliation {
     Map<String, UserRecord> listed = byName(wanted.getUsersList());
     for (UserRecord user : current.getUsersList()) {
       if (wanted.getSetsUsers() && !listed.containsKey(user.getUsername())) {
-        CatalogChange.Builder delete = plan();
-        delete
-            .getIdentityBuilder()
-            .setTenant(name)
-            .getDeleteUserBuilder()
-            .setUsername(user.getUsername());
-        include(USERS.deleting(user.getUsername()), delete);
+        var delete = DeleteUserRequest.newBuilder().setUsername(user.getUsername());
+        include(
+            USERS.deleting(user.getUsername()), IdentityChange.newBuilder().setDeleteUser(delete));
       }
     }
     for (RoleRecord role : current.getRolesList()) {
@@ -272,20 +264,15 @@ final class TenantReconciliation {
         && state.getUsersList().stream()
             .anyMatch(
                 user ->
-                    user.getUsername().equals(catalog.actor().getSubject()) && managesUsers(user));
+                    user.getUsername().equals(catalog.actor().getSubject())
+                        && UserChanges.managesUsers(user));
   }
 
   private static List<String> admins(TenantState state) {
     return state.getUsersList().stream()
-        .filter(user -> managesUsers(user) && !user.getPasswordHash().isEmpty())
+        .filter(UserChanges::isOwner)
         .map(UserRecord::getUsername)
         .toList();
-  }
-
-  private static boolean managesUsers(UserRecord user) {
-    return !user.getDisabled()
-        && (user.getRolesList().contains(Role.OWNER.id())
-            || user.getRolesList().contains(Role.ADMIN.id()));
   }
 
   private CatalogChange.Builder plan() {
@@ -311,15 +298,16 @@ final class TenantReconciliation {
     catalog.include(planned);
   }
 
+  private void include(Part part, IdentityChange.Builder step) {
+    include(part, plan().setIdentity(step.setTenant(name)));
+  }
+
   private Administration.Decision decide(Part part, CatalogChange.Builder step) {
     Administration.Decision decision =
         rules.decide(new StepReader(), step.build(), catalog.nowMs());
-    decision
-        .refusal()
-        .ifPresent(
-            refusal -> {
-              throw part.locate(refusal);
-            });
+    if (decision.refusal().isPresent()) {
+      throw part.locate(decision.refusal().get());
+    }
     return decision;
   }
 

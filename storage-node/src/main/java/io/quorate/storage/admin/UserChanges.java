@@ -211,8 +211,7 @@ final class UserChanges {
     CatalogTransaction catalog = identity.catalog();
     catalog.change("roles", String.join(",", present.getRolesList()), "");
     catalog.change("disabled", Boolean.toString(present.getDisabled()), "");
-    ApiKeys.all(catalog, present.getTenantId()).stream()
-        .filter(key -> key.getUsername().equals(username))
+    ApiKeys.ofUser(catalog, present.getTenantId(), username)
         .forEach(key -> catalog.detail("deleted_api_key", key.getKeyId()));
     RestoredCopies.close(identity, username);
     remove(identity, username);
@@ -265,9 +264,12 @@ final class UserChanges {
     return catalog.list(CatalogKeys.users(tenantId), MAX_USERS, UserRecord.parser());
   }
 
-  private static boolean isOwner(UserRecord user) {
+  static boolean isOwner(UserRecord user) {
+    return managesUsers(user) && !user.getPasswordHash().isEmpty();
+  }
+
+  static boolean managesUsers(UserRecord user) {
     return !user.getDisabled()
-        && !user.getPasswordHash().isEmpty()
         && (user.getRolesList().contains(Role.OWNER.id())
             || user.getRolesList().contains(Role.ADMIN.id()));
   }

@@ -1,11 +1,10 @@
 package io.quorate.storage.backup;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.group.Group;
 import java.util.List;
 
@@ -20,7 +19,7 @@ record BackupRecords(Group meta) {
     return meta
         .readOwnLocally(keys -> keys.list(start, KeyPrefix.end(start), MAX_SCHEDULED))
         .stream()
-        .map(entry -> parse(entry.value(), ScheduledBackup.parser()))
+        .map(entry -> CatalogRecord.of(entry).parse(ScheduledBackup.parser()))
         .toList();
   }
 
@@ -30,17 +29,9 @@ record BackupRecords(Group meta) {
   boolean isAbandoned(String backupId, long jobId) {
     byte[] key = CatalogKeys.bytes(CatalogKeys.endedJob(jobId));
     return meta.readOwnLocally(keys -> keys.get(key))
-        .map(entry -> parse(entry.value(), JobRecord.parser()))
+        .map(entry -> CatalogRecord.of(entry).parse(JobRecord.parser()))
         .filter(job -> !job.getResult().equals("ok") && !job.getBackup().getRestore())
         .filter(job -> job.getBackup().getBackupId().equals(backupId))
         .isPresent();
-  }
-
-  private static <T> T parse(byte[] record, Parser<T> parser) {
-    try {
-      return parser.parseFrom(record);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a catalog record of a backup is damaged", e);
-    }
   }
 }

@@ -1,7 +1,5 @@
 package io.quorate.storage.catalog;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.proto.bytes.ByteReader;
@@ -71,7 +69,7 @@ public final class CatalogContent {
     CatalogView.Builder view = view().toBuilder().setRevision(revision);
     changes
         .getOrDefault(CatalogKeys.CLUSTER, Optional.empty())
-        .ifPresent(record -> view.setCluster(parse(record, ClusterRecord.parser())));
+        .ifPresent(record -> view.setCluster(record.parse(ClusterRecord.parser())));
     changes
         .getOrDefault(CatalogKeys.EPOCH, Optional.empty())
         .ifPresent(record -> view.setEpoch(epoch(record)));
@@ -109,19 +107,10 @@ public final class CatalogContent {
           }
           if (record.isPresent()) {
             sorted.add(index, name);
-            list.insert().at(view, index, parse(record.get(), list.parser()));
+            list.insert().at(view, index, record.get().parse(list.parser()));
           }
         });
     return sorted;
-  }
-
-  /** A failure is a broken invariant: only this version or an older one has written the record. */
-  private static <T> T parse(CatalogRecord record, Parser<T> parser) {
-    try {
-      return parser.parseFrom(record.value());
-    } catch (InvalidProtocolBufferException e) {
-      throw damaged(record, e);
-    }
   }
 
   private static long epoch(CatalogRecord record) {
@@ -131,12 +120,8 @@ public final class CatalogContent {
       in.end();
       return epoch;
     } catch (MalformedException e) {
-      throw damaged(record, e);
+      throw record.damaged(e);
     }
-  }
-
-  private static IllegalStateException damaged(CatalogRecord record, Exception cause) {
-    return new IllegalStateException("catalog record " + record.key() + " is damaged", cause);
   }
 
   public CatalogView view() {

@@ -1,5 +1,7 @@
 package io.quorate.storage.catalog;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.quorate.proto.op.Entry;
 import java.nio.charset.StandardCharsets;
 
@@ -14,5 +16,18 @@ public record CatalogRecord(String key, byte[] value, long modRevision) {
   public static CatalogRecord of(Entry entry) {
     return new CatalogRecord(
         new String(entry.key(), StandardCharsets.UTF_8), entry.value(), entry.modRevision());
+  }
+
+  /** Decodes the value. A failure is a broken invariant: this version or an older one wrote it. */
+  public <T> T parse(Parser<T> parser) {
+    try {
+      return parser.parseFrom(value);
+    } catch (InvalidProtocolBufferException e) {
+      throw damaged(e);
+    }
+  }
+
+  IllegalStateException damaged(Exception cause) {
+    return new IllegalStateException("catalog record " + key + " is damaged", cause);
   }
 }

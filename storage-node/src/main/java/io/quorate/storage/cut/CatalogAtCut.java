@@ -1,6 +1,5 @@
 package io.quorate.storage.cut;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.internal.v1.CatalogPoint;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
@@ -8,11 +7,10 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.job.BackupJob;
 import io.quorate.proto.key.KeyPrefix;
-import io.quorate.proto.op.Entry;
 import io.quorate.storage.apply.TimeMark;
+import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,12 +32,11 @@ record CatalogAtCut(CatalogPoint point, List<String> dataGroups, boolean hasChan
         .setRevision(meta.revision())
         .setHistoryId(TimeMark.historyIdAt(meta.view(), meta.revision()));
     list(meta, CatalogKeys.RUNNING_JOBS)
-        .flatMap(job -> BackupJob.filledTenant(parse(job)).stream())
+        .flatMap(job -> BackupJob.filledTenant(job.parse(JobRecord.parser())).stream())
         .forEach(tenant -> point.addRestoringTenants(tenant.getTenantId()));
     List<String> dataGroups =
         list(meta, CatalogKeys.GROUPS)
-            .map(group -> new String(group.key(), StandardCharsets.UTF_8))
-            .map(name -> name.substring(CatalogKeys.GROUPS.length()))
+            .map(group -> group.key().substring(CatalogKeys.GROUPS.length()))
             .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
             .toList();
     boolean hasChanged =
@@ -65,16 +62,9 @@ record CatalogAtCut(CatalogPoint point, List<String> dataGroups, boolean hasChan
   }
 
   /** The catalog's rules bound the numbers of groups and of running jobs. */
-  private static Stream<Entry> list(OwnKeys meta, String prefix) {
+  private static Stream<CatalogRecord> list(OwnKeys meta, String prefix) {
     byte[] start = CatalogKeys.bytes(prefix);
-    return meta.list(start, KeyPrefix.end(start), Integer.MAX_VALUE).stream();
-  }
-
-  private static JobRecord parse(Entry job) {
-    try {
-      return JobRecord.parseFrom(job.value());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a job's record is damaged", e);
-    }
+    return meta.list(start, KeyPrefix.end(start), Integer.MAX_VALUE).stream()
+        .map(CatalogRecord::of);
   }
 }

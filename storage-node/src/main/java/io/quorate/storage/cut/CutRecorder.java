@@ -3,10 +3,10 @@ package io.quorate.storage.cut;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.op.Entry;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.command.Command;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,9 @@ public final class CutRecorder {
 
   /** How often a cut is recorded while no group changes. */
   public static final long UNCHANGED_INTERVAL_MS = 10_000;
+
+  private static final byte[] CUT_KEY = CatalogKeys.bytes(CatalogKeys.CUT);
+  private static final byte[] MOVE_KEY = CatalogKeys.bytes(CatalogKeys.LAST_MOVE);
 
   private final CutCoordinator cuts;
   private final CatalogFeed feed;
@@ -116,34 +120,33 @@ public final class CutRecorder {
   /** Completes with whether a record was written. */
   private CompletionStage<Boolean> record(Group meta, CatalogView view, boolean isForced) {
     long term = meta.replica().status().term();
-    long modRevision =
-        meta.readOwnLocally(keys -> keys.get(key()).map(Entry::modRevision).orElse(0L));
+    long modRevision = modRevision(meta, CUT_KEY);
     Written last = written;
     Written own =
         last != null && last.term() == term && last.modRevision() == modRevision ? last : null;
     // While the cluster is idle, one round per cut is enough.
     Map<String, HistoryPoint> expected =
         own != null && own.untilMs() > own.cut().getAtMs() ? own.cut().getGroupsMap() : Map.of();
+    List<String> groupIds = Memberships.dataGroupIds(view.getGroupsList());
     long startNanos = System.nanoTime();
+    BiFunction<CatalogAtCut, Cut, CompletionStage<Boolean>> save =
+        (catalog, cut) -> {
+          CutRecord.Builder next = catalog.record(cut);
+          if (System.nanoTime() - startNanos > INTERVAL_MS * 1_000_000
+              && meta.readOwnLocally(catalog::isOutdated)) {
+            next.setIsPartial(true);
+          }
+          if (cut.getGroupsCount() == 0) {
+            return CompletableFuture.completedStage(false);
+          } else if (own != null && !catalog.hasChanged() && own.hasStateOf(next)) {
+            return confirm(meta, own, next, isForced);
+          }
+          return write(meta, term, modRevision, next, own == null ? 0 : own.untilMs());
+        };
     return meta.readOwn(keys -> CatalogAtCut.read(keys, own == null ? null : own.record()))
         .thenCompose(
             catalog ->
-                cuts.takePartial(dataGroups(view), expected)
-                    .thenCompose(
-                        cut -> {
-                          CutRecord.Builder next = catalog.record(cut);
-                          if (System.nanoTime() - startNanos > INTERVAL_MS * 1_000_000
-                              && meta.readOwnLocally(catalog::isOutdated)) {
-                            next.setIsPartial(true);
-                          }
-                          if (cut.getGroupsCount() == 0) {
-                            return CompletableFuture.completedStage(false);
-                          } else if (own != null && !catalog.hasChanged() && own.hasStateOf(next)) {
-                            return confirm(meta, own, next, isForced);
-                          }
-                          return write(
-                              meta, term, modRevision, next, own == null ? 0 : own.untilMs());
-                        }));
+                cuts.takePartial(groupIds, expected).thenCompose(cut -> save.apply(catalog, cut)));
   }
 
   /** Notes that nothing has changed since the last record, and now and then records that. */
@@ -159,16 +162,15 @@ public final class CutRecorder {
 
   private CompletionStage<Boolean> write(
       Group meta, long term, long modRevision, CutRecord.Builder next, long previousUntilMs) {
-    byte[] moveKey = CatalogKeys.bytes(CatalogKeys.LAST_MOVE);
-    long lastMove =
-        meta.readOwnLocally(keys -> keys.get(moveKey).map(Entry::modRevision).orElse(0L));
+
+    long lastMove = modRevision(meta, MOVE_KEY);
     CutRecord record =
         next.setLastMoveRevision(lastMove).setPreviousUntilMs(previousUntilMs).build();
     return meta.propose(
             new Command.CatalogUpdate(
                 List.of(
-                    new Command.Guard(key(), modRevision), new Command.Guard(moveKey, lastMove)),
-                List.of(new Command.Mutation(key(), false, record.toByteArray()))))
+                    new Command.Guard(CUT_KEY, modRevision), new Command.Guard(MOVE_KEY, lastMove)),
+                List.of(new Command.Mutation(CUT_KEY, false, record.toByteArray()))))
         .thenApply(
             result -> {
               if (result instanceof CommandResult.Committed committed) {
@@ -180,14 +182,7 @@ public final class CutRecorder {
             });
   }
 
-  private static List<String> dataGroups(CatalogView view) {
-    return view.getGroupsList().stream()
-        .map(GroupRecord::getGroupId)
-        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
-        .toList();
-  }
-
-  private static byte[] key() {
-    return CatalogKeys.bytes(CatalogKeys.CUT);
+  private static long modRevision(Group meta, byte[] key) {
+    return meta.readOwnLocally(keys -> keys.get(key).map(Entry::modRevision).orElse(0L));
   }
 }

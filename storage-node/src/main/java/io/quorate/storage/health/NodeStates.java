@@ -7,7 +7,6 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +116,7 @@ public final class NodeStates {
 
   /** Whether a leader of the group has reported recently. */
   public synchronized boolean isLed(String groupId, long nowMs) {
-    return recent(groupId, nowMs).isPresent();
+    return recentReport(groupId, nowMs).isPresent();
   }
 
   /** The groups whose leaders have reported recently. */
@@ -158,7 +157,7 @@ public final class NodeStates {
 
   /** A group's Raft configuration, if its leader has reported it recently. */
   public synchronized Optional<WantedMembers> members(String groupId, long nowMs) {
-    return recent(groupId, nowMs)
+    return recentReport(groupId, nowMs)
         .map(LedGroup::getMembers)
         .filter(members -> members.getVotersCount() > 0);
   }
@@ -179,7 +178,7 @@ public final class NodeStates {
 
   /** What a leader of a group has reported recently. */
   public synchronized Optional<LedGroup> recentReport(String groupId, long nowMs) {
-    return recent(groupId, nowMs);
+    return led(groupId).filter(led -> nowMs - led.atMs() < FRESH_MS).map(Led::group);
   }
 
   /** Whether reports arrive, and have done so for long enough to include every running node. */
@@ -198,14 +197,8 @@ public final class NodeStates {
 
   /** Whether all data groups have reported in this term that a removed tenant's data is purged. */
   public synchronized boolean isRemovedEverywhere(int tenantId, CatalogView view) {
-    return view.getGroupsList().stream()
-        .map(GroupRecord::getGroupId)
-        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
-        .allMatch(
-            groupId ->
-                led(groupId)
-                    .filter(led -> led.group().getRemovedTenantsList().contains(tenantId))
-                    .isPresent());
+    return Memberships.dataGroupIds(view.getGroupsList()).stream()
+        .allMatch(groupId -> lastReport(groupId).getRemovedTenantsList().contains(tenantId));
   }
 
   /** Whether the leaders of all groups have reported at least this revision. */
@@ -218,10 +211,6 @@ public final class NodeStates {
                 led(group.getGroupId())
                     .filter(led -> led.group().getRevision() >= revision)
                     .isPresent());
-  }
-
-  private Optional<LedGroup> recent(String groupId, long nowMs) {
-    return led(groupId).filter(led -> nowMs - led.atMs() < FRESH_MS).map(Led::group);
   }
 
   private Optional<Led> led(String groupId) {
