@@ -1,6 +1,5 @@
 package io.quorate.storage.admin;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
@@ -10,6 +9,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.backup.RestoredCatalog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,9 +80,8 @@ final class CatalogRestore {
     catalog
         .names(CatalogKeys.sessions(tenantId, user.getUsername()), Sessions.MAX_PER_USER + 1)
         .forEach(catalog::delete);
-    ApiKeys.all(catalog, tenantId).stream()
-        .filter(key -> key.getUsername().equals(user.getUsername()))
-        .forEach(key -> catalog.delete(CatalogKeys.apiKey(tenantId, key.getKeyId())));
+    ApiKeys.ofUser(catalog, tenantId, user.getUsername())
+        .forEach(key -> catalog.delete(ApiKeys.name(key)));
   }
 
   private static void tenant(
@@ -90,13 +89,8 @@ final class CatalogRestore {
       JobRecord.Builder job,
       Map<String, Integer> shardsByGroup,
       CatalogTransaction catalog) {
-    TenantRecord tenant;
-    try {
-      tenant = TenantRecord.parseFrom(row.getRecord());
-    } catch (InvalidProtocolBufferException e) {
-      throw ErrorCode.BACKUP_DAMAGED.error(
-          "the backup's record " + row.getName() + " can't be read", e);
-    }
+    TenantRecord tenant =
+        RestoredCatalog.parse(row.getName(), row.getRecord().toByteArray(), TenantRecord.parser());
     if (tenant.getShards() == 0) {
       catalog.put(row.getName(), tenant);
       return;

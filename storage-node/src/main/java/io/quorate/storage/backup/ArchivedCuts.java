@@ -13,7 +13,6 @@ import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -141,17 +140,9 @@ final class ArchivedCuts {
    * backup.
    */
   private List<CutSpan> read(Segment segment) throws IOException {
-    byte[] cutKey = ChangeArchive.cutKey();
-    List<Row> rows = new ArrayList<>();
-    archive.read(
-        segment,
-        (revision, row) -> {
-          if (Arrays.equals(row.key(), cutKey)) {
-            rows.add(row);
-          }
-        });
+
     List<CutSpan> spans = new ArrayList<>();
-    for (Row row : rows) {
+    for (Row row : archive.changesOf(ChangeArchive.cutKey(), segment).values()) {
       CutRecord record = parse(row.versions().get(0));
       if (record.getPreviousUntilMs() > 0 && row.versions().size() > 1) {
         add(parse(row.versions().get(1)), record.getPreviousUntilMs(), segment, spans);

@@ -12,7 +12,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -136,18 +135,10 @@ final class ArchivedMoves {
 
   private Map<Long, Row> rowsOf(Segment segment) throws IOException {
     Map<Long, Row> known = rows.get(segment);
-    if (known != null) {
-      return known;
+    if (known == null) {
+      known = archive.changesOf(ChangeArchive.moveKey(), segment);
+      rows.put(segment, known);
     }
-    Map<Long, Row> found = new HashMap<>();
-    archive.read(
-        segment,
-        (revision, row) -> {
-          if (Arrays.equals(row.key(), ChangeArchive.moveKey())) {
-            found.put(revision, row);
-          }
-        });
-    rows.put(segment, found);
-    return found;
+    return known;
   }
 }

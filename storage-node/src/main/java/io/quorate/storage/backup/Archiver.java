@@ -117,11 +117,6 @@ public final class Archiver {
    * @param intervalMs the time between two files of a group; 0 disables archiving
    */
   public Archiver(
-      BackupStore store, long intervalMs, BackgroundThrottle throttle, BooleanSupplier stopping) {
-    this(store, intervalMs, throttle, stopping, System::currentTimeMillis);
-  }
-
-  Archiver(
       BackupStore store,
       long intervalMs,
       BackgroundThrottle throttle,

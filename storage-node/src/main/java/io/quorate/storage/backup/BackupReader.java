@@ -24,7 +24,6 @@ import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.backup.legacy.LegacyParts;
 import io.quorate.storage.catalog.CounterFloors;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.group.ShardCursor;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
@@ -40,8 +39,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -192,11 +191,8 @@ public final class BackupReader {
     forEachChange(
         backup,
         any -> true,
-        row -> {
-          batch.keyRead();
-          if (place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
-            run.add(row.key(), row.versions().get(0));
-          }
+        (storeKey, version) -> {
+          run.add(storeKey, version);
           if (run.bytes() >= SORTED_RUN_BYTES) {
             apply(run);
           }
@@ -211,11 +207,12 @@ public final class BackupReader {
   }
 
   /**
-   * Passes the archived changes to the sink, if this is a point-in-time restore.
+   * Passes the archived changes of the restored keys to the sink, if this is a point-in-time
+   * restore.
    *
    * @param groups selects among the groups that have the keys at that time
    */
-  void forEachChange(BackupInfo backup, Predicate<String> groups, Consumer<Row> sink)
+  void forEachChange(BackupInfo backup, Predicate<String> groups, BiConsumer<byte[], Version> sink)
       throws IOException {
     Cut.Builder cut = work.getCut().toBuilder().clearGroups();
     work.getRevisionsMap()
@@ -228,7 +225,16 @@ public final class BackupReader {
                     groupId, work.getCut().getGroupsOrDefault(groupId, Segment.point(until, 0)));
               }
             });
-    new ArchiveReplay(store, narrowed(backup)).forEach(cut.build(), cancelled, sink);
+    new ArchiveReplay(store, narrowed(backup))
+        .forEach(
+            cut.build(),
+            cancelled,
+            row -> {
+              batch.keyRead();
+              if (place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
+                sink.accept(row.key(), row.versions().get(0));
+              }
+            });
   }
 
   /** The backup without the parts that have none of the restored keys. */
@@ -287,19 +293,17 @@ public final class BackupReader {
     try (StateView view = group.confirmedView()) {
       long revision = view.position().revision();
       group.historyHolds().keep(Holder.READ_BACK, revision);
-      for (Target target : targets.values()) {
-        for (ShardRangeRecord route : target.routes()) {
-          KeyRange range = BackupWriter.keys(route);
-          ShardCursor rows =
-              new ShardCursor(view, revision, range.start(), range.end(), BackupWriter.PAGE);
-          for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
-            batch.keyRead();
-            if (row.version().expiresAtMs() == 0) {
-              keys++;
-              hashes += hash(StoreKeys.keyOf(row.key()), row.version().value());
-            }
-            rows.advance();
-          }
+      List<KeyRange> ranges =
+          targets.values().stream()
+              .flatMap(target -> target.routes().stream())
+              .map(BackupWriter::keys)
+              .toList();
+      StateMerge.SortedRows rows = StateMerge.rowsAt(view, revision, ranges);
+      for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
+        batch.keyRead();
+        if (row.version().expiresAtMs() == 0) {
+          keys++;
+          hashes += hash(StoreKeys.keyOf(row.key()), row.version().value());
         }
       }
     } finally {

@@ -17,7 +17,6 @@ import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.legacy.LegacyParts;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
-import io.quorate.storage.group.ShardCursor;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
@@ -122,8 +121,10 @@ public record BackupWriter(
     SnapshotMetadata info = new SnapshotMetadata(work.getBackupId(), groupId, savedMs, saved);
     try (BackupFile file = store.create(work.getBackupId(), name);
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
-      for (KeyRange range : ranges) {
-        write(view, revision, range, clockLagMs, out);
+      StateMerge.SortedRows rows = StateMerge.rowsAt(view, revision, ranges);
+      for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
+        out.add(row.key(), List.of(row.version().expiringLater(clockLagMs)));
+        copied.increment();
       }
       long keys = out.finish().rows();
       return BackupPart.newBuilder()
@@ -185,17 +186,6 @@ public record BackupWriter(
 
   static KeyRange keys(ShardRangeRecord range) {
     return keys(range.getTenantId(), range.getFirstShard(), range.getLastShard());
-  }
-
-  private void write(
-      StateView view, long revision, KeyRange range, long clockLagMs, SnapshotWriter out)
-      throws IOException {
-    ShardCursor rows = new ShardCursor(view, revision, range.start(), range.end(), PAGE);
-    for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
-      out.add(row.key(), List.of(row.version().expiringLater(clockLagMs)));
-      copied.increment();
-      rows.advance();
-    }
   }
 
   static boolean hasTenant(BackupInfo backup, TenantRecord tenant) {

@@ -26,6 +26,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -205,6 +207,19 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   /** Passes a segment's changes to the sink, after it has verified the file. */
   void read(Segment segment, ChangeSink sink) throws IOException {
     read(directory(), segment.name(), segment.to().getRevision(), sink);
+  }
+
+  /** The changes of one key in a segment, by revision. */
+  SortedMap<Long, Row> changesOf(byte[] storeKey, Segment segment) throws IOException {
+    SortedMap<Long, Row> found = new TreeMap<>();
+    read(
+        segment,
+        (revision, row) -> {
+          if (Arrays.equals(row.key(), storeKey)) {
+            found.put(revision, row);
+          }
+        });
+    return found;
   }
 
   /** Reads a file in the format of a segment, which must end at that revision. */

@@ -13,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,16 +23,18 @@ record DirectoryFiles(Path root) implements BackupFiles {
 
   @Override
   public List<String> directories() throws IOException {
-    return names(root, entry -> !Files.isRegularFile(entry));
+    try (Stream<Path> entries = Files.list(root)) {
+      // An unreadable entry is kept, so that a backup does not seem to be missing.
+      return entries
+          .filter(entry -> !Files.isRegularFile(entry))
+          .map(entry -> String.valueOf(entry.getFileName()))
+          .toList();
+    }
   }
 
   @Override
   public List<String> list(String directory) throws IOException {
-    try {
-      return names(root.resolve(directory), entry -> !Files.isDirectory(entry));
-    } catch (NoSuchFileException e) {
-      return noNames(e);
-    }
+    return list(directory, "", Integer.MAX_VALUE);
   }
 
   /** Reads the whole directory, because a file system returns its entries in no useful order. */
@@ -46,6 +47,7 @@ record DirectoryFiles(Path root) implements BackupFiles {
         boolean isOnPage =
             name.compareTo(after) > 0
                 && (lowest.size() < limit || name.compareTo(lowest.last()) < 0);
+        // An unreadable entry is kept, so that a backup does not seem to lack a file.
         if (isOnPage && !Files.isDirectory(entry)) {
           lowest.add(name);
           if (lowest.size() > limit) {
@@ -54,31 +56,20 @@ record DirectoryFiles(Path root) implements BackupFiles {
         }
       }
     } catch (NoSuchFileException e) {
-      return noNames(e);
+      // An unmounted store must not seem empty: a new leader would restart its archive with a gap.
+      if (!Files.isDirectory(root)) {
+        throw e;
+      }
+      return List.of();
     } catch (DirectoryIteratorException e) {
       throw e.getCause();
     }
     return List.copyOf(lowest);
   }
 
-  /** An unmounted store must not seem empty: a new leader would restart its archive with a gap. */
-  private List<String> noNames(NoSuchFileException missing) throws NoSuchFileException {
-    if (!Files.isDirectory(root)) {
-      throw missing;
-    }
-    return List.of();
-  }
-
   @Override
   public long size(String directory, String name) throws IOException {
     return Files.size(root.resolve(directory).resolve(name));
-  }
-
-  /** The filter must keep an unreadable entry, so that a backup does not seem to lack a file. */
-  private static List<String> names(Path directory, Predicate<Path> filter) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.filter(filter).map(entry -> String.valueOf(entry.getFileName())).toList();
-    }
   }
 
   @Override

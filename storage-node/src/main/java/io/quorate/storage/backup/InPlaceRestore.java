@@ -101,15 +101,7 @@ final class InPlaceRestore {
 
   /** Buffers the archived changes, and fails if they exceed the memory limit. */
   void readChanges() throws IOException {
-    reader.forEachChange(
-        backup,
-        groups,
-        row -> {
-          reader.batch.keyRead();
-          if (reader.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
-            change(row.key(), row.versions().get(0));
-          }
-        });
+    reader.forEachChange(backup, groups, this::change);
   }
 
   private void change(byte[] key, Version version) {

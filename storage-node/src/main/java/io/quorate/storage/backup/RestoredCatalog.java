@@ -10,8 +10,11 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.IssuerRecords;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.catalog.BootstrapPlan;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -30,6 +33,9 @@ public final class RestoredCatalog {
   private final ArchivedCatalog changes;
   private final Set<Integer> tenantIds = new HashSet<>();
 
+  /** The users that every new cluster has and the backup has too, with their tenants' ids. */
+  private final Map<String, Integer> firstUsers = new HashMap<>();
+
   /**
    * @param cut that the restore reaches; without groups, it is the backup's
    * @param cancelled checked while files are read
@@ -43,7 +49,9 @@ public final class RestoredCatalog {
     forEachRecord(
         (name, record) -> {
           if (name.startsWith(CatalogKeys.TENANTS)) {
-            tenantIds.add(parse(name, record, TenantRecord.parser()).getTenantId());
+            tenantIds.add(tenantOf(name, record));
+          } else if (BootstrapPlan.USERS.contains(name)) {
+            firstUsers.put(name, tenantOf(name, record));
           }
         });
     cut.getCatalog().getRestoringTenantsList().forEach(tenantIds::remove);
@@ -64,6 +72,16 @@ public final class RestoredCatalog {
 
   public boolean hasTenant(int tenantId) {
     return tenantIds.contains(tenantId);
+  }
+
+  /**
+   * The records of users that every new cluster has and the restore does not bring back, sorted.
+   */
+  public List<String> absentUsers() {
+    return BootstrapPlan.USERS.stream()
+        .filter(name -> !firstUsers.containsKey(name) || !hasTenant(firstUsers.get(name)))
+        .sorted()
+        .toList();
   }
 
   /** Passes the name and the bytes of each record to the sink. */
@@ -112,7 +130,8 @@ public final class RestoredCatalog {
         .orElse(Principal.SYSTEM_TENANT_ID);
   }
 
-  private static <T> T parse(String name, byte[] record, Parser<T> parser) {
+  /** Decodes a record of a backup, and reports a failure as damage of the backup. */
+  public static <T> T parse(String name, byte[] record, Parser<T> parser) {
     try {
       return parser.parseFrom(record);
     } catch (InvalidProtocolBufferException e) {

@@ -175,7 +175,13 @@ class ArchiverTest {
         reader.rows().forEachRemaining(stored::add);
       }
 
-      Archiver archiver = new Archiver(store, 600_000, BackgroundThrottle.unlimited(), () -> false);
+      Archiver archiver =
+          new Archiver(
+              store,
+              600_000,
+              BackgroundThrottle.unlimited(),
+              () -> false,
+              System::currentTimeMillis);
       CatalogView.Builder catalog = CatalogView.newBuilder();
       catalog.getClusterBuilder().setClusterId("c1c2c3c4");
       archiver.tick(group, catalog.build());

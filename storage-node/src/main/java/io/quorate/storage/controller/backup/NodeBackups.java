@@ -69,7 +69,9 @@ public final class NodeBackups {
     this.feed = feed;
     this.groups = groups;
     this.store = new BackupStore(config.backup());
-    this.archiver = new Archiver(store, config.backup().archiveMs(), throttle, stopping);
+    this.archiver =
+        new Archiver(
+            store, config.backup().archiveMs(), throttle, stopping, System::currentTimeMillis);
     this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
     BackupCopier copier =
         new BackupCopier(

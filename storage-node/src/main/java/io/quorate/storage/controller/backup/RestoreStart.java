@@ -29,8 +29,6 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.time.Instant;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -38,28 +36,15 @@ import java.util.stream.LongStream;
 /**
  * The first step of a restore, at the leader of {@code meta}: verifies the whole backup before any
  * of it is applied, and for a cluster restore adds its tenants and users to the catalog. Blocks.
+ *
+ * @param recordCutSoon triggers the next periodic cut
  */
-final class RestoreStart {
+record RestoreStart(
+    BackupStore store, CatalogService catalog, Archiver archiver, Runnable recordCutSoon) {
   private static final int BATCH_ROWS = 200;
 
   /** A time this far in the future is waited for, since the user's clock may be ahead. */
   private static final long MAX_AHEAD_MS = 2_000;
-
-  private final BackupStore store;
-  private final CatalogService catalog;
-  private final Archiver archiver;
-  private final Runnable recordCutSoon;
-
-  /**
-   * @param recordCutSoon triggers the next periodic cut
-   */
-  RestoreStart(
-      BackupStore store, CatalogService catalog, Archiver archiver, Runnable recordCutSoon) {
-    this.store = store;
-    this.catalog = catalog;
-    this.archiver = archiver;
-    this.recordCutSoon = recordCutSoon;
-  }
 
   /**
    * Whether this cluster's archive has yet to reach a restore's time, or for the latest state the
@@ -145,9 +130,7 @@ final class RestoreStart {
     if (!records.reachesCut()) {
       batch.setCatalogAtMs(savedMs(backup.backup()));
     }
-    Set<String> absentUsers = new TreeSet<>(BootstrapPlan.USERS);
-    records.forEach((name, record) -> absentUsers.remove(name));
-    batch.addAllAbsentUsers(absentUsers);
+    batch.addAllAbsentUsers(records.absentUsers());
     if (!records.hasTenant(BootstrapPlan.DEFAULT_TENANT_ID)) {
       batch.setAbsentTenantId(BootstrapPlan.DEFAULT_TENANT_ID);
     }
