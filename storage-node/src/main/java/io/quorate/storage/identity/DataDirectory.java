@@ -104,18 +104,12 @@ public final class DataDirectory implements AutoCloseable {
               + ", but the node received the catalog of cluster "
               + clusterId);
     }
-    NodeIdentity next = present.withCatalog(clusterId, incarnations, addresses);
-    if (!next.equals(present)) {
-      store(next);
-    }
+    store(present.withCatalog(clusterId, incarnations, addresses));
   }
 
   /** Durably records which groups the catalog has removed. */
   public synchronized void recordRemovals(CatalogView view) {
-    NodeIdentity next = identity.withRemovalsOf(view);
-    if (!next.equals(identity)) {
-      store(next);
-    }
+    store(identity.withRemovalsOf(view));
   }
 
   /** Rewrites the identity's files if they differ from it, and returns whether they did. */
@@ -160,8 +154,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private void store(NodeIdentity next) {
-    file.write(next);
-    identity = next;
+    if (!next.equals(identity)) {
+      file.write(next);
+      identity = next;
+    }
   }
 
   private static FileChannel lock(Path path) {

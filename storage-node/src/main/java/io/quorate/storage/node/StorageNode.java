@@ -121,6 +121,7 @@ public final class StorageNode {
     return levels.refusal();
   }
 
+  /** Waits without a timeout: on a busy machine, giving up and restarting only adds load. */
   private void bind(NodeConfig config) {
     Future<?> bound =
         server
@@ -128,7 +129,17 @@ public final class StorageNode {
             .recover(e -> notBound("node.listen", config.node().listen(), e))
             .compose(port -> status.metricsServer.start())
             .recover(e -> notBound("node.metrics_listen", config.node().metricsListen(), e));
-    await(bound, "binding the ports");
+    try {
+      bound.toCompletionStage().toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof ConfigException invalid) {
+        throw invalid;
+      }
+      throw new IllegalStateException("binding the ports failed", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while binding the ports", e);
+    }
   }
 
   private List<Service> internalServices() {
@@ -182,21 +193,6 @@ public final class StorageNode {
 
   private void opened(Group group) {
     controller.opened(group);
-  }
-
-  /** Waits without a timeout: on a busy machine, giving up and restarting only adds load. */
-  private static void await(Future<?> future, String what) {
-    try {
-      future.toCompletionStage().toCompletableFuture().get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof ConfigException invalid) {
-        throw invalid;
-      }
-      throw new IllegalStateException(what + " failed", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while " + what, e);
-    }
   }
 
   /** Waits for a component to stop, and only logs a failure, so that the shutdown continues. */
