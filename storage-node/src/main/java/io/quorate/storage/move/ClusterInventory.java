@@ -100,7 +100,10 @@ final class ClusterInventory {
               .forEach(
                   status ->
                       orphans.add(
-                          new OrphanedMove(groupId, status, isSuperseded(status.getMove()))));
+                          new OrphanedMove(
+                              groupId,
+                              status,
+                              isSuperseded(status.getMove()) || wasReplaced(groupId, status))));
         });
     for (ShardRangeRecord route : view.getRoutesList()) {
       int tenantId = route.getTenantId();
@@ -132,6 +135,19 @@ final class ClusterInventory {
                 later.getMoveId() > move.getMoveId()
                     && later.getTenantId() == move.getTenantId()
                     && ShardCopies.overlap(later, move.getFirstShard(), move.getLastShard()));
+  }
+
+  /** Whether the catalog has committed a later copy of some of the same shards in this group. */
+  private boolean wasReplaced(String groupId, MoveStatus copy) {
+    ShardMove move = copy.getMove();
+    return tenants.routes(move.getTenantId()).stream()
+        .filter(route -> ShardCopies.overlap(move, route.getFirstShard(), route.getLastShard()))
+        .flatMap(route -> route.getHandoversList().stream())
+        .filter(handover -> !handover.getSource().isEmpty() && handover.getTarget().equals(groupId))
+        .anyMatch(
+            handover ->
+                handover.getEpoch() > move.getMoveId()
+                    && handover.getTargetRevision() > copy.getRevision());
   }
 
   /** Whether a group has been unused since a removal that the catalog has lost. */

@@ -10,6 +10,7 @@ import io.quorate.proto.catalog.MoveWorks;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The table that decides how a group ends its side of an {@link OrphanedMove}, once {@link
@@ -77,7 +78,9 @@ enum OrphanRule {
     }
   }
 
-  /** Each value but {@code OUTDATED} is about all shards of the move. */
+  /**
+   * Each value but {@code OUTDATED} and {@code HERE_AND_CURRENT} is about all shards of the move.
+   */
   private enum Routes {
     ANY,
     OUTDATED,
@@ -99,7 +102,7 @@ enum OrphanRule {
         case ANY -> true;
         case OUTDATED -> moved.stream().anyMatch(cluster::isAhead);
         case HERE -> here;
-        case HERE_AND_CURRENT -> here && moved.stream().noneMatch(ShardCopies::haveLeft);
+        case HERE_AND_CURRENT -> areHereOrFurther(moved, groupId);
         case HERE_AS_LOST ->
             here
                 && moved.stream()
@@ -109,6 +112,23 @@ enum OrphanRule {
         case SERVED_ELSEWHERE -> served && elsewhere;
         case REPLACED -> elsewhere && moved.stream().allMatch(ShardCopies::areOtherCopiesSpare);
       };
+    }
+
+    /** Later moves may have taken some shards further. The group adopts all, and releases those. */
+    private static boolean areHereOrFurther(List<ShardCopies> moved, String groupId) {
+      OptionalLong epoch =
+          moved.stream()
+              .filter(copies -> copies.areRoutedTo(groupId))
+              .mapToLong(copies -> copies.route().getEpoch())
+              .max();
+      return epoch.isPresent()
+          && moved.stream()
+              .allMatch(
+                  copies ->
+                      copies.areRoutedTo(groupId)
+                          ? !copies.haveLeft()
+                          : copies.areOtherCopiesSpare()
+                              && copies.routedOwner().orElseThrow().epoch() > epoch.getAsLong());
     }
   }
 

@@ -7,7 +7,7 @@ import io.quorate.internal.v1.ShardMove;
 /**
  * One group's side of an unfinished move that no job drives. Only a recovery leaves one.
  *
- * @param isSuperseded whether a group is the source of a later move of the same shards
+ * @param isSuperseded whether a later move of the same shards has begun, or has ended in this group
  */
 record OrphanedMove(String groupId, MoveStatus status, boolean isSuperseded) {
   ShardMove move() {

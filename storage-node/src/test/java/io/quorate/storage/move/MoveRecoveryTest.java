@@ -258,6 +258,37 @@ final class MoveRecoveryTest {
   }
 
   @Test
+  void theCopyOfAnAbortedAttemptIsNotWholeAfterALaterOneHasEnded() throws IOException {
+    MoveFixture cluster = after(0, frozen(), sealed());
+    MachineFixture lagging = after(0, 0, sealed()).groups.get("g2");
+    cluster.record(MoveEvent.newBuilder().setAbort("test").build());
+    cluster.runUntil(() -> cluster.isIn("g1", MovePhase.MOVE_PHASE_EXPORTING));
+    cluster.put("g1", KEYS, new byte[1], Lifetime.FOREVER);
+    cluster.finish();
+    cluster.groups.put("g2", lagging);
+    cluster.catalog.recover("g2");
+    repairAll(cluster);
+
+    assertThat(cluster.keys("g2")).hasSize(KEYS);
+    assertThat(LostShards.text(cluster.tenant())).isEqualTo("0-3");
+  }
+
+  @Test
+  void aSealedCopyIsAdoptedAlthoughSomeOfItsShardsHaveMovedOn() throws IOException {
+    whole.job = whole.catalog.begin("g3", 0, 1);
+    MachineFixture lagging = after(0, 0, sealed()).groups.get("g2");
+    whole.finish();
+    whole.groups.put("g2", lagging);
+    whole.catalog.recover("g2");
+    repairAll(whole);
+
+    assertThat(LostShards.text(whole.tenant())).isEmpty();
+    assertThat(whole.keys("g2")).hasSize(1);
+    assertThat(whole.keys("g3")).hasSize(2);
+    assertThat(owners(whole)).containsExactly("g3");
+  }
+
+  @Test
   void aCommittedJobEndsAlthoughNeitherGroupHasEverHadItsShards() throws IOException {
     MoveFixture cluster = after(1, 0, 0);
     cluster.groups.put("g1", new MachineFixture(Files.createTempDirectory(directory, "empty")));
