@@ -68,7 +68,7 @@ final class QuorateWire extends GrpcWire {
     try {
       return (Q)
           (readsJson
-              ? JsonMessages.read(sent, prototype)
+              ? JsonMessages.STRICT.read(sent, prototype)
               : prototype.getParserForType().parseFrom(sent));
     } catch (IOException e) {
       throw new CodecException(e);

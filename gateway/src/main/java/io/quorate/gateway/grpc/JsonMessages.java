@@ -13,35 +13,44 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a message in protobuf's JSON mapping, and skips unknown members. Protobuf's own parser
- * accepts malformed JSON, and a short number such as 1e100000000 keeps it busy for minutes. Pure.
+ * Reads a message in protobuf's JSON mapping. Protobuf's own parser accepts malformed JSON, and a
+ * short number such as 1e100000000 keeps it busy for minutes. Pure.
  */
-public final class JsonMessages {
+public enum JsonMessages {
+  /** Skips unknown members, as etcd does. */
+  LENIENT,
+  /** Rejects unknown members and a second member of a oneof, and accepts booleans in quotes. */
+  STRICT;
+
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final int MAX_NUMBER_CHARS = 32;
-
-  private JsonMessages() {}
 
   /**
    * Reads one object.
    *
    * @throws IOException if it is not a message of the prototype's type
    */
-  public static Message read(ByteString object, Message prototype) throws IOException {
+  public Message read(ByteString object, Message prototype) throws IOException {
     try (JsonParser json = FACTORY.createParser(object.newInput())) {
       json.nextToken();
       return message(json, prototype.newBuilderForType());
     }
   }
 
-  private static Message message(JsonParser json, Message.Builder message) throws IOException {
+  private Message message(JsonParser json, Message.Builder message) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw new JsonParseException(json, "an object is expected");
     }
     for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
       FieldDescriptor field = field(message, name);
-      if (json.nextToken() == JsonToken.VALUE_NULL || field == null) {
+      if (this == STRICT && field == null) {
+        throw new JsonParseException(json, "unknown member");
+      } else if (json.nextToken() == JsonToken.VALUE_NULL || field == null) {
         json.skipChildren();
+      } else if (this == STRICT
+          && field.getContainingOneof() != null
+          && message.hasOneof(field.getContainingOneof())) {
+        throw invalid(json, field);
       } else if (!field.isRepeated()) {
         message.setField(field, value(json, message, field));
       } else if (json.currentToken() != JsonToken.START_ARRAY) {
@@ -64,7 +73,7 @@ public final class JsonMessages {
     return null;
   }
 
-  private static Object value(JsonParser json, Message.Builder message, FieldDescriptor field)
+  private Object value(JsonParser json, Message.Builder message, FieldDescriptor field)
       throws IOException {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
       return message(json, message.newBuilderForField(field));
@@ -86,7 +95,10 @@ public final class JsonMessages {
             field.getType() == FieldDescriptor.Type.UINT32
                 ? Integer.parseUnsignedInt(text)
                 : number(text).intValueExact();
-        case BOOLEAN -> json.getBooleanValue();
+        case BOOLEAN ->
+            this == STRICT && text.matches("true|false")
+                ? Boolean.parseBoolean(text)
+                : json.getBooleanValue();
         case ENUM ->
             field.getEnumType().getValues().stream()
                 .filter(

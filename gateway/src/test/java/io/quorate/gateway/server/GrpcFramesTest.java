@@ -191,6 +191,14 @@ final class GrpcFramesTest {
         .isEqualTo(STREAM_OK.replace(GRPC, GRPC + "+json"));
   }
 
+  /** A misspelled condition must not make a write unconditional. */
+  @Test
+  void anUnknownMemberInJsonIsRejected() {
+    Buffer put = frame("{\"key\":\"AA==\",\"conditon\":{}}".getBytes(UTF_8));
+
+    assertThat(call("Kv/Put", GRPC + "+json", request -> request.end(put))).isEqualTo(CANCELLED);
+  }
+
   /** Protobuf's own JSON parser would block the event loop for minutes. */
   @Test
   void aHugeNumberInJsonIsRejectedWithoutBeingComputed() {

@@ -78,7 +78,7 @@ final class JsonWire implements Wire {
     hasMessage = true;
     Message message;
     try {
-      message = JsonMessages.read(object, prototype);
+      message = JsonMessages.LENIENT.read(object, prototype);
     } catch (IOException e) {
       throw invalid(
           String.valueOf(
