@@ -29,6 +29,10 @@ public final class GroupLeader {
   public String target(List<String> replicas, long nowNanos) {
     String known = leader;
     if (known != null) {
+      if (!replicas.isEmpty()
+          && known.equals(replicas.get(Math.floorMod(probe, replicas.size())))) {
+        probed = known;
+      }
       return known;
     }
     for (int i = 0; i < replicas.size(); i++) {

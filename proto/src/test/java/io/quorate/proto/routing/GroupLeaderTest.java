@@ -74,4 +74,11 @@ final class GroupLeaderTest {
     leader.failed("n3", 0);
     assertThat(leader.target(GROUP, 1)).isIn("n1", "n2", "n3");
   }
+
+  @Test
+  void aHintedLeaderThatRejectsACallIsNotProbedNext() {
+    assertThat(leader.refused(leader.target(GROUP, 0), "n2", 0)).isTrue();
+    assertThat(leader.refused(leader.target(GROUP, 0), "", 0)).isFalse();
+    assertThat(leader.target(GROUP, 0)).isEqualTo("n3");
+  }
 }

@@ -103,7 +103,6 @@ public record NodeReporter(
    * Addresses of the leader of {@code meta}, or of all candidates: a node that has just moved
    * learns of no leader until its report gives the leader its new address.
    */
-  /** Candidate addresses for the leader of {@code meta}, the likeliest first. */
   public List<SocketAddress> metaLeaderAddresses() {
     return replicas
         .serving(CatalogKeys.GROUP)
