@@ -2,6 +2,8 @@ package io.quorate.gateway.batch;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,6 +20,13 @@ public interface LoopTimer {
 
   /** Runs a task on this event loop after a delay with roughly microsecond precision. */
   void scheduleNanos(long delayNanos, Runnable task);
+
+  /** Returns a future that completes on this event loop after a delay. */
+  default Future<Void> after(long delayMs) {
+    Promise<Void> passed = Promise.promise();
+    schedule(delayMs, passed::complete);
+    return passed.future();
+  }
 
   /** Returns a random number from 0 to {@code bound}, exclusive, for jitter. */
   int random(int bound);

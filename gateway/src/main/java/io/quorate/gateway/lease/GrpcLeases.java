@@ -23,15 +23,9 @@ import io.quorate.v1.LeaseTimeToLiveResponse;
 import io.vertx.core.Future;
 
 /** {@code quorate.v1.Lease}, by the same rules as the HTTP routes. */
-public final class GrpcLeases {
+public record GrpcLeases(LeaseOperations leases) {
   private static final int USUAL_PAGE = 100;
   private static final byte[] NO_BOUND = {};
-
-  private final LeaseOperations leases;
-
-  public GrpcLeases(LeaseOperations leases) {
-    this.leases = leases;
-  }
 
   public void bind(GrpcMethods methods) {
     methods.unary(Methods.LEASE_GRANT, Permission.DATA_WRITE, this::grant);

@@ -24,9 +24,9 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,22 +43,18 @@ import java.util.function.Supplier;
  * have moved may have missed a group, and is sent again.
  *
  * <p>On its event loop only.
+ *
+ * @param random source of unpredictable lease ids
  */
-public final class LeaseOperations {
+public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   private static final int ENDING_POLL_MS = 20;
-
-  private final Dispatcher dispatcher;
-
-  /** Source of unpredictable lease ids. */
-  private final LongSupplier random;
-
-  public LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
-    this.dispatcher = dispatcher;
-    this.random = random;
-  }
 
   /** One page of a lease listing. */
   record Page(List<LeaseState> leases, boolean more) {}
+
+  private interface ShardRead {
+    ReadOperation at(int shard, long epoch);
+  }
 
   private record Grant(int tenantId, long leaseId, long ttlMs) implements TenantWideWrite.Request {
     @Override
@@ -116,10 +112,9 @@ public final class LeaseOperations {
             leaseId ->
                 grant(attempt, leaseId, ttlMs, deadlineNanos)
                     .recover(
-                        failure ->
-                            Problems.codeOf(failure) == ErrorCode.LEASE_EXISTS
-                                ? keepAlive(tenantId, leaseId, deadlineNanos).map(leaseId)
-                                : Future.failedFuture(failure)));
+                        Problems.handling(
+                            ErrorCode.LEASE_EXISTS,
+                            exists -> keepAlive(tenantId, leaseId, deadlineNanos).map(leaseId))));
   }
 
   private Future<Long> grant(RequestKey requestKey, long leaseId, long ttlMs, long deadlineNanos) {
@@ -151,11 +146,16 @@ public final class LeaseOperations {
 
   /** Reads in several groups, again until all of them have responded under the same routes. */
   private Future<List<Future<ReadResult>>> readAll(
-      long deadlineNanos, Supplier<List<Integer>> shards, IntFunction<Future<ReadResult>> read) {
+      int tenantId,
+      long deadlineNanos,
+      Function<TenantRoute, List<Integer>> shards,
+      ShardRead read) {
+    IntFunction<Future<ReadResult>> send =
+        shard -> dispatcher.read(tenantId, shard, epoch -> read.at(shard, epoch), deadlineNanos);
     return dispatcher.retryStale(
         deadlineNanos,
         () ->
-            fanOut(shards, read)
+            fanOut(() -> shards.apply(route(tenantId)), send)
                 .map(
                     replies -> {
                       for (Future<ReadResult> reply : replies) {
@@ -239,11 +239,8 @@ public final class LeaseOperations {
                           : Future.succeededFuture(keys));
     }
     return deleted.recover(
-        failure ->
-            Future.failedFuture(
-                Problems.codeOf(failure) == ErrorCode.LEASE_NOT_FOUND
-                    ? LeaseShards.notFound(leaseId)
-                    : failure));
+        Problems.handling(
+            ErrorCode.LEASE_NOT_FOUND, gone -> Future.failedFuture(LeaseShards.notFound(leaseId))));
   }
 
   private static long keysOf(Outcome revoked) {
@@ -256,18 +253,13 @@ public final class LeaseOperations {
    */
   private Future<Void> awaitEnd(int tenantId, long leaseId, long deadlineNanos) {
     return readAll(
+            tenantId,
             deadlineNanos,
-            () -> LeaseShards.onePerGroup(route(tenantId)),
-            shard ->
-                dispatcher.read(
-                    tenantId,
-                    shard,
-                    epoch ->
-                        new ReadOperation.WithRevision(
-                            new ReadOperation.Lease(
-                                tenantId, shard, epoch, leaseId, 0, LeaseKey.FIRST),
-                            true),
-                    deadlineNanos))
+            LeaseShards::onePerGroup,
+            (shard, epoch) ->
+                new ReadOperation.WithRevision(
+                    new ReadOperation.Lease(tenantId, shard, epoch, leaseId, 0, LeaseKey.FIRST),
+                    true))
         .transform(
             read -> {
               boolean isEnding =
@@ -277,9 +269,10 @@ public final class LeaseOperations {
               if (!isEnding || dispatcher.timer().nanoTime() - deadlineNanos >= 0) {
                 return Future.succeededFuture();
               }
-              Promise<Void> paused = Promise.promise();
-              dispatcher.timer().schedule(ENDING_POLL_MS, paused::complete);
-              return paused.future().compose(now -> awaitEnd(tenantId, leaseId, deadlineNanos));
+              return dispatcher
+                  .timer()
+                  .after(ENDING_POLL_MS)
+                  .compose(now -> awaitEnd(tenantId, leaseId, deadlineNanos));
             });
   }
 
@@ -290,16 +283,11 @@ public final class LeaseOperations {
    */
   public Future<MergedLease> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
     return readAll(
+            tenantId,
             deadlineNanos,
-            () -> LeaseShards.of(route(tenantId), leaseId),
-            shard ->
-                dispatcher.read(
-                    tenantId,
-                    shard,
-                    epoch ->
-                        new ReadOperation.Lease(
-                            tenantId, shard, epoch, leaseId, keys, LeaseKey.FIRST),
-                    deadlineNanos))
+            route -> LeaseShards.of(route, leaseId),
+            (shard, epoch) ->
+                new ReadOperation.Lease(tenantId, shard, epoch, leaseId, keys, LeaseKey.FIRST))
         .map(replies -> MergedLease.of(replies.stream().map(LeaseOperations::resultOf), keys));
   }
 
@@ -332,14 +320,10 @@ public final class LeaseOperations {
   /** Lists the tenant's leases in id order. */
   Future<Page> list(int tenantId, long afterLeaseId, int limit, long deadlineNanos) {
     return readAll(
+            tenantId,
             deadlineNanos,
-            () -> LeaseShards.onePerGroup(route(tenantId)),
-            shard ->
-                dispatcher.read(
-                    tenantId,
-                    shard,
-                    epoch -> new ReadOperation.Leases(tenantId, shard, epoch, afterLeaseId, limit),
-                    deadlineNanos))
+            LeaseShards::onePerGroup,
+            (shard, epoch) -> new ReadOperation.Leases(tenantId, shard, epoch, afterLeaseId, limit))
         .map(replies -> page(replies, limit));
   }
 

@@ -19,20 +19,12 @@ import java.util.List;
 import java.util.Set;
 
 /** {@code /v1/leases} and {@code /v1/leases/{id}}. */
-public final class LeaseRoutes {
+public record LeaseRoutes(LeaseOperations leases, DataPlane plane) {
   public static final String ROOT = "/v1/leases";
 
   private static final int MAX_BODY_BYTES = 16 << 10;
   private static final int USUAL_PAGE = 100;
   private static final byte[] NO_BOUND = {};
-
-  private final LeaseOperations leases;
-  private final DataPlane plane;
-
-  public LeaseRoutes(LeaseOperations leases, DataPlane plane) {
-    this.leases = leases;
-    this.plane = plane;
-  }
 
   public void grant(Exchange exchange) {
     plane.post(

@@ -19,6 +19,7 @@ import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.LeaderResponse;
+import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -70,19 +71,16 @@ final class LeaderStream implements WatchSink {
   private void begin(QueueReader.Snapshot snapshot) {
     snapshot.queue().places().forEach(place -> candidates.put(place.entry()));
     Candidate first = candidates.first();
-    if (first == null) {
-      publish(null);
-      follow(snapshot.revision());
-      return;
-    }
-    queues
-        .withValue(tenantId, first, snapshot.revision())
-        .onComplete(
-            leader -> {
-              publish(leader);
-              follow(snapshot.revision());
-            },
-            reply::fail);
+    Future<Candidate> read =
+        first == null
+            ? Future.succeededFuture()
+            : queues.withValue(tenantId, first, snapshot.revision());
+    read.onComplete(
+        leader -> {
+          publish(leader);
+          follow(snapshot.revision());
+        },
+        reply::fail);
   }
 
   private void follow(long revision) {

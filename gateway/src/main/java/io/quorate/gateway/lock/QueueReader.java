@@ -1,6 +1,7 @@
 package io.quorate.gateway.lock;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -41,17 +42,15 @@ record QueueReader(Dispatcher dispatcher) {
                     long revision = scanner.revisions().values().iterator().next();
                     return new Snapshot(revision, Queue.of(name, entries));
                   })
-              .recover(QueueReader::compacted);
+              .recover(Problems.handling(ErrorCode.REVISION_COMPACTED, QueueReader::compacted));
         });
   }
 
   /** Makes a compaction during a multi-page read retryable: the retry reads a newer revision. */
   private static Future<Snapshot> compacted(Throwable failure) {
     return Future.failedFuture(
-        failure instanceof QuorateException error && error.code() == ErrorCode.REVISION_COMPACTED
-            ? ErrorCode.STALE_EPOCH.error(
-                "history was compacted while the lock or election was being read; retry", error)
-            : failure);
+        ErrorCode.STALE_EPOCH.error(
+            "history was compacted while the lock or election was being read; retry", failure));
   }
 
   private Future<List<Entry>> rest(Scanner scanner, List<Entry> rows, long deadlineNanos) {

@@ -22,6 +22,13 @@ public final class Problems {
 
   /** For {@link Future#recover}: replaces a failure with this code, and passes on all others. */
   public static <T> Function<Throwable, Future<T>> on(ErrorCode code, Future<T> instead) {
-    return failure -> codeOf(failure) == code ? instead : Future.failedFuture(failure);
+    return handling(code, failure -> instead);
+  }
+
+  /** As {@link #on}, with a replacement that is computed only when the failure occurs. */
+  public static <T> Function<Throwable, Future<T>> handling(
+      ErrorCode code, Function<Throwable, Future<T>> handler) {
+    return failure ->
+        codeOf(failure) == code ? handler.apply(failure) : Future.failedFuture(failure);
   }
 }
