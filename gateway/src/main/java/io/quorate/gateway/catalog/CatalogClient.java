@@ -131,8 +131,7 @@ public final class CatalogClient {
 
   /** The records whose names have this prefix, 1,000 at most. */
   public <T> Future<List<T>> all(String prefix, Parser<T> parser) {
-    return list(prefix, "", MAX_LISTED)
-        .map(page -> page.getRowsList().stream().map(row -> parse(row, parser)).toList());
+    return list(prefix, "", MAX_LISTED).map(page -> parse(page, parser));
   }
 
   /** One record by its whole name. */
@@ -147,8 +146,12 @@ public final class CatalogClient {
         .map(row -> parse(row, parser));
   }
 
-  /** Parses the record in a row of a listing. */
-  public static <T> T parse(ListCatalogResponse.Row row, Parser<T> parser) {
+  /** Parses the records of a listing. */
+  public static <T> List<T> parse(ListCatalogResponse page, Parser<T> parser) {
+    return page.getRowsList().stream().map(row -> parse(row, parser)).toList();
+  }
+
+  private static <T> T parse(ListCatalogResponse.Row row, Parser<T> parser) {
     try {
       return parser.parseFrom(row.getRecord());
     } catch (InvalidProtocolBufferException e) {

@@ -169,10 +169,7 @@ final class CallAdmission {
           if (handler instanceof Endpoint.Ending ending) {
             ending.requestsEnded();
           } else if (endpoint.shape() != Endpoint.Shape.EXCHANGE) {
-            call.responses()
-                .fail(
-                    new EtcdException(
-                        GrpcStatus.INTERNAL, "grpc: the call has no request message"));
+            call.responses().fail(noRequest());
           }
         });
   }
@@ -212,5 +209,9 @@ final class CallAdmission {
       return range.getRangeEnd().isEmpty() && range.getKey().endsWith(HEALTH);
     }
     return isExchange && !(request instanceof WatchRequest watch && watch.hasCreateRequest());
+  }
+
+  static EtcdException noRequest() {
+    return new EtcdException(GrpcStatus.INTERNAL, "grpc: the call has no request message");
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.gateway.etcd;
 
-import io.quorate.etcd.v3.WatchResponse;
 import io.vertx.core.Future;
 
 /** Connects {@link WatchProgress} to a call and to its tenant's group. */
@@ -27,13 +26,7 @@ record CallProgress(EtcdCall call, TenantStore store) implements WatchProgress.S
 
   @Override
   public void notify(long watchId, long revision) {
-    var unused =
-        call.responses()
-            .send(
-                WatchResponse.newBuilder()
-                    .setHeader(call.header(revision))
-                    .setWatchId(watchId)
-                    .build());
+    var unused = call.responses().send(call.watchResponse(revision, watchId).build());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.quorate.gateway.etcd;
 
 import io.quorate.etcd.v3.HeaderResponse;
 import io.quorate.etcd.v3.ResponseHeader;
+import io.quorate.etcd.v3.WatchResponse;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.Caller;
 import io.quorate.gateway.data.DataPlane;
@@ -107,5 +108,10 @@ final class EtcdCall {
   void release() {
     plane.answers().of(tenantId).release(heldBytes);
     heldBytes = 0;
+  }
+
+  /** Begins a response of a watch stream. */
+  WatchResponse.Builder watchResponse(long revision, long watchId) {
+    return WatchResponse.newBuilder().setHeader(header(revision)).setWatchId(watchId);
   }
 }

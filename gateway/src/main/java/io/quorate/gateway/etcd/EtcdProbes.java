@@ -5,6 +5,7 @@ import io.quorate.gateway.etcd.auth.Callers;
 import io.quorate.gateway.etcd.rpc.CallTransport;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.etcd.rpc.Responses;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
@@ -68,6 +69,7 @@ record EtcdProbes(Callers callers, TenantStore store, BooleanSupplier isReady) {
 
   /** Serves {@link #GRPC_CHECK}. As in etcd, only the server as a whole has a status. */
   void check(CallTransport transport) {
+    Responses responses = transport.responses();
     transport.receiveSmall(
         HealthCheckRequest.getDefaultInstance(),
         request -> {
@@ -78,16 +80,9 @@ record EtcdProbes(Callers callers, TenantStore store, BooleanSupplier isReady) {
               .map(problem -> problem.isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
               .onSuccess(
                   status ->
-                      transport
-                          .responses()
-                          .end(HealthCheckResponse.newBuilder().setStatus(status).build()));
+                      responses.end(HealthCheckResponse.newBuilder().setStatus(status).build()));
         },
-        () ->
-            transport
-                .responses()
-                .fail(
-                    new EtcdException(
-                        GrpcStatus.INTERNAL, "grpc: the call has no request message")));
+        () -> responses.fail(CallAdmission.noRequest()));
   }
 
   /**

@@ -102,10 +102,6 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
     reported = Math.max(reported, revision);
   }
 
-  private WatchResponse head(long revision) {
-    return WatchResponse.newBuilder().setHeader(call.header(revision)).setWatchId(id).build();
-  }
-
   @Override
   public void begin(Positions at, Runnable whenGone) {
     leaveHub = whenGone;
@@ -159,7 +155,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
   private WatchResponse sending(long revision) {
     reported = revision;
     hasSentEvents = true;
-    return head(revision);
+    return call.watchResponse(revision, id).build();
   }
 
   /** The hub's positions are the group's revisions, so the stream sends the progress itself. */

@@ -94,9 +94,7 @@ record KeyService(
   }
 
   Future<DeleteRangeResponse> delete(EtcdCall call, DeleteRangeRequest request) {
-    if (request.getKey().isEmpty()) {
-      throw EtcdError.EMPTY_KEY.exception();
-    }
+    Messages.requireKey(request.getKey());
     return only(call, RequestOp.newBuilder().setRequestDeleteRange(request))
         .map(
             txn ->

@@ -164,12 +164,11 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
         LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
     return requirePossible(request.getID())
         .compose(possible -> Loops.whileTrue(() -> nextKeys(call, caller, request, response)))
+        .map(response)
         .recover(
-            failure -> {
-              response.setTTL(-1).clearGrantedTTL().clearKeys();
-              return Problems.<Void>on(ErrorCode.LEASE_NOT_FOUND, Future.succeededFuture())
-                  .apply(failure);
-            })
+            Problems.handling(
+                ErrorCode.LEASE_NOT_FOUND,
+                gone -> Future.succeededFuture(response.setTTL(-1).clearGrantedTTL().clearKeys())))
         .compose(read -> store.revision(call.tenantId()))
         .map(now -> response.setHeader(call.header(now)).build());
   }

@@ -25,10 +25,14 @@ final class Messages {
 
   /** Checks the key of a write. */
   static byte[] key(ByteString key) {
+    requireKey(key);
+    return Keys.check(key.toByteArray());
+  }
+
+  static void requireKey(ByteString key) {
     if (key.isEmpty()) {
       throw EtcdError.EMPTY_KEY.exception();
     }
-    return Keys.check(key.toByteArray());
   }
 
   /** Converts a range. An empty end means one key, and a zero byte means no end. */
@@ -96,9 +100,7 @@ final class Messages {
   }
 
   static void check(RangeRequest request) {
-    if (request.getKey().isEmpty()) {
-      throw EtcdError.EMPTY_KEY.exception();
-    }
+    requireKey(request.getKey());
     if (request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
         || request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
       throw EtcdError.INVALID_SORT.exception();

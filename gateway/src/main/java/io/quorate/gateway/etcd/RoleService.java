@@ -137,21 +137,12 @@ record RoleService(CatalogClient catalog, UserService users) {
   }
 
   private Future<RolesResponse> list(EtcdCall call) {
+    int tenantId = call.require(Permission.USERS_MANAGE).tenantId();
+    Stream<String> builtIn = Stream.of(UserService.ROOT, Role.WRITER.id(), Role.READER.id());
     return catalog
-        .all(
-            CatalogKeys.roles(call.require(Permission.USERS_MANAGE).tenantId()),
-            RoleRecord.parser())
-        .map(
-            custom ->
-                Stream.concat(
-                    Stream.of(UserService.ROOT, Role.WRITER.id(), Role.READER.id()),
-                    custom.stream().map(RoleRecord::getName)))
-        .map(
-            names ->
-                RolesResponse.newBuilder()
-                    .setHeader(call.header(0))
-                    .addAllRoles(names.sorted().toList())
-                    .build());
+        .all(CatalogKeys.roles(tenantId), RoleRecord.parser())
+        .map(custom -> Stream.concat(builtIn, custom.stream().map(RoleRecord::getName)))
+        .map(names -> listing(call, names));
   }
 
   /** Takes the role from its users first, as etcd does. */
@@ -227,5 +218,13 @@ record RoleService(CatalogClient catalog, UserService users) {
     return put(
         call,
         PutRoleRequest.newBuilder().setName(role.getName()).setReplaces(role).addAllGrants(grants));
+  }
+
+  /** Returns the names of roles in the order in which etcd lists them. */
+  static RolesResponse listing(EtcdCall call, Stream<String> names) {
+    return RolesResponse.newBuilder()
+        .setHeader(call.header(0))
+        .addAllRoles(names.sorted().toList())
+        .build();
   }
 }

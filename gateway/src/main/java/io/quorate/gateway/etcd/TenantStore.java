@@ -21,7 +21,6 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -263,8 +262,6 @@ final class TenantStore {
   }
 
   Future<Void> after(long delayMs) {
-    Promise<Void> passed = Promise.promise();
-    dispatcher.timer().schedule(delayMs, passed::complete);
-    return passed.future();
+    return dispatcher.timer().after(delayMs);
   }
 }

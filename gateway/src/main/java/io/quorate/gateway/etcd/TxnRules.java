@@ -41,7 +41,7 @@ final class TxnRules {
     if (longest > most) {
       throw EtcdError.TOO_MANY_OPERATIONS.exception();
     }
-    txn.getCompareList().forEach(compare -> requireKey(compare.getKey()));
+    txn.getCompareList().forEach(compare -> Messages.requireKey(compare.getKey()));
     int size = txn.getCompareCount();
     for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
       for (RequestOp operation : branch) {
@@ -55,7 +55,7 @@ final class TxnRules {
     switch (operation.getRequestCase()) {
       case REQUEST_RANGE -> Messages.check(operation.getRequestRange());
       case REQUEST_PUT -> check(operation.getRequestPut());
-      case REQUEST_DELETE_RANGE -> requireKey(operation.getRequestDeleteRange().getKey());
+      case REQUEST_DELETE_RANGE -> Messages.requireKey(operation.getRequestDeleteRange().getKey());
       case REQUEST_TXN -> {
         return 1 + checkOperations(operation.getRequestTxn(), most);
       }
@@ -67,17 +67,11 @@ final class TxnRules {
   }
 
   static void check(PutRequest put) {
-    requireKey(put.getKey());
+    Messages.requireKey(put.getKey());
     if (put.getIgnoreValue() && !put.getValue().isEmpty()) {
       throw EtcdError.VALUE_PROVIDED.exception();
     } else if (put.getIgnoreLease() && put.getLease() != 0) {
       throw EtcdError.LEASE_PROVIDED.exception();
-    }
-  }
-
-  private static void requireKey(ByteString key) {
-    if (key.isEmpty()) {
-      throw EtcdError.EMPTY_KEY.exception();
     }
   }
 

@@ -151,11 +151,7 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
     return hash.map(
             known -> CreateUserRequest.newBuilder().setUsername(name).setPasswordHash(known))
         .compose(user -> change(call, IdentityChange.newBuilder().setCreateUser(user)))
-        .recover(
-            failure ->
-                Problems.codeOf(failure) == ErrorCode.CONFLICT
-                    ? whyNotAdded(call, name, failure)
-                    : Future.failedFuture(failure));
+        .recover(Problems.handling(ErrorCode.CONFLICT, cause -> whyNotAdded(call, name, cause)));
   }
 
   private Future<HeaderResponse> whyNotAdded(EtcdCall call, String name, Throwable conflict) {
@@ -196,15 +192,12 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
 
   private Future<RolesResponse> get(EtcdCall call, NameRequest request) {
     return user(call, request.getName())
-        .map(
-            user ->
-                user.getRolesList().stream()
-                    .map(role -> role.equals(Role.OWNER.id()) ? ROOT : role)
-                    .sorted()
-                    .toList())
-        .map(
-            roles ->
-                RolesResponse.newBuilder().setHeader(call.header(0)).addAllRoles(roles).build());
+        .map(user -> user.getRolesList().stream().map(UserService::etcdName))
+        .map(names -> RoleService.listing(call, names));
+  }
+
+  private static String etcdName(String role) {
+    return role.equals(Role.OWNER.id()) ? ROOT : role;
   }
 
   private Future<UsersResponse> list(EtcdCall call) {
@@ -229,11 +222,7 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
                       : CatalogKeys.user(tenantId, users.get(users.size() - 1).getUsername());
               return catalog
                   .list(CatalogKeys.users(tenantId), after, PAGE)
-                  .onSuccess(
-                      page ->
-                          page.getRowsList()
-                              .forEach(
-                                  row -> users.add(CatalogClient.parse(row, UserRecord.parser()))))
+                  .onSuccess(page -> users.addAll(CatalogClient.parse(page, UserRecord.parser())))
                   .map(ListCatalogResponse::getMore);
             })
         .map(users);

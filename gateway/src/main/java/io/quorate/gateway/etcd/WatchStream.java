@@ -106,13 +106,9 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
       long id = request.getCancelRequest().getWatchId();
       return store
           .revision(call.tenantId())
-          .compose(now -> send(response(now, id).setCanceled(true)));
+          .compose(now -> send(call.watchResponse(now, id).setCanceled(true)));
     }
     return Future.succeededFuture();
-  }
-
-  private WatchResponse.Builder response(long revision, long id) {
-    return WatchResponse.newBuilder().setHeader(call.header(revision)).setWatchId(id);
   }
 
   private Future<Void> send(WatchResponse.Builder response) {
@@ -140,7 +136,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
                 quota = shared.admission().requireWatch(call.tenantId());
               } catch (EtcdException | QuorateException e) {
                 return send(
-                    response(state.revision(), NO_WATCH)
+                    call.watchResponse(state.revision(), NO_WATCH)
                         .setCreated(true)
                         .setCanceled(true)
                         .setCancelReason(reason(e)));
@@ -197,7 +193,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     }
     watches.put(id, watch);
     quotas.put(id, quota);
-    Future<Void> created = send(response(state.revision(), id).setCreated(true));
+    Future<Void> created = send(call.watchResponse(state.revision(), id).setCreated(true));
     long from = store.watchStart(call.tenantId(), request.getStartRevision());
     if (call.responses().isOver()) {
       remove(id);
@@ -227,10 +223,8 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     // A former owner may still have that change with its previous values.
     return openAt(watch, keys, from)
         .recover(
-            failure ->
-                Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
-                    ? openAtOldest(watch, keys, state)
-                    : Future.failedFuture(failure));
+            Problems.handling(
+                ErrorCode.REVISION_COMPACTED, gone -> openAtOldest(watch, keys, state)));
   }
 
   private Future<OpenWatch> openAtOldest(
@@ -266,7 +260,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
       }
       case PERMISSION_DENIED, TOO_MANY_REQUESTS -> {
         remove(id);
-        var unused = send(response(0, id).setCanceled(true).setCancelReason(reason(why)));
+        var unused = send(call.watchResponse(0, id).setCanceled(true).setCancelReason(reason(why)));
       }
       default -> {
         var unused =
@@ -278,6 +272,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
 
   private void compacted(long id, long compactRevision) {
     remove(id);
-    var unused = send(response(0, id).setCanceled(true).setCompactRevision(compactRevision));
+    var unused =
+        send(call.watchResponse(0, id).setCanceled(true).setCompactRevision(compactRevision));
   }
 }

@@ -48,11 +48,7 @@ record TenantRecords(CatalogSource catalogs, CatalogClient client) {
         .map(
             page ->
                 new Page<>(
-                    toInfo
-                        .apply(
-                            page.getRowsList().stream()
-                                .map(row -> CatalogClient.parse(row, parser)))
-                        .toList(),
+                    toInfo.apply(CatalogClient.parse(page, parser).stream()).toList(),
                     page.getMore() ? lastName(page).substring(prefix.length()) : null));
   }
 
