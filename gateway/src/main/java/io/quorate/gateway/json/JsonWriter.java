@@ -92,4 +92,11 @@ public final class JsonWriter {
   public void newline() throws IOException {
     json.writeRaw('\n');
   }
+
+  /** Writes a record as an object of its own. */
+  public void object(Entry entry, boolean withValue) throws IOException {
+    json.writeStartObject();
+    record(entry, withValue);
+    json.writeEndObject();
+  }
 }

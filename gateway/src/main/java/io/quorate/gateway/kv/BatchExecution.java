@@ -50,7 +50,7 @@ public final class BatchExecution {
   private long responseBytes;
   private long reservedBytes;
 
-  private BatchExecution(
+  BatchExecution(
       Dispatcher dispatcher,
       BufferBudget.Share buffers,
       RequestKey requestKey,
@@ -89,16 +89,7 @@ public final class BatchExecution {
    * @return one result per operation, in order: an {@link Outcome}, a {@link ReadResult}, or the
    *     QuorateException of an operation that failed individually
    */
-  public static Future<List<Object>> run(
-      Dispatcher dispatcher,
-      RequestKey requestKey,
-      List<KeyOperation> operations,
-      long deadlineNanos) {
-    BufferBudget.Share unlimited = new BufferBudget(Long.MAX_VALUE).of(requestKey.tenantId());
-    return new BatchExecution(dispatcher, unlimited, requestKey, operations, deadlineNanos).start();
-  }
-
-  private Future<List<Object>> start() {
+  Future<List<Object>> start() {
     if (operations.isEmpty()) {
       return Future.succeededFuture(List.of());
     }

@@ -81,9 +81,8 @@ public record HistoryRoute(DataPlane plane) {
               json.writeStringField("time", Instant.ofEpochMilli(version.timeMs()).toString());
             }
             if (!version.isDeletion()) {
-              json.writeObjectFieldStart("record");
-              out.record(version.entry(), true);
-              json.writeEndObject();
+              json.writeFieldName("record");
+              out.object(version.entry(), true);
             }
             json.writeEndObject();
           }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * other writes proceed between them. A failure reports how many keys are known to be deleted; a
  * retry deletes the rest. It does not wait for its audit line, so it works without the catalog.
  */
-public final class PrefixDeletion {
+public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
 
   /** The confirmation for an empty prefix, which matches every key of the tenant. */
@@ -44,16 +44,6 @@ public final class PrefixDeletion {
 
   /** Shards deleted concurrently, which amounts to a few steps per group. */
   private static final int PARALLEL_SHARDS = 4;
-
-  private final DataPlane plane;
-  private final RangeDeletionJournal journal;
-  private final int timeoutMs;
-
-  public PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
-    this.plane = plane;
-    this.journal = journal;
-    this.timeoutMs = timeoutMs;
-  }
 
   /**
    * Handles a DELETE.

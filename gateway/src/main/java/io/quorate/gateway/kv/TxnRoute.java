@@ -138,9 +138,7 @@ public final class TxnRoute {
     if (entry == null) {
       json.writeNull();
     } else {
-      json.writeStartObject();
-      out.record(entry, !step.withoutValue());
-      json.writeEndObject();
+      out.object(entry, !step.withoutValue());
     }
   }
 
@@ -150,9 +148,7 @@ public final class TxnRoute {
     json.writeStartObject();
     json.writeArrayFieldStart("items");
     for (Entry entry : rows.entries()) {
-      json.writeStartObject();
-      out.record(entry, !query.keysOnly());
-      json.writeEndObject();
+      out.object(entry, !query.keysOnly());
     }
     json.writeEndArray();
     json.writeNumberField("count", rows.count());

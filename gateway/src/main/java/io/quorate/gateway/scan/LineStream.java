@@ -53,7 +53,7 @@ final class LineStream {
         256 + 128 * chunk.rows().size(),
         (out, json) -> {
           for (Entry row : chunk.rows()) {
-            ScanPage.item(out, json, row, scanner.keysOnly());
+            out.object(row, !scanner.keysOnly());
             out.newline();
           }
           if (last && chunk.more() && !chunk.rows().isEmpty()) {

@@ -56,8 +56,7 @@ public final class RevertScans {
     return Future.succeededFuture()
         .compose(
             now -> {
-              Scanner earlier =
-                  new Scanner(dispatcher, scope.getTenantId(), range, false, null, point);
+              Scanner earlier = Scanner.beginAt(dispatcher, scope.getTenantId(), range, point);
               Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
               // In this order, no revision of the earlier state is above that of the current one.
               return earlier
@@ -113,8 +112,7 @@ public final class RevertScans {
     StateRows(int tenantId, ScanRange range, Map<String, Long> revisions) {
       this.tenantId = tenantId;
       this.scanner =
-          new Scanner(
-              dispatcher, tenantId, range, false, null, new ReadPoint.AtPosition(revisions));
+          Scanner.beginAt(dispatcher, tenantId, range, new ReadPoint.AtPosition(revisions));
     }
 
     boolean needsChunk() {

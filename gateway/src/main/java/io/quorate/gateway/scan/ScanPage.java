@@ -67,7 +67,7 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
     for (Entry row : rows) {
       byte[] folder = listing.folders().of(row.key());
       if (folder == null) {
-        item(out, json, row, keysOnly);
+        out.object(row, !keysOnly);
       } else {
         folders.add(folder);
       }
@@ -82,12 +82,5 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
       }
       json.writeEndArray();
     }
-  }
-
-  static void item(JsonWriter out, JsonGenerator json, Entry row, boolean keysOnly)
-      throws IOException {
-    json.writeStartObject();
-    out.record(row, !keysOnly);
-    json.writeEndObject();
   }
 }

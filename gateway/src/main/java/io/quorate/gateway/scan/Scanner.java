@@ -75,24 +75,13 @@ public final class Scanner {
   public record Budget(int rows, long bytes, long deadlineNanos, long fetchTimeoutNanos) {}
 
   /**
-   * Starts or resumes a scan.
+   * Starts or resumes a scan. It returns only the first row of each of the listing's folders.
    *
    * @param token where an earlier page ended, or null
    * @param point chooses the revisions of a scan without a token; null for the latest ones
    * @throws QuorateException REVISION_COMPACTED when the history of that page is gone,
    *     PAGE_TOKEN_INVALID
    */
-  Scanner(
-      Dispatcher dispatcher,
-      int tenantId,
-      ScanRange requested,
-      boolean stale,
-      @Nullable PageToken token,
-      @Nullable ReadPoint point) {
-    this(dispatcher, tenantId, requested, stale, token, point, Listing.PLAIN);
-  }
-
-  /** Starts or resumes a scan that returns only the first row of each of a listing's folders. */
   Scanner(
       Dispatcher dispatcher,
       int tenantId,
@@ -172,31 +161,22 @@ public final class Scanner {
 
   /** Starts a scan at the beginning of its range; used by streams. */
   public static Scanner begin(Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale) {
-    return new Scanner(dispatcher, tenantId, range, stale, null, null);
+    return new Scanner(dispatcher, tenantId, range, stale, null, null, Listing.PLAIN);
   }
 
   /** Starts a scan of a state that all groups had at one instant; used by streams. */
   public static Scanner beginSnapshot(Dispatcher dispatcher, int tenantId, ScanRange range) {
-    return new Scanner(dispatcher, tenantId, range, false, null, new ReadPoint.Snapshot());
+    return beginAt(dispatcher, tenantId, range, new ReadPoint.Snapshot());
+  }
+
+  static Scanner beginAt(Dispatcher dispatcher, int tenantId, ScanRange range, ReadPoint point) {
+    return new Scanner(dispatcher, tenantId, range, false, null, point, Listing.PLAIN);
   }
 
   /** Identifies a scan in its tokens: a snapshot scan can't continue from another scan's token. */
   static long fingerprint(ScanRange range, @Nullable ReadPoint point, Listing listing) {
     long hash = range.fingerprint() ^ listing.fingerprint();
     return point instanceof ReadPoint.Snapshot ? ~hash : hash;
-  }
-
-  /**
-   * Resumes a scan.
-   *
-   * @param token a result of {@link #pageToken}
-   * @throws QuorateException PAGE_TOKEN_INVALID if it belongs to another scan, REVISION_COMPACTED
-   *     if its history is gone
-   */
-  public static Scanner resume(
-      Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale, String token) {
-    PageToken decoded = PageToken.decode(token, tenantId, range.fingerprint());
-    return new Scanner(dispatcher, tenantId, range, stale, decoded, null);
   }
 
   private static QuorateException moved() {

@@ -94,9 +94,8 @@ final class ChangeEvents {
     }
     Entry previous = change.previous();
     if (previous != null && change.hasPreviousValue()) {
-      json.writeObjectFieldStart("previous");
-      out.record(previous, true);
-      json.writeEndObject();
+      json.writeFieldName("previous");
+      out.object(previous, true);
     }
     json.writeEndObject();
   }

@@ -11,13 +11,7 @@ import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
 /** {@code Watch/Watch}: the same watches as over HTTP. */
-public final class GrpcWatch {
-  private final WatchHub hub;
-
-  public GrpcWatch(WatchHub hub) {
-    this.hub = hub;
-  }
-
+public record GrpcWatch(WatchHub hub) {
   public void bind(GrpcMethods methods) {
     methods.streaming(Methods.WATCH, Permission.DATA_READ, this::open);
   }

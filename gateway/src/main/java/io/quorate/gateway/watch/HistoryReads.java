@@ -6,6 +6,7 @@ import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchedKeys;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.IntBuffer;
@@ -134,11 +135,11 @@ final class HistoryReads {
                     route.group(),
                     source.keys().after(after, route.shards(), source.epoch(), PAGE_BYTES, 0),
                     dispatcher.timer().nanoTime() + timeoutNanos))
+        .map(result -> new Response(after, result))
         .onComplete(
-            (result, failure) -> {
+            read -> {
               remove(source, after);
-              complete(
-                  source, waiters, result == null ? null : new Response(after, result), failure);
+              complete(source, waiters, read);
             });
   }
 
@@ -152,18 +153,14 @@ final class HistoryReads {
   }
 
   /** Completes the requests in batches, like {@link WatcherBatch}, not to block the event loop. */
-  private void complete(
-      Source source,
-      List<Waiter> waiters,
-      @Nullable Response response,
-      @Nullable Throwable failure) {
+  private void complete(Source source, List<Waiter> waiters, AsyncResult<Response> read) {
     int now = Math.min(WatcherBatch.SIZE, waiters.size());
     for (Waiter waiter : waiters.subList(0, now)) {
       try {
-        if (response == null) {
-          waiter.promise().tryFail(failure);
-        } else if (response.isFor(waiter.after())) {
-          waiter.promise().tryComplete(response);
+        if (read.failed()) {
+          waiter.promise().tryFail(read.cause());
+        } else if (read.result().isFor(waiter.after())) {
+          waiter.promise().tryComplete(read.result());
         } else {
           // The shared read ended before this position, as another would: read from here exactly.
           join(source, waiter, true);
@@ -174,7 +171,7 @@ final class HistoryReads {
     }
     if (now < waiters.size()) {
       List<Waiter> rest = waiters.subList(now, waiters.size());
-      dispatcher.timer().scheduleNanos(1, () -> complete(source, rest, response, failure));
+      dispatcher.timer().scheduleNanos(1, () -> complete(source, rest, read));
     }
   }
 }

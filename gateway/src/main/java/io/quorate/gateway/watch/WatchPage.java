@@ -53,12 +53,10 @@ public final class WatchPage {
 
   /** Returns the part of this page that a watcher at another position has not received. */
   WatchPage seenFrom(Positions own) {
-    WatchPage cached = rest;
-    if (cached == null || !cached.before.equalTo(own)) {
-      cached = after(own);
-      rest = cached;
+    if (rest == null || !rest.before.equalTo(own)) {
+      rest = after(own);
     }
-    return cached;
+    return rest;
   }
 
   private WatchPage after(Positions own) {
@@ -97,21 +95,17 @@ public final class WatchPage {
 
   /** Returns the page as gRPC messages, encoded once. On the heap, since framing copies them. */
   List<Buffer> messages(Function<WatchPage, List<Buffer>> encoder) {
-    List<Buffer> cached = messages;
-    if (cached == null) {
-      cached = encoder.apply(this);
-      messages = cached;
+    if (messages == null) {
+      messages = encoder.apply(this);
     }
-    return cached;
+    return messages;
   }
 
   /** Returns the page as the events of etcd's watch response, encoded once. */
   public Buffer etcdEvents(Function<WatchPage, Buffer> encoder) {
-    Buffer cached = etcdEvents;
-    if (cached == null) {
-      cached = encoder.apply(this);
-      etcdEvents = cached;
+    if (etcdEvents == null) {
+      etcdEvents = encoder.apply(this);
     }
-    return cached;
+    return etcdEvents;
   }
 }

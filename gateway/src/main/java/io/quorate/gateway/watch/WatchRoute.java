@@ -20,18 +20,10 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;
 
 /** {@code GET /v1/watch}: changes as server-sent events. */
-public final class WatchRoute {
+public record WatchRoute(DataPlane plane, WatchHub hub) {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
   private static final Set<String> PARAMETERS =
       Set.of("key", "prefix", "start", "end", "after", "start_revision", "previous", "filter");
-
-  private final DataPlane plane;
-  private final WatchHub hub;
-
-  public WatchRoute(DataPlane plane, WatchHub hub) {
-    this.plane = plane;
-    this.hub = hub;
-  }
 
   /**
    * Handles GET and HEAD.

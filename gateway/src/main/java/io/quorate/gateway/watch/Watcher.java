@@ -124,15 +124,13 @@ final class Watcher implements OpenWatch {
 
   @Override
   public Positions position() {
-    Positions mine = own;
-    if (mine != null) {
-      return mine;
+    if (own != null) {
+      return own;
     }
-    WatcherBatch shared = batch;
-    if (shared == null) {
+    if (batch == null) {
       throw new IllegalStateException("a watch without a position");
     }
-    return shared.at();
+    return batch.at();
   }
 
   /** Starts the watch with the history that was read when it was opened. */

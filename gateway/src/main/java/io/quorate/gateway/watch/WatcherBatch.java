@@ -85,14 +85,10 @@ final class WatcherBatch {
     if (hasPending()) {
       deliver();
     }
-    for (Watcher watcher : watchers.toArray(new Watcher[0])) {
-      watcher.rerouted();
-    }
+    List.copyOf(watchers).forEach(Watcher::rerouted);
   }
 
   void endAll(QuorateException why) {
-    for (Watcher watcher : watchers.toArray(new Watcher[0])) {
-      watcher.end(why);
-    }
+    List.copyOf(watchers).forEach(watcher -> watcher.end(why));
   }
 }

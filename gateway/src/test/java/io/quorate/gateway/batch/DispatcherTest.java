@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.data.RequestKey;
-import io.quorate.gateway.kv.BatchExecution;
+import io.quorate.gateway.kv.Batches;
 import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
@@ -437,7 +437,7 @@ final class DispatcherTest {
   void writesOfABatchToOneKeyKeepTheirOrder() {
     Dispatcher dispatcher = dispatcher(BatchLimits.DEFAULTS);
     Future<List<Object>> batch =
-        BatchExecution.run(
+        Batches.run(
             dispatcher,
             new RequestKey(2, null),
             List.of(write("x", 900_000), write("k", 200_000), write("k", 1), write("k", 2)),
@@ -459,7 +459,7 @@ final class DispatcherTest {
     Dispatcher wide = dispatcher(BatchLimits.DEFAULTS);
     IntStream.range(1, Limits.MAX_FRAME_OPERATIONS).forEach(i -> put(wide, "other" + i, 0));
     Future<List<Object>> batch =
-        BatchExecution.run(
+        Batches.run(
             wide,
             new RequestKey(2, null),
             List.of(write("k", 1), write("k", 2), write("k", 3)),
@@ -486,7 +486,7 @@ final class DispatcherTest {
   @Test
   void writesOfABatchToOneKeyShareAFrame() {
     var unused =
-        BatchExecution.run(
+        Batches.run(
             dispatcher,
             new RequestKey(2, null),
             List.of(write("k", 1), write("k", 2), write("k", 3)),
@@ -511,7 +511,7 @@ final class DispatcherTest {
   @Test
   void aWriteThatWaitsForAFailedWriteToItsKeyIsNotSent() {
     Future<List<Object>> batch =
-        BatchExecution.run(
+        Batches.run(
             dispatcher(BatchLimits.DEFAULTS),
             new RequestKey(2, null),
             List.of(write("x", 900_000), write("k", 200_000), write("k", 1)),
@@ -661,7 +661,7 @@ final class DispatcherTest {
     List<KeyOperation> gets = Collections.nCopies(100, new KeyOperation.Get(bytes("a")));
     Dispatcher wide = dispatcher(BatchLimits.DEFAULTS);
     Future<List<Object>> batch =
-        BatchExecution.run(wide, new RequestKey(2, null), gets, loop.nanoTime() + SECOND_NANOS);
+        Batches.run(wide, new RequestKey(2, null), gets, loop.nanoTime() + SECOND_NANOS);
     loop.run();
     int most = 0;
     for (int answered = 0; answered < nodes.calls.size(); answered++) {

@@ -180,7 +180,8 @@ final class ScannerTest {
       List<String> found = new ArrayList<>();
       PageToken token = null;
       while (true) {
-        Scanner scanner = new Scanner(world.dispatcher, 2, range, false, token, null);
+        Scanner scanner =
+            new Scanner(world.dispatcher, 2, range, false, token, null, Listing.PLAIN);
         boolean more = true;
         int chunks = random.nextInt(1, 4);
         for (int i = 0; i < chunks && more; i++) {
@@ -314,7 +315,7 @@ final class ScannerTest {
     }
 
     Scanner scanner(@Nullable ReadPoint point) {
-      return new Scanner(dispatcher, 2, ALL, false, null, point);
+      return Scanner.beginAt(dispatcher, 2, ALL, point);
     }
 
     /** Writes 20 keys, notes the revisions as the chosen ones, and writes 20 more. */

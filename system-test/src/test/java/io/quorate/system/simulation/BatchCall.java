@@ -1,7 +1,7 @@
 package io.quorate.system.simulation;
 
 import io.quorate.gateway.data.RequestKey;
-import io.quorate.gateway.kv.BatchExecution;
+import io.quorate.gateway.kv.Batches;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
@@ -50,7 +50,7 @@ final class BatchCall {
               parts.forEach(part -> record(part, called, new Result.Unknown("the gateway ended")));
               client.next();
             });
-    BatchExecution.run(
+    Batches.run(
             gateway.dispatcher(),
             new RequestKey(client.tenantId(), null),
             parts.stream().map(BatchCall::operation).toList(),

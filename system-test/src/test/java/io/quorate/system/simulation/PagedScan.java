@@ -2,6 +2,7 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
+import io.quorate.gateway.scan.ResumedScans;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
@@ -54,7 +55,7 @@ final class PagedScan {
       scanner =
           from == null
               ? Scanner.begin(gateway.dispatcher(), client.tenantAtGateway(), range, false)
-              : Scanner.resume(gateway.dispatcher(), client.tenantId(), range, false, from);
+              : ResumedScans.of(gateway.dispatcher(), client.tenantId(), range, from);
     } catch (QuorateException e) {
       ClientResults.of(world, e);
       client.next();
