@@ -8,20 +8,17 @@ import io.quorate.client.admin.AutopilotRequests.EnableAutopilot;
 import io.quorate.client.admin.AutopilotRequests.EnableBalancing;
 import io.quorate.client.admin.AutopilotRequests.GetAutopilot;
 import io.quorate.client.admin.AutopilotRequests.GetAutopilotPlan;
+import io.quorate.client.admin.JobInfo;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.List;
 
 /** Actions on the autopilot, which runs at the catalog's leader. */
 record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
@@ -64,23 +61,19 @@ record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
         .autopilot(0)
         .compose(
             reply ->
-                client
-                    .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
+                ownJobs(view)
                     .map(
-                        ended -> {
-                          NavigableMap<Long, JobRecord> own = new TreeMap<>();
-                          Stream.concat(view.getJobsList().stream(), ended.stream())
-                              .filter(job -> !job.getAutopilotReason().isEmpty())
-                              .forEach(job -> own.put(job.getJobId(), job));
-                          return new AutopilotStatus(
-                              view.getCluster().getAutopilot(),
-                              reply.getState(),
-                              own.descendingMap().values().stream()
-                                  .limit(MAX_JOBS)
-                                  .map(Job::of)
-                                  .map(Job::info)
-                                  .toList(),
-                              view.getCluster().getBalancingDisabled());
-                        }));
+                        jobs ->
+                            new AutopilotStatus(
+                                view.getCluster().getAutopilot(),
+                                reply.getState(),
+                                jobs,
+                                view.getCluster().getBalancingDisabled())));
+  }
+
+  private Future<List<JobInfo>> ownJobs(CatalogView view) {
+    return JobActions.withEnded(
+            client, view.getJobsList(), job -> !job.getAutopilotReason().isEmpty())
+        .map(jobs -> jobs.stream().limit(MAX_JOBS).map(Job::of).map(Job::info).toList());
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
@@ -119,7 +120,7 @@ public record ClusterView(
   }
 
   static boolean isReachable(NodeInfo node) {
-    return !node.state().equals(NodeAssessment.UNREACHABLE);
+    return !node.state().equals(GroupMembers.UNREACHABLE);
   }
 
   private static boolean isServing(GroupInfo group) {

@@ -135,7 +135,7 @@ final class GroupAssessment {
 
   private String startOrReplace() {
     return voters.stream()
-        .filter(voter -> voter.state().equals(NodeAssessment.UNREACHABLE))
+        .filter(voter -> voter.state().equals(GroupMembers.UNREACHABLE))
         .map(MemberInfo::nodeId)
         .findFirst()
         .map(remedies::unreachable)

@@ -19,11 +19,17 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Job;
 import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Actions that list, show, update and cancel jobs of every kind. One per event loop.
@@ -57,6 +63,21 @@ record JobActions(CatalogClient client, Supplier<Future<ClusterView>> views) {
                         ended ->
                             newestFirst(
                                 view.jobs(), ended.stream().map(Job::of).map(Job::info).toList())));
+  }
+
+  /** Lists the wanted ones of running and ended jobs, highest id first. */
+  static Future<Collection<JobRecord>> withEnded(
+      CatalogClient client, List<JobRecord> running, Predicate<JobRecord> isWanted) {
+    return client
+        .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
+        .map(
+            ended -> {
+              Map<Long, JobRecord> jobs = new TreeMap<>(Comparator.reverseOrder());
+              Stream.concat(running.stream(), ended.stream())
+                  .filter(isWanted)
+                  .forEach(job -> jobs.put(job.getJobId(), job));
+              return jobs.values();
+            });
   }
 
   /** Merges two listings. A job that ended between them is in both, and is shown as ended. */

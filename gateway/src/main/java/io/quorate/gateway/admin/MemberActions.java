@@ -184,11 +184,7 @@ record MemberActions(
     return client
         .dryRun(call.actor(), change)
         .<Optional<JobInfo>>map(Optional.empty())
-        .recover(
-            failure ->
-                Problems.codeOf(failure) == ErrorCode.INVALID_ARGUMENT
-                    ? unlessNodesLackDryRuns(failure)
-                    : Future.failedFuture(failure));
+        .recover(Problems.handling(ErrorCode.INVALID_ARGUMENT, this::unlessNodesLackDryRuns));
   }
 
   /**

@@ -17,10 +17,6 @@ import java.util.Optional;
 
 /** Health checks of one node, from its status, or from the catalog if it is unreachable. Pure. */
 final class NodeAssessment {
-  static final String UP = GroupMembers.UP;
-  static final String UNREACHABLE = GroupMembers.UNREACHABLE;
-  static final String FAILED = GroupMembers.FAILED;
-
   private static final double DISK_LOW = 0.10;
   private static final double DISK_VERY_LOW = 0.05;
 
@@ -37,10 +33,11 @@ final class NodeAssessment {
     NodeStatus status = reply.orElse(NodeStatus.getDefaultInstance());
     List<String> roles = status.getReplicasList().stream().map(ReplicaStatus::getRole).toList();
     boolean isSilent = reply.isEmpty();
+    String state = roles.contains(GroupMembers.FAILED) ? GroupMembers.FAILED : GroupMembers.UP;
     return new NodeInfo(
         nodeId,
         record.getAddress(),
-        isSilent ? UNREACHABLE : roles.contains(FAILED) ? FAILED : UP,
+        isSilent ? GroupMembers.UNREACHABLE : state,
         status.getVersion(),
         status.getUptimeMs(),
         Collections.frequency(roles, "leader"),

@@ -42,7 +42,7 @@ record ReplicaAssessment(
     String groupId = group.getGroupId();
     String subject = groupId + "@" + member.nodeId();
     findings.addAll(member.findings());
-    if (member.state().equals(NodeAssessment.FAILED)
+    if (member.state().equals(GroupMembers.FAILED)
         && member.findings().stream().noneMatch(f -> f.severity().equals(FindingCollector.ERROR))) {
       findings.error(
           "replica_failed",

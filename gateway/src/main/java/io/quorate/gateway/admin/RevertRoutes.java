@@ -40,12 +40,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Clock;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,19 +156,8 @@ public record RevertRoutes(
     // Running jobs first, since one may end between the two reads.
     return client
         .all(CatalogKeys.RUNNING_JOBS, JobRecord.parser())
-        .compose(
-            running ->
-                client
-                    .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
-                    .map(
-                        ended -> {
-                          Map<Long, RevertInfo> newestFirst =
-                              new TreeMap<>(Comparator.reverseOrder());
-                          Stream.concat(running.stream(), ended.stream())
-                              .filter(job -> maySee(caller, job))
-                              .forEach(job -> newestFirst.put(job.getJobId(), info(job)));
-                          return List.copyOf(newestFirst.values());
-                        }));
+        .compose(running -> JobActions.withEnded(client, running, job -> maySee(caller, job)))
+        .map(jobs -> jobs.stream().map(RevertRoutes::info).toList());
   }
 
   private static boolean maySee(Principal caller, JobRecord job) {
