@@ -14,7 +14,6 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.RoleNames;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.time.Clock;
 import java.time.Instant;
@@ -53,20 +52,18 @@ record ApiKeySignIn(
     } catch (QuorateException refused) {
       return Future.failedFuture(refused);
     }
-    return tenantOf(key)
-        .compose(tenant -> session(key, tenant, origin))
-        .transform(ended -> counted(attempt, ended))
+    return counted(attempt, tenantOf(key).compose(tenant -> session(key, tenant, origin)))
         .onFailure(refusal -> journal.refused(origin.actor("", ""), refusal));
   }
 
-  private static Future<Session> counted(
-      SignInThrottle.Attempt attempt, AsyncResult<Session> ended) {
-    if (ended.succeeded() || Problems.codeOf(ended.cause()) == ErrorCode.UNAUTHENTICATED) {
-      attempt.verified(ended.succeeded());
-    }
-    return ended.succeeded()
-        ? Future.succeededFuture(ended.result())
-        : Future.failedFuture(ended.cause());
+  private static Future<Session> counted(SignInThrottle.Attempt attempt, Future<Session> signIn) {
+    return signIn.transform(
+        ended -> {
+          if (ended.succeeded() || Problems.codeOf(ended.cause()) == ErrorCode.UNAUTHENTICATED) {
+            attempt.verified(ended.succeeded());
+          }
+          return signIn;
+        });
   }
 
   private Future<String> tenantOf(ApiKey key) {

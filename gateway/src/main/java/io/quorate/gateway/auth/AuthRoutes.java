@@ -24,10 +24,12 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.routing.DataLineage;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.auth.KeyRanges;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.key.KeyRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -107,7 +109,7 @@ public final class AuthRoutes implements RouteModule {
     router.get("/.well-known/jwks.json").handler(this::jwks);
     signOn.mount(router);
     signIn.switches().mount(router, access);
-    new UiSessionRoutes(signIn, tokens, access, signOn::finish).mount(router);
+    new UiSessionRoutes(signIn, tokens, access, signOn).mount(router);
   }
 
   /**
@@ -226,24 +228,18 @@ public final class AuthRoutes implements RouteModule {
     JsonObject identity = describe(caller).put("data_id", dataId);
     if (!caller.customRoles().isEmpty()) {
       JsonArray grants = new JsonArray();
-      caller
-          .data()
-          .read()
-          .ranges()
-          .forEach(range -> grants.add(grant(true, range.start(), range.end())));
-      caller
-          .data()
-          .write()
-          .ranges()
-          .forEach(range -> grants.add(grant(false, range.start(), range.end())));
+      addGrants(grants, true, caller.data().read());
+      addGrants(grants, false, caller.data().write());
       identity.put("grants", grants);
     }
     send(context, signIn.switches().withTenants(caller, identity));
   }
 
-  private static JsonObject grant(boolean isRead, byte[] start, byte[] end) {
-    KeyGrant grant = KeyGrant.of(new GrantInfo(isRead, !isRead, start, end));
-    return new JsonObject(ApiJson.encode(grant).toStringUtf8());
+  private static void addGrants(JsonArray grants, boolean isRead, KeyRanges keys) {
+    for (KeyRange range : keys.ranges()) {
+      KeyGrant grant = KeyGrant.of(new GrantInfo(isRead, !isRead, range.start(), range.end()));
+      grants.add(new JsonObject(ApiJson.encode(grant).toStringUtf8()));
+    }
   }
 
   static JsonObject describe(Principal caller) {
@@ -266,11 +262,7 @@ public final class AuthRoutes implements RouteModule {
     response.onComplete(
         json -> JsonResponse.send(context, 200, json.toBuffer()),
         failure -> {
-          if (failure instanceof ThrottledException throttled) {
-            context
-                .response()
-                .putHeader(HttpHeaders.RETRY_AFTER, Long.toString(throttled.seconds()));
-          }
+          ThrottledException.setRetryAfter(failure, context.response());
           context.fail(failure);
         });
   }

@@ -7,7 +7,6 @@ import io.quorate.gateway.issuer.ExternalIdentity;
 import io.quorate.gateway.issuer.TokenExchange;
 import io.quorate.proto.auth.TokenClaims;
 import io.vertx.core.Future;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
 
@@ -16,10 +15,6 @@ import java.util.Optional;
  * client presents the issuer's token again. One per event loop.
  */
 record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock) {
-  private static final int ID_BYTES = 8;
-
-  private static final SecureRandom RANDOM = new SecureRandom();
-
   /**
    * Verifies an external token and returns the identity to issue an access token for.
    *
@@ -45,7 +40,7 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
         known.tenant().getTenantId(),
         known.username(),
         known.roles(),
-        ApiKey.hex(RANDOM, ID_BYTES),
+        SignIn.newSessionId(),
         1,
         Math.min(endsAtSeconds, known.expiresAtSeconds()));
   }

@@ -89,7 +89,11 @@ record SessionTokens(
   record Issued(String token, long expiresInSeconds) {}
 
   Issued access(Session session) {
-    return issue(session, TokenClaims.AUDIENCE, lifetimes.accessMs() / 1_000, rolesOf(session));
+    return access(session, rolesOf(session));
+  }
+
+  private Issued access(Session session, JsonObject claims) {
+    return issue(session, TokenClaims.AUDIENCE, lifetimes.accessMs() / 1_000, claims);
   }
 
   /** OAuth's response with an access token. */
@@ -111,20 +115,12 @@ record SessionTokens(
 
   /** An access token that can also renew the UI's session. */
   Issued uiAccess(Session session) {
-    return issue(
-        session,
-        TokenClaims.AUDIENCE,
-        lifetimes.accessMs() / 1_000,
-        rolesOf(session).put(SESSION_END, session.endsAtSeconds()));
+    return access(session, rolesOf(session).put(SESSION_END, session.endsAtSeconds()));
   }
 
   /** An access token that the etcd port accepts for as long as its sliding session lasts. */
   Issued sliding(Session session) {
-    return issue(
-        session,
-        TokenClaims.AUDIENCE,
-        lifetimes.accessMs() / 1_000,
-        rolesOf(session).put(SLIDING, true));
+    return access(session, rolesOf(session).put(SLIDING, true));
   }
 
   Issued refresh(Session session) {

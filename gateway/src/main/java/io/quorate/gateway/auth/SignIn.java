@@ -255,10 +255,7 @@ record SignIn(
   private Future<Session> counted(LoginOutcome success, Supplier<Future<Session>> attempt) {
     return Future.succeededFuture()
         .compose(now -> attempt.get())
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    Problems.codeOf(failure) == ErrorCode.NOT_FOUND ? refusal() : failure))
+        .recover(Problems.handling(ErrorCode.NOT_FOUND, unknown -> Future.failedFuture(refusal())))
         .onComplete(ended -> count(success, ended));
   }
 

@@ -69,10 +69,6 @@ final class SignOnRoutes {
   }
 
   /** Starts the session of the user in the provider's response. */
-  Future<Session> finish(RoutingContext context) {
-    return finishCode(context).map(Started::session);
-  }
-
   Future<Started> finishCode(RoutingContext context) {
     CodeFlow.Finish response = RequestReader.read(CodeFlow.Finish.class, context);
     RequestOrigin origin = RequestOrigin.of(context);

@@ -17,7 +17,6 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +25,7 @@ import org.slf4j.LoggerFactory;
  * Routes for the admin UI's session: an ordinary session whose access token is in a cookie. One per
  * event loop.
  */
-record UiSessionRoutes(
-    SignIn signIn,
-    SessionTokens tokens,
-    Access access,
-    Function<RoutingContext, Future<Session>> signOn) {
+record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access, SignOnRoutes signOn) {
   private static final Logger log = LoggerFactory.getLogger(UiSessionRoutes.class);
 
   void mount(Router router) {
@@ -64,7 +59,7 @@ record UiSessionRoutes(
 
   private void startByProvider(RoutingContext context) {
     SessionCookie.requireUi(context.request());
-    answer(context, signOn.apply(context));
+    answer(context, signOn.finishCode(context).map(SignOnRoutes.Started::session));
   }
 
   /** Replaces the session by one in another tenant. */

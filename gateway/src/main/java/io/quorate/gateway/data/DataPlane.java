@@ -149,7 +149,7 @@ public record DataPlane(
       Exchange exchange, Permission permission, String what, int maxBytes, Posted posted) {
     Principal caller = require(exchange, permission);
     exchange.query(Set.of());
-    MediaTypes.requireJson(exchange.request(), what);
+    MediaTypes.require(exchange.request(), "application/json", what);
     RequestKey requestKey = RequestKey.of(caller, exchange);
     read(exchange, maxBytes, body -> posted.handle(caller, requestKey, body));
   }

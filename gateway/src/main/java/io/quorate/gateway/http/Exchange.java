@@ -77,7 +77,7 @@ public final class Exchange {
   public void dropBody() {
     if (!request.isEnded() && !isDropping) {
       isDropping = true;
-      LingeringClose.discard(request);
+      LingeringClose.discard(request, LingeringClose.LINGER_MS);
     }
   }
 

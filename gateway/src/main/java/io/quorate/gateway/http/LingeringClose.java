@@ -13,14 +13,10 @@ import java.lang.ref.WeakReference;
  * response.
  */
 final class LingeringClose {
-  private static final int LINGER_MS = 2_000;
+  static final int LINGER_MS = 2_000;
   private static final long LINGER_BYTES = 8L << 20;
 
   private LingeringClose() {}
-
-  static void discard(HttpServerRequest request) {
-    discard(request, LINGER_MS);
-  }
 
   /** Nothing may reference the request after its body ends: rejections can be very numerous. */
   static void discard(HttpServerRequest request, long lingerMs) {

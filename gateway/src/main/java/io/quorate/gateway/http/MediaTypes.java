@@ -25,16 +25,12 @@ public final class MediaTypes {
   }
 
   /**
-   * Rejects a request whose Content-Type is not JSON.
+   * Rejects a request that has another Content-Type.
    *
+   * @param wanted the media type, in lower case
    * @param what names the body in errors, such as "a batch"
    * @throws QuorateException UNSUPPORTED_MEDIA_TYPE
    */
-  public static void requireJson(HttpServerRequest request, String what) {
-    require(request, "application/json", what);
-  }
-
-  /** As {@link #requireJson}, for any media type in lower case. */
   public static void require(HttpServerRequest request, String wanted, String what) {
     if (!is(request, wanted)) {
       throw ErrorCode.UNSUPPORTED_MEDIA_TYPE.error(

@@ -18,6 +18,7 @@ import io.quorate.proto.error.QuorateException;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -121,17 +122,11 @@ public final class RequestReader {
   }
 
   private static void checkMembers(String what, List<Member> members, ObjectNode json) {
-    json.fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (members.stream().noneMatch(member -> member.name().equals(name))) {
-                throw invalid(
-                    "%s has an unknown member; known are %s"
-                        .formatted(
-                            what,
-                            members.stream().map(Member::name).collect(Collectors.joining(", "))));
-              }
-            });
+    List<String> known = members.stream().map(Member::name).toList();
+    if (!json.properties().stream().allMatch(given -> known.contains(given.getKey()))) {
+      throw invalid(
+          "%s has an unknown member; known are %s".formatted(what, String.join(", ", known)));
+    }
     for (Member member : members) {
       JsonNode value = json.path(member.name());
       if (value.isNull() && member.schema().clearable()) {
@@ -160,12 +155,10 @@ public final class RequestReader {
   }
 
   private static void check(Member member, JsonNode value) {
-    member
-        .violation(value)
-        .ifPresent(
-            expected -> {
-              throw rejection(member, expected);
-            });
+    Optional<String> expected = member.violation(value);
+    if (expected.isPresent()) {
+      throw rejection(member, expected.get());
+    }
     if (member.rawType() == List.class) {
       value.forEach(item -> check(member.item(), item));
     } else if (member.rawType().isRecord()) {

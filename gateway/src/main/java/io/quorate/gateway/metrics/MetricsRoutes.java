@@ -14,6 +14,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +49,7 @@ public final class MetricsRoutes implements RouteModule {
 
   private void sample() {
     vertx
-        .executeBlocking(
-            () -> {
-              history.sample();
-              return history;
-            },
-            false)
+        .executeBlocking(Executors.callable(history::sample), false)
         .onFailure(error -> LOG.warn("the metrics could not be sampled", error));
   }
 

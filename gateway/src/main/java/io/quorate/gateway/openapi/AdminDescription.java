@@ -62,11 +62,9 @@ final class AdminDescription {
             .put("summary", action.route().summary());
     putText(operation, "description", action.route().description());
     JsonArray parameters = new JsonArray();
-    action.membersIn(Location.PATH).forEach(member -> parameters.add(parameter(member, "path")));
-    action.membersIn(Location.QUERY).forEach(member -> parameters.add(parameter(member, "query")));
-    action
-        .membersIn(Location.HEADER)
-        .forEach(member -> parameters.add(parameter(member, "header")));
+    for (Location place : List.of(Location.PATH, Location.QUERY, Location.HEADER)) {
+      action.membersIn(place).forEach(member -> parameters.add(parameter(member, place)));
+    }
     if (!parameters.isEmpty()) {
       operation.put("parameters", parameters);
     }
@@ -82,11 +80,11 @@ final class AdminDescription {
         .put(action.method().toLowerCase(Locale.ROOT), operation.put("responses", answers(action)));
   }
 
-  private JsonObject parameter(Member member, String in) {
+  private JsonObject parameter(Member member, Location place) {
     JsonObject parameter =
         new JsonObject()
             .put("name", AdminAction.nameOf(member))
-            .put("in", in)
+            .put("in", place.name().toLowerCase(Locale.ROOT))
             .put("required", !member.isOptional())
             .put("schema", requested(member.present()));
     putText(parameter, "description", member.schema().value());

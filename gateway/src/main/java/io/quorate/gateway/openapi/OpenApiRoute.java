@@ -27,12 +27,10 @@ public final class OpenApiRoute implements RouteModule {
   }
 
   private void handle(RoutingContext context) {
-    Future<ApiDocument> reading = document;
-    if (reading == null) {
-      reading = vertx.executeBlocking(ApiDocument::load);
-      document = reading;
+    if (document == null) {
+      document = vertx.executeBlocking(ApiDocument::load);
     }
-    reading.onComplete(
+    document.onComplete(
         read -> JsonResponse.send(context, "no-cache", read.etag(), read.body()), context::fail);
   }
 }

@@ -1,12 +1,14 @@
 package io.quorate.gateway.server;
 
+import static java.util.stream.Collectors.joining;
+
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -43,14 +45,8 @@ record AllowedMethods(List<Known> routes) {
     if (path == null) {
       return Pattern.compile(route.getName()); // a regex route's name is its pattern
     }
-    StringBuilder regex = new StringBuilder();
-    Matcher parameters = PARAMETER.matcher(path);
-    int from = 0;
-    while (parameters.find()) {
-      regex.append(Pattern.quote(path.substring(from, parameters.start()))).append("[^/]+");
-      from = parameters.end();
-    }
-    regex.append(Pattern.quote(path.substring(from)));
-    return Pattern.compile(regex.append(route.isExactPath() ? "/?" : ".*").toString());
+    String regex =
+        Arrays.stream(PARAMETER.split(path, -1)).map(Pattern::quote).collect(joining("[^/]+"));
+    return Pattern.compile(regex + (route.isExactPath() ? "/?" : ".*"));
   }
 }

@@ -122,7 +122,7 @@ public final class Gateway {
                         + " {}",
                     config.clusterName(),
                     port(),
-                    operatorServer.actualPort(),
+                    metricsPort(),
                     vertx.isNativeTransportEnabled()))
         .mapEmpty();
   }

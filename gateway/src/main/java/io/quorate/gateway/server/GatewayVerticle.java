@@ -146,7 +146,7 @@ final class GatewayVerticle extends VerticleBase {
             access.authenticator(),
             admission,
             shared.traces());
-    HttpServerOptions options = certificates.secure(HttpOptions.edge(config));
+    HttpServerOptions options = certificates.secure(HttpOptions.edge(config.listen(), config));
     HttpServer listening = server(options);
     server = listening;
     shutdown =
@@ -269,8 +269,7 @@ final class GatewayVerticle extends VerticleBase {
 
   /** The port that was bound. */
   int port() {
-    HttpServer opened = server;
-    return opened == null ? 0 : opened.actualPort();
+    return server == null ? 0 : server.actualPort();
   }
 
   @Override

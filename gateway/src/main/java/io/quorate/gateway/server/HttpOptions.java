@@ -28,10 +28,6 @@ final class HttpOptions {
 
   private HttpOptions() {}
 
-  static HttpServerOptions edge(GatewayConfig config) {
-    return edge(config.listen(), config);
-  }
-
   /** etcd's clients use one connection for all their calls. */
   static HttpServerOptions etcd(HostPort address, GatewayConfig config) {
     HttpServerOptions options = edge(address, config);
@@ -42,7 +38,7 @@ final class HttpOptions {
     return options;
   }
 
-  private static HttpServerOptions edge(HostPort address, GatewayConfig config) {
+  static HttpServerOptions edge(HostPort address, GatewayConfig config) {
     return listening(address, config)
         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)

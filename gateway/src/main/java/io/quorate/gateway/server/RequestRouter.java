@@ -115,9 +115,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     request.pause();
     caller.onComplete(
         known -> {
-          if (known.cause() instanceof ThrottledException throttled) {
-            response.putHeader(HttpHeaders.RETRY_AFTER, Long.toString(throttled.seconds()));
-          }
+          ThrottledException.setRetryAfter(known.cause(), response);
           if (known.failed() && isCall) {
             exchange.refuseCall(Problems.errorOf(known.cause()));
           } else if (known.failed()) {
