@@ -5,44 +5,28 @@ import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
+import java.util.stream.Stream;
 
 /** The newest version of every key of a store that nobody writes to, in ascending order. */
-final class CurrentRows implements Iterator<Row> {
+record CurrentRows(MvccStore store) {
   private static final ScanBudget STEP = new ScanBudget(1_000, 1 << 20, false, false);
   private static final byte[] NO_END = new byte[0];
 
-  private final MvccStore store;
-  private Iterator<KeyVersion> step = Collections.emptyIterator();
-  private byte[] start = new byte[0];
-
-  CurrentRows(MvccStore store) {
-    this.store = store;
+  Iterator<Row> iterator() {
+    return Stream.iterate(stepFrom(new byte[0]), step -> !step.isEmpty(), this::stepAfter)
+        .flatMap(List::stream)
+        .map(row -> new Row(row.key(), List.of(row.version())))
+        .iterator();
   }
 
-  @Override
-  public boolean hasNext() {
-    if (!step.hasNext()) {
-      List<KeyVersion> keys = store.scan(start, NO_END, store.position().revision(), STEP);
-      if (keys.isEmpty()) {
-        return false;
-      }
-      byte[] last = keys.get(keys.size() - 1).key();
-      start = Arrays.copyOf(last, last.length + 1);
-      step = keys.iterator();
-    }
-    return true;
+  private List<KeyVersion> stepFrom(byte[] start) {
+    return store.scan(start, NO_END, store.position().revision(), STEP);
   }
 
-  @Override
-  public Row next() {
-    if (!hasNext()) {
-      throw new NoSuchElementException();
-    }
-    KeyVersion next = step.next();
-    return new Row(next.key(), List.of(next.version()));
+  private List<KeyVersion> stepAfter(List<KeyVersion> step) {
+    byte[] last = step.get(step.size() - 1).key();
+    return stepFrom(Arrays.copyOf(last, last.length + 1));
   }
 }

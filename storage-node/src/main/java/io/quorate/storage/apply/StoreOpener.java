@@ -42,7 +42,7 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
   /** Reads all keys, since a disk that failed in between may have lost some writes. */
   private static Optional<StoreHandle> verified(MvccStore store, Path directory) {
     try {
-      VerifyingRows rows = new VerifyingRows(store.position(), new CurrentRows(store));
+      VerifyingRows rows = new VerifyingRows(store.position(), new CurrentRows(store).iterator());
       rows.forEachRemaining(row -> {});
       LOG.info(
           "{}: rolled back to index {}, and verified all keys",

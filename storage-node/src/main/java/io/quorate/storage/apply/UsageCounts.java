@@ -45,6 +45,7 @@ final class UsageCounts {
   static UsageCounts of(MvccStore store) {
     UsageCounts counts = new UsageCounts();
     new CurrentRows(store)
+        .iterator()
         .forEachRemaining(
             row -> {
               if (!StoreKeys.isOwn(row.key())) {

@@ -10,7 +10,7 @@ import io.quorate.storage.snapshot.SnapshotArchive;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -126,11 +126,8 @@ public final class SnapshotArchives {
 
   private static ByteString readChunk(Path file, long offset) throws IOException {
     try (FileChannel content = FileChannel.open(file)) {
-      ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-      while (chunk.hasRemaining() && content.read(chunk, offset + chunk.position()) >= 0) {
-        // Until the chunk is full, or the file ends.
-      }
-      return ByteString.copyFrom(chunk.flip());
+      return ByteString.copyFrom(
+          Channels.newInputStream(content.position(offset)).readNBytes(CHUNK_BYTES));
     }
   }
 

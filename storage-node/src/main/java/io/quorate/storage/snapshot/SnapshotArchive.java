@@ -2,7 +2,6 @@ package io.quorate.storage.snapshot;
 
 import io.quorate.storage.file.DurableFiles;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -126,12 +125,10 @@ public final class SnapshotArchive {
   public synchronized List<Archived> list() throws IOException {
     List<Archived> snapshots = new ArrayList<>();
     if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-        for (Path file : files) {
-          Matcher matcher = names.matcher(String.valueOf(file.getFileName()));
-          if (matcher.matches()) {
-            find(file, matcher.group(1)).ifPresent(snapshots::add);
-          }
+      for (Path file : DurableFiles.list(directory)) {
+        Matcher matcher = names.matcher(String.valueOf(file.getFileName()));
+        if (matcher.matches()) {
+          find(file, matcher.group(1)).ifPresent(snapshots::add);
         }
       }
     }

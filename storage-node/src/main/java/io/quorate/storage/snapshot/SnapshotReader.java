@@ -11,10 +11,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.IntConsumer;
+import java.util.stream.StreamSupport;
 import net.jpountz.xxhash.StreamingXXHash64;
 
 /**
@@ -153,10 +158,29 @@ public final class SnapshotReader implements AutoCloseable {
       byte[] index = checked(indexOffset, end, "the index");
       Blocks wanted =
           new Blocks(new ByteReader(index, SnapshotFormat.INDEX_HEAD_BYTES, length), ranges);
-      return new RowsInRanges(new RowCursor(this, firstBlock, indexOffset, wanted::next), ranges);
+      return within(ranges, new RowCursor(this, firstBlock, indexOffset, wanted::next));
     } catch (MalformedException | ArithmeticException e) {
       throw new SnapshotDamagedException("damaged: " + e.getMessage(), e);
     }
+  }
+
+  /** Selects the rows whose keys are in one of the ranges. Both rows and ranges ascend. */
+  private static Iterator<Row> within(List<KeyRange> ranges, Iterator<Row> rows) {
+    Deque<KeyRange> left = new ArrayDeque<>(ranges);
+    return StreamSupport.stream(
+            Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
+        .filter(row -> isInNextRange(row.key(), left))
+        .iterator();
+  }
+
+  /**
+   * Drops the ranges that end at or below the key, and returns whether the next one has the key.
+   */
+  private static boolean isInNextRange(byte[] key, Deque<KeyRange> left) {
+    while (!left.isEmpty() && Arrays.compareUnsigned(left.getFirst().end(), key) <= 0) {
+      left.removeFirst();
+    }
+    return !left.isEmpty() && Arrays.compareUnsigned(left.getFirst().start(), key) <= 0;
   }
 
   /** Walks the index to find the next block that may overlap the ranges. */

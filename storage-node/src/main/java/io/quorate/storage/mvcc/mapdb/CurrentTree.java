@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
@@ -282,33 +282,22 @@ final class CurrentTree {
 
   /** Iterates over the newest version of every key, each as of some moment during the iteration. */
   Iterator<Row> rows() {
-    return new Iterator<>() {
-      private Chunk chunk = ascending(new byte[0], new byte[0], 256, 1 << 20, Values.ALL);
-      private int at;
+    return Stream.iterate(
+            chunkFrom(new byte[0]),
+            chunk -> !chunk.rows().isEmpty() || chunk.last() != null,
+            this::chunkAfter)
+        .flatMap(chunk -> chunk.rows().stream())
+        .map(row -> new Row(row.key(), List.of(row.version())))
+        .iterator();
+  }
 
-      @Override
-      public boolean hasNext() {
-        while (at == chunk.rows().size()) {
-          byte @Nullable [] last = chunk.last();
-          if (last == null) {
-            return false;
-          }
-          byte[] next = Arrays.copyOf(last, last.length + 1);
-          chunk = ascending(next, new byte[0], 256, 1 << 20, Values.ALL);
-          at = 0;
-        }
-        return true;
-      }
+  private Chunk chunkFrom(byte[] start) {
+    return ascending(start, RevisionReader.NO_END, 256, 1 << 20, Values.ALL);
+  }
 
-      @Override
-      public Row next() {
-        if (!hasNext()) {
-          throw new NoSuchElementException();
-        }
-        KeyVersion row = chunk.rows().get(at++);
-        return new Row(row.key(), List.of(row.version()));
-      }
-    };
+  private Chunk chunkAfter(Chunk chunk) {
+    byte @Nullable [] last = chunk.last();
+    return last == null ? new Chunk(List.of(), null) : chunkFrom(RevisionReader.successor(last));
   }
 
   private void unmap() {

@@ -1,6 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.MvccStores.Row;
@@ -9,7 +10,6 @@ import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,11 +209,9 @@ public final class MapDbStores implements MvccStores {
   }
 
   private static void deleteOthers(Path directory, Set<String> keep) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        if (!keep.contains(file.getFileName().toString())) {
-          Files.delete(file);
-        }
+    for (Path file : DurableFiles.list(directory)) {
+      if (!keep.contains(file.getFileName().toString())) {
+        Files.delete(file);
       }
     }
   }
