@@ -64,8 +64,8 @@ final class Applier {
     this.usage = usage;
     this.tenants = new TenantRevisions(store);
     this.writer = new KeyWriter(store, usage, changed.andThen(tenants::changed));
-    this.requests = new DeduplicationTable(store, writer);
-    this.leases = new LeaseTable(store, writer);
+    this.requests = new DeduplicationTable(store, writer, Limits.MAX_DEDUPLICATION_BYTES);
+    this.leases = new LeaseTable(store, writer, Limits.MAX_LEASES);
     this.moves = writer.moves();
     this.movedLeases = new LeaseHandover(store, writer, leases);
     this.removal = new TenantRemoval(store, writer, leases, requests);

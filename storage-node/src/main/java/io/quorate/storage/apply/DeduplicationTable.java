@@ -89,10 +89,6 @@ final class DeduplicationTable {
     }
   }
 
-  DeduplicationTable(MvccStore store, KeyWriter writer) {
-    this(store, writer, Limits.MAX_DEDUPLICATION_BYTES);
-  }
-
   DeduplicationTable(MvccStore store, KeyWriter writer, int capacityBytes) {
     this.store = store;
     this.writer = writer;

@@ -59,12 +59,8 @@ final class LeaseTable {
   /** The numbers of leases and keys that one expiry step processed. */
   record Ended(int leases, int keys) {}
 
-  LeaseTable(MvccStore store, KeyWriter writer) {
-    this(store, writer, Limits.MAX_LEASES);
-  }
-
   /**
-   * Creates a table with a custom lease limit.
+   * Reads the leases of a store.
    *
    * @param capacity the maximum number of leases per tenant
    */

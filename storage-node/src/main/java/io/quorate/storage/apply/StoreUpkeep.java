@@ -1,11 +1,14 @@
 package io.quorate.storage.apply;
 
+import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.StoreFailedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,34 +31,18 @@ public final class StoreUpkeep {
 
   /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
   public long highestCompactRevision() {
-    StoreHandle handle = owner.handle();
-    if (owner.hasFailed() || !handle.acquire()) {
-      return 0;
-    }
-    try {
-      return handle.store().compactRevisions().highest();
-    } catch (StoreFailedException e) {
-      owner.fail(e);
-      return 0;
-    } finally {
-      handle.release();
-    }
+    return measure(store -> store.compactRevisions().highest());
   }
 
   /** The store's size in bytes; 0 when it is not open. A failed store stops the replica. */
   public long sizeBytes() {
-    StoreHandle handle = owner.handle();
-    if (owner.hasFailed() || !handle.acquire()) {
-      return 0;
-    }
-    try {
-      return handle.store().sizeBytes();
-    } catch (StoreFailedException e) {
-      owner.fail(e);
-      return 0;
-    } finally {
-      handle.release();
-    }
+    return measure(MvccStore::sizeBytes);
+  }
+
+  private long measure(ToLongFunction<MvccStore> measurement) {
+    AtomicLong result = new AtomicLong();
+    useStore(handle -> result.set(measurement.applyAsLong(handle.store())));
+    return result.get();
   }
 
   /** Stops the replica if a reader in the background, such as a backup, has failed its store. */

@@ -37,15 +37,11 @@ public final class GrpcFailure extends RuntimeException {
     if (error instanceof GrpcFailure failure) {
       return failure;
     } else if (error instanceof QuorateException expected) {
-      return of(expected, error instanceof NotLeaderException hint ? hint.leader() : "", 0);
+      return new GrpcFailure(
+          expected, error instanceof NotLeaderException hint ? hint.leader() : "", 0);
     }
     LOG.error("{} failed", method, error);
     return of(ErrorCode.INTERNAL, "internal error; the node's log says more");
-  }
-
-  /** Converts an expected error, adding the leader's address and the routing epoch. */
-  public static GrpcFailure of(QuorateException error, String leader, long epoch) {
-    return new GrpcFailure(error, leader, epoch);
   }
 
   /** Ends the response; on its event loop. */

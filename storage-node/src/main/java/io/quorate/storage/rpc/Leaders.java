@@ -74,7 +74,7 @@ public record Leaders(CatalogView view, Groups groups) {
     if (error instanceof QuorateException expected) {
       return expected.code() == ErrorCode.NOT_LEADER
           ? failure(groupId, expected.code(), expected.detail(), "")
-          : GrpcFailure.of(expected, "", view.getEpoch());
+          : new GrpcFailure(expected, "", view.getEpoch());
     }
     return GrpcFailure.of(error, "a request for group " + groupId);
   }

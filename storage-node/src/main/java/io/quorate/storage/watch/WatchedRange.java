@@ -41,7 +41,6 @@ record WatchedRange(byte[] start, byte[] end, int[] shards) {
   }
 
   boolean hasShardOf(byte[] storeKey) {
-    int shard = ((storeKey[4] & 0xff) << 8) | (storeKey[5] & 0xff);
-    return Arrays.binarySearch(shards, shard) >= 0;
+    return Arrays.binarySearch(shards, StoreKeys.shardOf(storeKey)) >= 0;
   }
 }

@@ -61,11 +61,7 @@ public final class MapDbStores implements MvccStores {
    * @param pace the rate limit of the stores' background work
    */
   public MapDbStores(BackgroundRateLimit pace) {
-    this(RebuildPolicy.of(pace));
-  }
-
-  MapDbStores(RebuildPolicy rebuilds) {
-    this(rebuilds, MergePolicy.DEFAULT);
+    this(RebuildPolicy.of(pace), MergePolicy.DEFAULT);
   }
 
   MapDbStores(RebuildPolicy rebuilds, MergePolicy merges) {

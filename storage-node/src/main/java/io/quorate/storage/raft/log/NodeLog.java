@@ -72,7 +72,9 @@ public final class NodeLog implements AutoCloseable {
     index = new LogIndex(new IndexBuffers(directory.resolveSibling("index.tmp"))::allocate);
     LogReplay replay = new LogReplay(directory);
     long last = replay.run(index, opener);
-    pool = new WalPool(directory, opener, segmentBytes, replay.greatestNumber() + 1);
+    pool =
+        new WalPool(
+            directory, opener, segmentBytes, replay.greatestNumber() + 1, WalPool.AMPLE_BYTES);
     // Not reused: they may hold records whose segment header was lost in a power failure.
     for (Path file : replay.unused()) {
       Files.delete(file);

@@ -27,7 +27,7 @@ public final class WalPool {
   // replacement is zero-filled first. So many spares are kept while the disk has ample space.
   private static final int MIN_SPARES = 4;
   private static final int MAX_SPARES = 32;
-  private static final long AMPLE_BYTES = 8L << 30;
+  static final long AMPLE_BYTES = 8L << 30;
 
   private static final int MAX_SEGMENT_BYTES = 8 << 20;
   // On a small disk, the reserved free space must hold several segments.
@@ -47,10 +47,6 @@ public final class WalPool {
 
   /** A file open for writing, with the segment number for its header. */
   record Taken(Path path, long number, long bytes, WalFile file) {}
-
-  WalPool(Path directory, WalFile.Opener opener, int segmentBytes, long nextNumber) {
-    this(directory, opener, segmentBytes, nextNumber, AMPLE_BYTES);
-  }
 
   /**
    * @param ampleBytes the free disk space above which space counts as ample

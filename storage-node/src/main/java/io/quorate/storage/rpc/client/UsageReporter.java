@@ -7,6 +7,7 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.UsageShares;
 import io.quorate.storage.quota.UsageLedger;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +25,7 @@ public final class UsageReporter {
   private final UsageLedger ledger;
   private final Node node;
 
-  // Guarded by this.
-  private boolean inFlight;
+  private final AtomicBoolean inFlight = new AtomicBoolean();
 
   /** The node that reports. */
   public interface Node {
@@ -48,11 +48,8 @@ public final class UsageReporter {
 
   /** Sends the next report, unless one is in flight. */
   public void tick() {
-    synchronized (this) {
-      if (inFlight) {
-        return;
-      }
-      inFlight = true;
+    if (!inFlight.compareAndSet(false, true)) {
+      return;
     }
     boolean sent = false;
     try {
@@ -63,7 +60,7 @@ public final class UsageReporter {
       sent = true;
     } finally {
       if (!sent) {
-        ended();
+        inFlight.set(false);
       }
     }
   }
@@ -73,21 +70,17 @@ public final class UsageReporter {
     return ledger.report(nodeId, to, usages).toBuilder().setState(state).build();
   }
 
-  private synchronized void ended() {
-    inFlight = false;
-  }
-
   private void onResponse(NodeState state, Map<String, UsageShares> reported, UsageTotals totals) {
     node.onResponse(state, totals);
     synchronized (this) {
       ledger.answered(reported, totals);
-      inFlight = false;
     }
+    inFlight.set(false);
   }
 
   private synchronized void failed(Throwable error) {
     LOG.debug("usage report failed, retrying at the next tick", error);
-    inFlight = false;
     ledger.unanswered();
+    inFlight.set(false);
   }
 }

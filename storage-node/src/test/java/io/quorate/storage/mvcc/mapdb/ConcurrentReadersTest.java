@@ -66,7 +66,7 @@ final class ConcurrentReadersTest {
     RebuildPolicy always =
         new RebuildPolicy(
             BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT);
-    MvccStore store = new MapDbStores(always).create(directory.resolve("g"));
+    MvccStore store = new MapDbStores(always, MergePolicy.DEFAULT).create(directory.resolve("g"));
     AtomicBoolean isOver = new AtomicBoolean();
     ExecutorService rebuilder = Executors.newSingleThreadExecutor();
     Future<Integer> rebuilds =

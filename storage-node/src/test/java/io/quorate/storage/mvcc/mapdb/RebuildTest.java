@@ -52,7 +52,7 @@ final class RebuildTest {
             betweenRounds.run();
           }
         };
-    return new MapDbStores(new RebuildPolicy(pace, tree -> true, 0, limits));
+    return new MapDbStores(new RebuildPolicy(pace, tree -> true, 0, limits), MergePolicy.DEFAULT);
   }
 
   private Path home() {

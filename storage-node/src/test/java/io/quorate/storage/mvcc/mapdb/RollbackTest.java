@@ -29,7 +29,8 @@ final class RollbackTest {
   private final MvccStores stores =
       new MapDbStores(
           new RebuildPolicy(
-              BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT));
+              BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT),
+          MergePolicy.DEFAULT);
   private final List<MvccStore> opened = new ArrayList<>();
   private Path directory;
   private MvccStore killed;

@@ -216,7 +216,7 @@ class NodeLogTest {
   @Test
   void aCopiedEntryCanBeReadAtOnce() throws Exception {
     LogIndex index = new LogIndex(ByteBuffer::allocate);
-    WalPool pool = new WalPool(directory, WalFile::open, SEGMENT_BYTES, 1);
+    WalPool pool = new WalPool(directory, WalFile::open, SEGMENT_BYTES, 1, WalPool.AMPLE_BYTES);
     try (WriteAheadLog log = new WriteAheadLog(pool, index, List.of(), 1, 0)) {
       Entry entry = new Entry(new byte[] {7}, false);
       log.append(LogChange.create(1, "g"));
