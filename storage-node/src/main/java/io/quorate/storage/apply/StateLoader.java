@@ -1,6 +1,5 @@
 package io.quorate.storage.apply;
 
-import io.quorate.storage.apply.SnapshotFiles.Increments;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.StateMachine;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
@@ -13,28 +12,12 @@ import org.slf4j.LoggerFactory;
  * Loads a replica's state from snapshots and increments, and checks whether a snapshot can be
  * loaded. The {@link StateSaver} writes nothing during a load.
  */
-final class StateLoader {
+record StateLoader(
+    String groupId, StoreOwner owner, StoreOpener opener, SnapshotFiles files, StateSaver saver) {
   private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
 
   /** Stands for the entries that a killed process had not saved, so that an increment follows. */
   private static final long ASSUMED_BACKLOG_BYTES = 4 << 20;
-
-  private final String groupId;
-  private final StoreOwner owner;
-  private final StoreOpener opener;
-  private final SnapshotFiles files;
-  private final Increments increments;
-  private final StateSaver saver;
-
-  StateLoader(
-      String groupId, StoreOwner owner, StoreOpener opener, SnapshotFiles files, StateSaver saver) {
-    this.groupId = groupId;
-    this.owner = owner;
-    this.opener = opener;
-    this.files = files;
-    this.increments = saver.increments();
-    this.saver = saver;
-  }
 
   /**
    * Loads the saved state into an empty store, as far as the log reaches. A replica must not get
@@ -48,9 +31,11 @@ final class StateLoader {
           }
           long appliedIndex = owner.handle().store().position().appliedIndex();
           if (appliedIndex > 0) {
-            increments.truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
+            saver.increments().truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
           } else {
-            increments.truncateTo(saved -> log.has(saved.appliedIndex(), saved.appliedTerm()));
+            saver
+                .increments()
+                .truncateTo(saved -> log.has(saved.appliedIndex(), saved.appliedTerm()));
             loadIncrements();
           }
         });
@@ -65,21 +50,21 @@ final class StateLoader {
       return;
     }
     handle.confirmByLog();
-    if (position.revision() > increments.position().revision()) {
+    if (position.revision() > saver.increments().position().revision()) {
       saver.unsaved().add(ASSUMED_BACKLOG_BYTES, 0);
     }
   }
 
   private void loadIncrements() {
-    if (increments.position().appliedIndex() == 0) {
+    if (saver.increments().position().appliedIndex() == 0) {
       return;
     }
-    try (SnapshotFiles.Contents contents = increments.open()) {
+    try (SnapshotFiles.Contents contents = saver.increments().open()) {
       owner.replaceBy(opener.load(contents));
       LOG.info("group {}: loaded the state at {}", groupId, contents.position().appliedIndex());
     } catch (SnapshotDamagedException e) {
       LOG.warn("group {}: its increments are damaged; it starts from snapshot and log", groupId, e);
-      increments.clear();
+      saver.increments().clear();
     }
   }
 
@@ -94,7 +79,7 @@ final class StateLoader {
             }
             saver.snapshotLoaded();
           }
-          if (snapshotIndex > increments.position().appliedIndex()) {
+          if (snapshotIndex > saver.increments().position().appliedIndex()) {
             adopt(directory);
           }
         });
@@ -103,7 +88,7 @@ final class StateLoader {
   /** The replica can serve without increments, so a full disk must not keep it from starting. */
   private void adopt(Path directory) {
     try {
-      increments.adopt(directory);
+      saver.increments().adopt(directory);
     } catch (UncheckedIOException e) {
       LOG.warn("group {}: it writes no increments until its next snapshot", groupId, e);
       saver.requireFullSnapshot();

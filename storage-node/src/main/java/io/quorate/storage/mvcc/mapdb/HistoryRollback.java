@@ -14,14 +14,7 @@ import java.util.concurrent.Executor;
  * others, and from a file with later revisions, the records up to the savepoint are copied into a
  * new file.
  */
-final class HistoryRollback {
-  private final History history;
-  private final long revision;
-
-  private HistoryRollback(History history, long revision) {
-    this.history = history;
-    this.revision = revision;
-  }
+record HistoryRollback(History history, long revision) {
 
   static History run(
       Path directory, Executor sealing, List<HistoryFileList.Entry> files, Savepoint savepoint)

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * footer         = one block with a {@link Footer}
  * </pre>
  */
-final class SealedIndex implements HistoryIndex {
+record SealedIndex(HistoryLog log, SealedIndex.Footer footer) implements HistoryIndex {
   /** A watch of few keys reads up to so many records by the key order, and sorts them. */
   private static final int MAX_SORTED_CHANGES = 1_024;
 
@@ -87,14 +87,6 @@ final class SealedIndex implements HistoryIndex {
       }
       return footer;
     }
-  }
-
-  private final HistoryLog log;
-  private final Footer footer;
-
-  SealedIndex(HistoryLog log, Footer footer) {
-    this.log = log;
-    this.footer = footer;
   }
 
   @Override

@@ -17,23 +17,8 @@ import java.util.stream.Stream;
  * Finds the addresses of other nodes. They come from the catalog once it is known, and until then
  * from the configuration and from the catalog of the previous run. Thread-safe.
  */
-public final class NodeAddresses {
-
-  private final NodeConfig config;
-  private final CatalogFeed feed;
-  private final Supplier<NodeIdentity> identity;
-  private final ServiceRecords services;
-
-  public NodeAddresses(
-      NodeConfig config,
-      CatalogFeed feed,
-      Supplier<NodeIdentity> identity,
-      ServiceRecords services) {
-    this.config = config;
-    this.feed = feed;
-    this.identity = identity;
-    this.services = services;
-  }
+public record NodeAddresses(
+    NodeConfig config, CatalogFeed feed, Supplier<NodeIdentity> identity, ServiceRecords services) {
 
   /**
    * A node's candidate addresses, from the catalog and the configuration: either may be stale if

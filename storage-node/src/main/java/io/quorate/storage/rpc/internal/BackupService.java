@@ -20,17 +20,9 @@ import java.time.Instant;
 import java.util.List;
 
 /** The methods of {@code quorate.internal.v1.Node} that list, verify and delete backups. */
-public final class BackupService implements Service {
+public record BackupService(BackupStore store, CatalogFeed feed) implements Service {
   /** Bounds the size of a response. */
   private static final int LISTED_BACKUPS = 1_000;
-
-  private final BackupStore store;
-  private final CatalogFeed feed;
-
-  public BackupService(BackupStore store, CatalogFeed feed) {
-    this.store = store;
-    this.feed = feed;
-  }
 
   @Override
   public void bind(GrpcServer server) {

@@ -13,17 +13,7 @@ import io.vertx.grpc.server.GrpcServer;
 import java.util.function.Function;
 
 /** {@code quorate.internal.v1.Rates}, served by the leader of {@code meta}. */
-public final class RatesService implements Service {
-
-  private final CatalogFeed feed;
-  private final Groups groups;
-  private final RateShares shares;
-
-  public RatesService(CatalogFeed feed, Groups groups, RateShares shares) {
-    this.feed = feed;
-    this.groups = groups;
-    this.shares = shares;
-  }
+public record RatesService(CatalogFeed feed, Groups groups, RateShares shares) implements Service {
 
   @Override
   public void bind(GrpcServer server) {

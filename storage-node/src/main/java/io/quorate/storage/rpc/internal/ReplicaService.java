@@ -29,15 +29,7 @@ import java.util.concurrent.CompletionStage;
  * The methods of {@code quorate.internal.v1.Node} that operate on this node's replicas: leadership
  * transfers, compaction and snapshots.
  */
-public final class ReplicaService implements Service {
-
-  private final Replicas replicas;
-  private final SnapshotArchives archives;
-
-  public ReplicaService(Replicas replicas, SnapshotArchives archives) {
-    this.replicas = replicas;
-    this.archives = archives;
-  }
+public record ReplicaService(Replicas replicas, SnapshotArchives archives) implements Service {
 
   @Override
   public void bind(GrpcServer server) {

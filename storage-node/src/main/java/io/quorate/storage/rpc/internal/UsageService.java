@@ -20,31 +20,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** {@code quorate.internal.v1.Usage}, at the leader of {@code meta}. */
-public final class UsageService implements Service {
-
-  private final CatalogFeed feed;
-  private final Groups groups;
-  private final ClusterUsage usage;
-  private final NodeStates states;
-  private final Function<NodeState, Optional<String>> duplicates;
-
-  /**
-   * @param states receives the node states in the reports
-   * @param duplicates says why a report is from a second process of its node, if it is
-   */
-  public UsageService(
-      CatalogFeed feed,
-      Groups groups,
-      ClusterUsage usage,
-      NodeStates states,
-      Function<NodeState, Optional<String>> duplicates) {
-    this.feed = feed;
-    this.groups = groups;
-    this.usage = usage;
-    this.states = states;
-    this.duplicates = duplicates;
-  }
+/**
+ * {@code quorate.internal.v1.Usage}, at the leader of {@code meta}.
+ *
+ * @param states receives the node states in the reports
+ * @param duplicates says why a report is from a second process of its node, if it is
+ */
+public record UsageService(
+    CatalogFeed feed,
+    Groups groups,
+    ClusterUsage usage,
+    NodeStates states,
+    Function<NodeState, Optional<String>> duplicates)
+    implements Service {
 
   @Override
   public void bind(GrpcServer server) {
