@@ -80,13 +80,7 @@ public final class Housekeeping implements AutoCloseable {
       Supplier<Optional<CatalogView>> catalog,
       HistoryBudget budget,
       BooleanSupplier diskNearlyFull,
-      Consumer<HistoryReport> reports) {
-    /** A node with an unlimited disk, in a cluster with a fixed catalog. */
-    public static Host of(CatalogView catalog) {
-      return new Host(
-          () -> Optional.of(catalog), new HistoryBudget(() -> 0), () -> false, report -> {});
-    }
-  }
+      Consumer<HistoryReport> reports) {}
 
   private final Group group;
   private final Host host;

@@ -36,9 +36,7 @@ public interface RaftReplica extends AutoCloseable {
   boolean isLeader();
 
   /** Whether this replica is a learner (non-voter), as far as it knows. */
-  default boolean isLearner() {
-    return false;
-  }
+  boolean isLearner();
 
   /** The node id of the leader; null if none is known, or it has been silent for a while. */
   @Nullable String leaderId();
@@ -52,35 +50,25 @@ public interface RaftReplica extends AutoCloseable {
   Status status();
 
   /** Bytes received of the current or last snapshot transfer from a leader. */
-  default long copiedBytes() {
-    return 0;
-  }
+  long copiedBytes();
 
   /** Whether this replica downloads its leader's snapshot, or is about to retry that. */
-  default boolean isDownloading() {
-    return false;
-  }
+  boolean isDownloading();
 
   /**
    * Whether this replica downloads a snapshot, or has not caught up with a leader since it was
    * opened. It can't help to commit an entry then. Later lag under load does not count.
    */
-  default boolean isCatchingUp() {
-    return false;
-  }
+  boolean isCatchingUp();
 
   /** Whether this replica needs its leader's snapshot, and the download makes no progress. */
-  default boolean isCopyStalled() {
-    return false;
-  }
+  boolean isCopyStalled();
 
   /**
    * Whether this replica leads a follower that is catching up from before the newest snapshot.
    * Further snapshots would truncate the log that the follower needs, so optional ones should wait.
    */
-  default boolean isLogNeededByFollower() {
-    return false;
-  }
+  boolean isLogNeededByFollower();
 
   /** Progress of replaying the log that existed at startup. */
   Replay replay();
@@ -111,9 +99,7 @@ public interface RaftReplica extends AutoCloseable {
   CompletionStage<Void> snapshot();
 
   /** Whether the newest snapshot, if there is one, is intact; blocks while it reads all of it. */
-  default boolean isSnapshotIntact() {
-    return true;
-  }
+  boolean isSnapshotIntact();
 
   /** Stops the replica and waits until its threads no longer touch state machine or log. */
   @Override

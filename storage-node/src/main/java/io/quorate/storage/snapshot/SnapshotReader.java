@@ -97,13 +97,6 @@ public final class SnapshotReader implements AutoCloseable {
     }
   }
 
-  /** Runs {@link #verify()} on a file. */
-  public static SnapshotMetadata verify(Path file) throws IOException {
-    try (SnapshotReader reader = open(file)) {
-      return reader.verify();
-    }
-  }
-
   /**
    * Verifies the whole file and returns its metadata.
    *
@@ -131,10 +124,6 @@ public final class SnapshotReader implements AutoCloseable {
 
   public Position position() {
     return info.position();
-  }
-
-  public long rowCount() {
-    return rowCount;
   }
 
   /** All rows, ascending. The iterator throws {@link SnapshotDamagedException}. */

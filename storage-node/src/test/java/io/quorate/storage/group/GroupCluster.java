@@ -76,10 +76,12 @@ final class GroupCluster implements AutoCloseable {
     final Group group;
     private final HttpServer server;
     private final JRaftEngine engine;
+    private final SharedLog log;
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
 
     Node(String id) {
       this.id = id;
+      log = SharedLog.open(directory.resolve(id).resolve("log"));
       engine =
           new JRaftEngine(
               new RaftTransportOptions(
@@ -89,7 +91,7 @@ final class GroupCluster implements AutoCloseable {
                   peer -> Optional.empty(),
                   peer -> Stream.ofNullable(addresses.get(peer)).toList(),
                   RaftTransportOptions.httpClientOptions()),
-              SharedLog.open(directory.resolve(id).resolve("log")),
+              log,
               options,
               MemoryBudget.ofHeap(),
               (nodeId, bytes) -> {});
@@ -108,8 +110,8 @@ final class GroupCluster implements AutoCloseable {
               .toCompletableFuture()
               .join();
       addresses.put(id, SocketAddress.inetSocketAddress(server.actualPort(), "127.0.0.1"));
-      if (!engine.log().exists(GROUP)) {
-        engine.log().create(GROUP);
+      if (!log.exists(GROUP)) {
+        log.create(GROUP);
       }
       GroupStateMachine machine =
           GroupStateMachine.open(

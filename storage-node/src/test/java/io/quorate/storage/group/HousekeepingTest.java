@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HousekeepingTest {
   private static final Housekeeping.Host OLDER_NODES =
-      Housekeeping.Host.of(CatalogView.getDefaultInstance());
+      FixedHost.of(CatalogView.getDefaultInstance());
   private static final Housekeeping.Settings SETTINGS =
       new Housekeeping.Settings(1_000, 600_000, 100, 10_000, 30_000);
 

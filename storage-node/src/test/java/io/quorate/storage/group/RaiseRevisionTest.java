@@ -176,7 +176,7 @@ class RaiseRevisionTest {
         new Housekeeping(
             fixture.group,
             settings,
-            Housekeeping.Host.of(CatalogView.getDefaultInstance()),
+            FixedHost.of(CatalogView.getDefaultInstance()),
             id -> 0,
             () -> 0)) {
       housekeeping.tick();

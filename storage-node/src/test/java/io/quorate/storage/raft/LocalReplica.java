@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * its own, in runs as long as the backlog. Tests can take its leadership, make it busy, hold back
  * what it does, and lose what it holds.
  */
-public final class LocalReplica implements RaftReplica {
+public final class LocalReplica implements FakeReplica {
   private final LocalLog log;
   private final StateMachine machine;
   private final ExecutorService applyThread =

@@ -54,7 +54,7 @@ final class SnapshotArchiveTest {
     assertThat(names(listing)).containsExactly("g1-1000.qsnap", "g1-100.qsnap", "g1-90.qsnap");
     Archived newest = listing.get(0);
     assertThat(newest.info().createdAtMs()).isEqualTo(2_000);
-    assertThat(SnapshotReader.verify(newest.path())).isEqualTo(newest.info());
+    assertThat(FullSnapshots.verify(newest.path())).isEqualTo(newest.info());
     assertThat(newest.bytes()).isEqualTo(Files.size(newest.path()));
   }
 

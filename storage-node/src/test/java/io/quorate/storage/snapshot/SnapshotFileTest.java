@@ -98,9 +98,9 @@ final class SnapshotFileTest {
   void rowsComeBackAsTheyWere() throws IOException {
     for (boolean compress : new boolean[] {false, true}) {
       Path file = write(many(), compress);
-      assertThat(SnapshotReader.verify(file)).isEqualTo(INFO);
+      assertThat(FullSnapshots.verify(file)).isEqualTo(INFO);
       try (SnapshotReader reader = SnapshotReader.open(file)) {
-        assertThat(reader.rowCount()).isEqualTo(5_000);
+        assertThat(reader.rows()).toIterable().hasSize(5_000);
         assertThat(show(reader.rows())).isEqualTo(show(many().iterator()));
       }
     }
@@ -109,7 +109,7 @@ final class SnapshotFileTest {
   @Test
   void anEmptySnapshotIsOne() throws IOException {
     Path file = write(List.of(), true);
-    assertThat(SnapshotReader.verify(file)).isEqualTo(INFO);
+    assertThat(FullSnapshots.verify(file)).isEqualTo(INFO);
     try (SnapshotReader reader = SnapshotReader.open(file)) {
       assertThat(reader.rows().hasNext()).isFalse();
     }
@@ -150,7 +150,7 @@ final class SnapshotFileTest {
 
   private static void requireDamaged(Path file, byte[] bytes, String what) throws IOException {
     Files.write(file, bytes);
-    assertThatThrownBy(() -> SnapshotReader.verify(file))
+    assertThatThrownBy(() -> FullSnapshots.verify(file))
         .as(what)
         .isInstanceOf(SnapshotDamagedException.class);
   }
@@ -167,7 +167,7 @@ final class SnapshotFileTest {
     assertThat(HexFormat.of().formatHex(Files.readAllBytes(file)))
         .isEqualTo(HexFormat.of().formatHex(golden));
     Files.write(file, golden);
-    assertThat(SnapshotReader.verify(file)).isEqualTo(INFO);
+    assertThat(FullSnapshots.verify(file)).isEqualTo(INFO);
     try (SnapshotReader reader = SnapshotReader.open(file)) {
       assertThat(show(reader.rows())).isEqualTo(show(small().iterator()));
     }
@@ -202,7 +202,7 @@ final class SnapshotFileTest {
       rows = Mutator.rows(view);
       SnapshotWriter.write(view, file, "c", "g", 5, BackgroundThrottle.unlimited(), () -> false);
     }
-    assertThat(SnapshotReader.verify(file).position()).isEqualTo(store.position());
+    assertThat(FullSnapshots.verify(file).position()).isEqualTo(store.position());
     try (SnapshotReader reader = SnapshotReader.open(file)) {
       MvccStore loaded = stores.load(directory.resolve("two"), reader.position(), reader.rows());
       assertThat(Mutator.rows(loaded.pin())).isEqualTo(rows);
@@ -233,9 +233,9 @@ final class SnapshotFileTest {
     }
     store.close();
     assertThat(rows).hasSize(3);
-    SnapshotReader.verify(file);
+    FullSnapshots.verify(file);
     try (SnapshotReader reader = SnapshotReader.open(file)) {
-      assertThat(reader.rowCount()).isGreaterThan(rows.size());
+      assertThat(reader.rows()).toIterable().hasSizeGreaterThan(rows.size());
       MvccStore loaded = stores.load(directory.resolve("two"), reader.position(), reader.rows());
       assertThat(Mutator.rows(loaded.pin())).isEqualTo(rows);
       loaded.close();

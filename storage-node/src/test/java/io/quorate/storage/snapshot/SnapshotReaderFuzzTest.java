@@ -81,7 +81,7 @@ class SnapshotReaderFuzzTest {
 
   private static boolean isVerified(Path file) throws IOException {
     try {
-      SnapshotReader.verify(file);
+      FullSnapshots.verify(file);
       return true;
     } catch (SnapshotDamagedException refused) {
       return false;

@@ -3,7 +3,7 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.storage.apply.GroupStateMachine;
-import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.raft.FakeReplica;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LeaderState}, what is committed in {@link ApplyLoop}. As small as Raft can be (Ongaro and
  * Ousterhout, 2014, figure 2), since what is tested is what stands on it.
  */
-final class SimulatedRaft implements RaftReplica {
+final class SimulatedRaft implements FakeReplica {
   static final long ELECTION_NANOS = 150 * MS;
   static final long HEARTBEAT_NANOS = 40 * MS;
 

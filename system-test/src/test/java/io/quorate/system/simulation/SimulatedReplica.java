@@ -7,6 +7,7 @@ import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.group.Expirer;
+import io.quorate.storage.group.FixedHost;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
@@ -75,7 +76,7 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
         new Housekeeping(
             group,
             isByTenant ? WITH_BYTE_LIMIT : HOUSEKEEPING,
-            Housekeeping.Host.of(isByTenant ? UPGRADED : CatalogView.getDefaultInstance()),
+            FixedHost.of(isByTenant ? UPGRADED : CatalogView.getDefaultInstance()),
             tenantId -> 0,
             () -> world.nowNanos() / MS);
     tick(site, housekeeping, group);

@@ -149,11 +149,6 @@ public final class JRaftEngine implements AutoCloseable {
     return transport;
   }
 
-  /** The shared log, which knows the groups on this node and their damage. */
-  public SharedLog log() {
-    return sharedLog;
-  }
-
   /**
    * Starts a replica whose log was created by {@link SharedLog#create}.
    *

@@ -15,6 +15,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.GroupHarness;
 import io.quorate.storage.command.Command;
+import io.quorate.storage.group.FixedHost;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Housekeeping;
 import io.quorate.storage.mvcc.Position;
@@ -170,7 +171,7 @@ class RevertStepsTest {
     return new Housekeeping(
         group,
         Housekeeping.Settings.DEFAULT,
-        Housekeeping.Host.of(catalog.build()),
+        FixedHost.of(catalog.build()),
         tenant -> 0,
         nowMs::get);
   }

@@ -218,7 +218,7 @@ class ClusterTest {
       Await.until(() -> again.replicas.get(G).status().logFirstIndex() > 30);
       again.vanish();
       again.replicas.remove(G).close();
-      LogEnd end = LogEnd.of(again.engine.log(), G, directory.resolve(id).resolve(G));
+      LogEnd end = LogEnd.of(again.log, G, directory.resolve(id).resolve(G));
       again.open(G);
       RaftReplica.Status alone = again.replicas.get(G).status();
       assertThat(alone.logLastTerm()).isPositive();
@@ -228,7 +228,7 @@ class ClusterTest {
       cluster.write(G, "z");
       TestNode third = cluster.start(id);
       Await.until(() -> third.machines.get(G).count() == 92);
-      assertThat(third.engine.log().damages()).isEmpty();
+      assertThat(third.log.damages()).isEmpty();
     }
   }
 

@@ -37,7 +37,7 @@ class EntryScrubTest {
 
       assertThat(node.engine.scrubEntries(G, bytes -> {})).isTrue();
 
-      assertThat(node.engine.log().damages()).isEmpty();
+      assertThat(node.log.damages()).isEmpty();
       cluster.write(G, "an entry after the scrub");
       assertThat(machine.failure()).isNull();
 
@@ -84,7 +84,7 @@ class EntryScrubTest {
     RaftReplica replica;
 
     // The apply thread waits for this lock to record the damage, so further commits queue up.
-    synchronized (node.engine.log()) {
+    synchronized (node.log) {
       replica = node.open(G, machine);
       node.replicas.put(G, replica);
       for (int i = 0; i < 5; i++) {

@@ -72,12 +72,14 @@ final class TestCluster implements AutoCloseable {
     final String id;
     final HttpServer server;
     final JRaftEngine engine;
+    final SharedLog log;
     final MemoryBudget memory = MemoryBudget.ofHeap();
     final Map<String, ToyMachine> machines = new ConcurrentHashMap<>();
     final Map<String, RaftReplica> replicas = new ConcurrentHashMap<>();
 
     TestNode(String id) {
       this.id = id;
+      log = SharedLog.open(directory.resolve(id).resolve("log"));
       engine =
           new JRaftEngine(
               new RaftTransportOptions(
@@ -88,7 +90,7 @@ final class TestCluster implements AutoCloseable {
                   peer ->
                       Stream.ofNullable(proxies.getOrDefault(peer, addresses.get(peer))).toList(),
                   RaftTransportOptions.httpClientOptions()),
-              SharedLog.open(directory.resolve(id).resolve("log")),
+              log,
               options,
               memory,
               (to, bytes) -> {});
@@ -113,8 +115,8 @@ final class TestCluster implements AutoCloseable {
     void open(String group) {
       ToyMachine machine = new ToyMachine(keepEntries);
       machines.put(group, machine);
-      if (!engine.log().exists(group)) {
-        engine.log().create(group);
+      if (!log.exists(group)) {
+        log.create(group);
       }
       replicas.put(group, open(group, machine));
     }
