@@ -21,7 +21,8 @@ record LeafBounds(CheckedStore store, long rootRecidRecid) {
    */
   byte[] before(byte[] end, byte[] start, int leaves) {
     byte[] best = start;
-    TreeNode node = read(read(rootRecidRecid, Serializer.RECID), TreeNode.SERIALIZER);
+    long root = TreeNode.read(store, rootRecidRecid, Serializer.RECID);
+    TreeNode node = TreeNode.read(store, root, TreeNode.SERIALIZER);
     while (node.isDirectory()) {
       int last = node.children().length - 1;
       int child = end.length == 0 ? last : Math.min(last, node.childOf(end));
@@ -31,16 +32,8 @@ record LeafBounds(CheckedStore store, long rootRecidRecid) {
           && RevisionReader.isBefore(bound, end)) {
         best = bound;
       }
-      node = read(node.children()[child], TreeNode.SERIALIZER);
+      node = TreeNode.read(store, node.children()[child], TreeNode.SERIALIZER);
     }
     return best;
-  }
-
-  private <T> T read(long recid, Serializer<T> serializer) {
-    @Nullable T found = store.get(recid, serializer);
-    if (found == null) {
-      throw new IllegalStateException("no node " + recid);
-    }
-    return found;
   }
 }

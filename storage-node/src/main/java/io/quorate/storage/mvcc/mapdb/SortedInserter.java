@@ -105,7 +105,7 @@ final class SortedInserter {
     }
     SortedInserter inserter = new SortedInserter(store, keys, source);
     List<Child> level =
-        inserter.merge(inserter.read(rootRecidRecid, Serializer.RECID), 0, keys.size());
+        inserter.merge(TreeNode.read(store, rootRecidRecid, Serializer.RECID), 0, keys.size());
     if (level.isEmpty()) {
       return;
     }
@@ -121,7 +121,7 @@ final class SortedInserter {
    * @return the entries that replace the node's entry in its parent; empty if it was not split
    */
   private List<Child> merge(long recid, int from, int to) {
-    TreeNode node = read(recid, TreeNode.SERIALIZER);
+    TreeNode node = TreeNode.read(store, recid, TreeNode.SERIALIZER);
     if ((node.flags() & RIGHT) == 0 && node.keys().search(keys.get(to - 1)) < -node.keys().count) {
       throw new IllegalStateException("node " + recid + " ends before its entry in the parent");
     }
@@ -281,13 +281,5 @@ final class SortedInserter {
     if (key != null) {
       keys.add(key);
     }
-  }
-
-  private <T> T read(long recid, Serializer<T> serializer) {
-    @Nullable T found = store.get(recid, serializer);
-    if (found == null) {
-      throw new IllegalStateException("no node " + recid);
-    }
-    return found;
   }
 }

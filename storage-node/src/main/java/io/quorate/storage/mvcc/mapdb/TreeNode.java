@@ -6,6 +6,7 @@ import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
+import org.mapdb.Store;
 
 /**
  * A node of MapDB's B-link tree, in the layout of MapDB 3.1, whose own node class is not
@@ -40,6 +41,15 @@ record TreeNode(int flags, long link, KeyBlock keys, long[] children, RecordBloc
   /** The number of records in a leaf that has so many keys, its bounds included. */
   static int recordCount(int flags, int keys) {
     return keys - 2 + Integer.bitCount(flags & (LEFT | RIGHT | LAST_KEY_TWICE));
+  }
+
+  /** Reads a record that must exist: a node, or the id of the root. */
+  static <T> T read(Store store, long recid, Serializer<T> serializer) {
+    @Nullable T found = store.get(recid, serializer);
+    if (found == null) {
+      throw new IllegalStateException("no node " + recid);
+    }
+    return found;
   }
 
   boolean isDirectory() {

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -94,8 +95,7 @@ public final class LeaderSearch {
                       .open(node.socketAddress(), Methods.CATALOG_WATCH)
                       .compose(LeaderSearch::firstView));
       List<String> members =
-          view.getGroupsList().stream()
-              .filter(group -> group.getGroupId().equals(CatalogKeys.GROUP))
+          Memberships.group(view, CatalogKeys.GROUP).stream()
               .flatMap(group -> group.getReplicasList().stream())
               .toList();
       view.getNodesList().stream()

@@ -1,6 +1,7 @@
 package io.quorate.storage.rpc.client;
 
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.rpc.ServiceRecords;
 import io.quorate.storage.catalog.CatalogFeed;
@@ -49,8 +50,7 @@ public record NodeAddresses(
   public List<SocketAddress> catalogNodes() {
     List<SocketAddress> members =
         feed.current().stream()
-            .flatMap(view -> view.getGroupsList().stream())
-            .filter(group -> group.getGroupId().equals(CatalogKeys.GROUP))
+            .flatMap(view -> Memberships.group(view, CatalogKeys.GROUP).stream())
             .flatMap(group -> group.getReplicasList().stream())
             .filter(nodeId -> !nodeId.equals(config.node().id()))
             .flatMap(nodeId -> of(nodeId).stream())
