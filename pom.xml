@@ -25,7 +25,7 @@
   </licenses>
 
   <modules>
-    <module>test-report</module>
+    <module>system-test/test-report</module>
     <module>proto</module>
     <module>storage-node</module>
     <module>gateway</module>
@@ -158,7 +158,7 @@
     <test.forks>1</test.forks>
     <it.forks>1</it.forks>
     <test.heap>1g</test.heap>
-    <!-- The output of tests goes to target/test-logs, and is shown only for failures: see the module test-report. -->
+    <!-- The output of tests goes to target/test-logs, and is shown only for failures: see system-test/test-report. -->
     <test.quiet>true</test.quiet>
     <test.logs>${project.build.directory}/test-logs</test.logs>
     <!-- The list of the tests that this run has skipped. The last module prints it. -->
@@ -184,7 +184,7 @@
     <!-- Holds one file: the stand-in for the parent POM of jraft-core 1.4.1, which was never published. -->
     <repository>
       <id>quorate-build-repo</id>
-      <url>file://${maven.multiModuleProjectDirectory}/build-repo</url>
+      <url>file://${maven.multiModuleProjectDirectory}/.mvn/build-repo</url>
       <releases>
         <enabled>true</enabled>
         <checksumPolicy>ignore</checksumPolicy>

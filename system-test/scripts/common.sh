@@ -99,6 +99,12 @@ run_main() {
     -cp "system-test/$build/test-classes:deploy/$build/dist/lib/*" "$@"
 }
 
+# Prints the directories of the modules, such as system-test/test-report.
+modules() { sed -n 's#.*<module>\(.*\)</module>#\1#p' pom.xml; }
+
+# Prints the directories of the modules' test sources.
+test_sources() { modules | while read -r module; do [ ! -d "$module/src/test/java" ] || echo "$module/src/test/java"; done; }
+
 # Prints the class path of the tests of module $1. Other modules appear as directories, which system-test/one updates without Maven.
 test_classpath() {
   printf %s "$PWD/$1/$build/test-classes:$PWD/$1/$build/classes:"

@@ -4,14 +4,14 @@
 # Prints the tests of the tiers $1, such as "Long|Slow". It reads the sources, so that a list needs no build.
 marked_tests() {
   # shellcheck disable=SC2016 # awk expands them
-  grep -rlE --include='*.java' "^ *@($1)Test\(" ./*/src/test/java | LC_ALL=C sort | xargs awk -v marker="^ *@($1)Test[(]" '
+  grep -rlE --include='*.java' "^ *@($1)Test\(" ./*/src/test/java ./*/*/src/test/java | LC_ALL=C sort | xargs awk -v marker="^ *@($1)Test[(]" '
     FNR == 1 {
-      split(FILENAME, path, "/")
+      module = substr(FILENAME, 3); sub(/\/src\/.*/, "", module)
       class = FILENAME; sub(/.*src\/test\/java\//, "", class); sub(/\.java$/, "", class); gsub("/", ".", class)
     }
     $0 ~ marker { tier = substr($1, 2, 4); seconds = $3 + 0 }
-    seconds && /^(final |public )*class / { print seconds, class, path[2], tier; seconds = 0 }
-    seconds && /^  void / { sub(/\(.*/, "", $2); print seconds, class "#" $2, path[2], tier; seconds = 0 }'
+    seconds && /^(final |public )*class / { print seconds, class, module, tier; seconds = 0 }
+    seconds && /^  void / { sub(/\(.*/, "", $2); print seconds, class "#" $2, module, tier; seconds = 0 }'
 }
 
 # Prints the tests on standard input that the changed files $1 touch, the most directly touched ones first. A test is touched by its

@@ -39,7 +39,7 @@ final class SelectionTest {
   /** A marked test that the script does not find would never run in CI. */
   @Test
   void everyMarkedTestIsFound() throws Exception {
-    List<String> marks = lines("grep -rhE '^ *@(Slow|Long)Test' */src/test/java");
+    List<String> marks = lines("grep -rhE '^ *@(Slow|Long)Test' */src/test/java */*/src/test/java");
     assertThat(lines("marked_tests 'Slow|Long'"))
         .isNotEmpty()
         .hasSameSizeAs(marks)
