@@ -27,6 +27,7 @@
   <modules>
     <module>system-test/test-report</module>
     <module>proto</module>
+    <module>proto/server</module>
     <module>storage-node</module>
     <module>gateway</module>
     <module>admin-ui</module>
@@ -238,6 +239,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-proto-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -19,6 +19,11 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
     </dependency>
+    <!-- The operator's commands read the servers' files: configuration, keys, backups and audit logs. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-proto-server</artifactId>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

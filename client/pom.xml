@@ -40,6 +40,33 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>only-the-public-api</id>
+            <phase>${enforcer.phase}</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>The client's users get only the public API, quorate-proto.</message>
+                  <excludes>
+                    <exclude>io.quorate</exclude>
+                  </excludes>
+                  <includes>
+                    <include>io.quorate:quorate-proto</include>
+                    <include>io.quorate:quorate-test-report:*:jar:test</include>
+                  </includes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

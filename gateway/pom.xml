@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-proto</artifactId>
+      <artifactId>quorate-proto-server</artifactId>
     </dependency>
     <!-- Static files only, served from the class path. -->
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>quorate-proto</artifactId>
   <name>Quorate proto</name>
-  <description>The contract that clients, gateways and storage nodes share: messages, key encoding, shard hash, error codes</description>
+  <description>The public API: its messages, admin records, operations, shard hash and error codes</description>
 
   <properties>
     <!-- Nothing is built beside this module. -->
@@ -36,30 +36,6 @@
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-    </dependency>
-    <!-- Of the token verifier, which only servers use: clients do not need it. -->
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: password hashes. -->
-    <dependency>
-      <groupId>com.password4j</groupId>
-      <artifactId>password4j</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: servers' metrics. -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Likewise: servers' configuration files. -->
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -85,6 +61,8 @@
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
           </sourceDirectories>
+          <!-- The default directory of an older build can hold outdated classes of the internal messages. -->
+          <outputDirectory>${project.build.directory}/generated-sources/api</outputDirectory>
           <protocVersion>${protobuf.version}</protocVersion>
           <failOnMissingSources>false</failOnMissingSources>
           <failOnMissingTargets>false</failOnMissingTargets>

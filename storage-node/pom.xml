@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-proto</artifactId>
+      <artifactId>quorate-proto-server</artifactId>
     </dependency>
 
     <dependency>

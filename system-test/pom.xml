@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-proto</artifactId>
+      <artifactId>quorate-proto-server</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

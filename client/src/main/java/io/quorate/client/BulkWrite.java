@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.kv.BulkFormat;
+import io.quorate.proto.op.BulkFormat;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import java.net.http.HttpRequest.BodyPublishers;

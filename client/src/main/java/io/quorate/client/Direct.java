@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.proto.routing.GroupLeader;
+import io.quorate.proto.grpc.GroupLeader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

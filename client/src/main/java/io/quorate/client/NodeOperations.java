@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 import com.google.protobuf.ByteString;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.Condition;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.DeleteRequest;
@@ -23,7 +23,7 @@ final class NodeOperations {
   static DirectCall<?, ?, Optional<KeyValue>> get(byte[] key, ReadOptions options) {
     return new DirectCall<>(
         key,
-        Methods.KV_GET,
+        PublicMethods.KV_GET,
         GetRequest.newBuilder()
             .setKey(ByteString.copyFrom(key))
             .setRevision(options.revision())
@@ -38,7 +38,7 @@ final class NodeOperations {
     PutRequest.Builder put = NodeMessages.put(key, value, options, requestId);
     return put == null
         ? null
-        : new DirectCall<>(key, Methods.KV_PUT, put.build(), NodeMessages::written, null);
+        : new DirectCall<>(key, PublicMethods.KV_PUT, put.build(), NodeMessages::written, null);
   }
 
   static @Nullable DirectCall<?, ?, Boolean> delete(
@@ -47,7 +47,7 @@ final class NodeOperations {
     return delete == null
         ? null
         : new DirectCall<>(
-            key, Methods.KV_DELETE, delete.build(), response -> response.getDeleted(), false);
+            key, PublicMethods.KV_DELETE, delete.build(), response -> response.getDeleted(), false);
   }
 
   static @Nullable DirectCall<?, ?, Counted> increment(
@@ -85,7 +85,7 @@ final class NodeOperations {
     }
     return new DirectCall<>(
         key,
-        Methods.KV_TXN,
+        PublicMethods.KV_TXN,
         txn.build(),
         response -> read.apply(NodeMessages.updated(response)),
         null);
@@ -101,7 +101,7 @@ final class NodeOperations {
     }
     return new DirectCall<>(
         key,
-        Methods.KV_TXN,
+        PublicMethods.KV_TXN,
         message.toBuilder().setRequestId(requestId).build(),
         response -> NodeMessages.committed(response, message),
         null);
@@ -138,7 +138,7 @@ final class NodeOperations {
     }
     return new DirectCall<>(
         DirectBatch.keyOf(operations.get(0)),
-        Methods.KV_BATCH,
+        PublicMethods.KV_BATCH,
         BatchRequest.newBuilder().addAllOperations(operations).setRequestId(requestId).build(),
         response -> NodeMessages.batch(response, operations.size()),
         null);

@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
 import io.quorate.v1.BatchResult;
@@ -47,13 +47,13 @@ final class FakeNode implements AutoCloseable {
     GrpcServer grpc = GrpcServer.server(vertx);
     serve(
         grpc,
-        Methods.KV_GET,
+        PublicMethods.KV_GET,
         get ->
             GetResponse.newBuilder()
                 .setKv(KeyValue.newBuilder().setKey(get.getKey()).setModRevision(7))
                 .build());
-    serve(grpc, Methods.KV_PUT, put -> PutResponse.newBuilder().setModRevision(8).build());
-    serve(grpc, Methods.KV_BATCH, FakeNode::batch);
+    serve(grpc, PublicMethods.KV_PUT, put -> PutResponse.newBuilder().setModRevision(8).build());
+    serve(grpc, PublicMethods.KV_BATCH, FakeNode::batch);
     server =
         vertx
             .createHttpServer()

@@ -111,7 +111,8 @@ class ArchitectureTest {
     noClasses()
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("io.vertx..", "java.nio.file..", "io.quorate.proto.rpc..")
+        .resideInAnyPackage(
+            "io.vertx..", "java.nio.file..", "io.quorate.proto.rpc..", "io.quorate.proto.grpc..")
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

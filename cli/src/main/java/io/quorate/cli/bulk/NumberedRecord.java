@@ -1,6 +1,6 @@
 package io.quorate.cli.bulk;
 
-import io.quorate.proto.kv.BulkFormat;
+import io.quorate.proto.op.BulkFormat;
 
 /**
  * A record to import, with the number of its line.

@@ -5,7 +5,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.client.admin.AdminRequest;
-import io.quorate.proto.admin.StoredBackups;
+import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.secret.SealedException;
 import java.io.IOException;

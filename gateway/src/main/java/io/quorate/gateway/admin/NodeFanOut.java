@@ -3,7 +3,7 @@ package io.quorate.gateway.admin;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

@@ -10,9 +10,9 @@ import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.internal.v1.TenantUsage;
-import io.quorate.proto.admin.RestoreChecks;
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.plan.RestorePlanner;
 import io.vertx.core.Future;
 import java.util.Objects;
@@ -63,7 +63,7 @@ record RestorePreview(
     int tenantId = backups.catalogs().tenantOf(caller, target).getTenantId();
     // Counts by prefix reveal the names of keys, so only callers who can restore the keys get them.
     Future<OptionalLong> counted =
-        prefix != null && Permission.BACKUP_RESTORE.grantedTo(caller)
+        prefix != null && caller.has(Permission.BACKUP_RESTORE)
             ? keys.count(tenantId, prefix.getBytes(UTF_8))
             : Future.succeededFuture(OptionalLong.empty());
     return counted.compose(

@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.permission.Permission;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public record Access(Authenticator authenticator) {
    * @throws QuorateException PERMISSION_DENIED when none of the caller's roles grants it
    */
   public static void authorize(Principal principal, Permission permission) {
-    if (!permission.grantedTo(principal)) {
+    if (!principal.has(permission)) {
       throw ErrorCode.PERMISSION_DENIED.error(
           "your roles do not allow this; it needs a role such as " + permission.roleNames());
     }

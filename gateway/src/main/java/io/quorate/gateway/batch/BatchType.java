@@ -4,7 +4,7 @@ import io.quorate.gateway.metrics.BatchKind;
 import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

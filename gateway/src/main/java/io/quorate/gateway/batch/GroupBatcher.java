@@ -11,7 +11,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.routing.GroupLeader;
+import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -2,7 +2,7 @@ package io.quorate.gateway.batch;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.routing.GroupLeader;
+import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.RoutingTable;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
-import io.quorate.proto.kv.BulkFormat;
+import io.quorate.proto.op.BulkFormat;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.SortedBlock;

@@ -8,12 +8,12 @@ import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.rpc.KeyMessages;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
@@ -41,11 +41,11 @@ public final class GrpcKv {
   }
 
   public void bind(GrpcMethods methods) {
-    methods.unary(Methods.KV_GET, Permission.DATA_READ, this::get);
-    methods.unary(Methods.KV_PUT, Permission.DATA_WRITE, this::put);
-    methods.unary(Methods.KV_DELETE, Permission.DATA_WRITE, this::delete);
-    methods.unary(Methods.KV_BATCH, Permission.DATA_USE, this::batch);
-    methods.unaryCall(Methods.KV_TXN, Permission.DATA_USE, this::txn);
+    methods.unary(PublicMethods.KV_GET, Permission.DATA_READ, this::get);
+    methods.unary(PublicMethods.KV_PUT, Permission.DATA_WRITE, this::put);
+    methods.unary(PublicMethods.KV_DELETE, Permission.DATA_WRITE, this::delete);
+    methods.unary(PublicMethods.KV_BATCH, Permission.DATA_USE, this::batch);
+    methods.unaryCall(PublicMethods.KV_TXN, Permission.DATA_USE, this::txn);
   }
 
   private Future<GetResponse> get(Principal caller, GetRequest request, long deadline) {

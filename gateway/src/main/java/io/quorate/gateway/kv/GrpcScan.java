@@ -5,9 +5,9 @@ import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.rpc.ScanMessages;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.v1.ScanRequest;
@@ -44,7 +44,7 @@ public final class GrpcScan {
 
   public static void bind(GrpcMethods methods) {
     methods.streaming(
-        Methods.KV_SCAN,
+        PublicMethods.KV_SCAN,
         Permission.DATA_READ,
         (call, request) -> new GrpcScan(call, request).next());
   }

@@ -5,13 +5,13 @@ import static io.quorate.proto.error.QuorateException.invalidField;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.rpc.LeaseMessages;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;
 import io.quorate.v1.LeaseListRequest;
@@ -28,12 +28,12 @@ public record GrpcLeases(LeaseOperations leases) {
   private static final byte[] NO_BOUND = {};
 
   public void bind(GrpcMethods methods) {
-    methods.unary(Methods.LEASE_GRANT, Permission.DATA_WRITE, this::grant);
-    methods.unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, this::revoke);
-    methods.unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, this::timeToLive);
-    methods.unary(Methods.LEASE_LIST, Permission.DATA_READ, this::list);
+    methods.unary(PublicMethods.LEASE_GRANT, Permission.DATA_WRITE, this::grant);
+    methods.unary(PublicMethods.LEASE_REVOKE, Permission.DATA_WRITE, this::revoke);
+    methods.unary(PublicMethods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, this::timeToLive);
+    methods.unary(PublicMethods.LEASE_LIST, Permission.DATA_READ, this::list);
     methods.bidirectional(
-        Methods.LEASE_KEEP_ALIVE,
+        PublicMethods.LEASE_KEEP_ALIVE,
         Permission.DATA_WRITE,
         call -> new KeepAliveStream(leases, call).open());
   }

@@ -4,12 +4,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.ProclaimRequest;
@@ -23,7 +23,7 @@ public record GrpcElections(Queues queues) {
   public void bind(GrpcMethods methods) {
     GrpcQueueCalls calls = new GrpcQueueCalls(queues, QueueName.Kind.ELECTION, methods);
     calls.claims(
-        Methods.CAMPAIGN,
+        PublicMethods.CAMPAIGN,
         (call, request) -> {
           Keys.checkValue(request.getValue().size());
           return calls.options(
@@ -38,25 +38,25 @@ public record GrpcElections(Queues queues) {
         },
         place -> CampaignResponse.newBuilder().setLeader(GrpcQueueCalls.message(place)).build());
     methods.unary(
-        Methods.PROCLAIM,
+        PublicMethods.PROCLAIM,
         Permission.DATA_WRITE,
         (caller, request, deadline) -> proclaim(calls, caller, request));
     methods.unary(
-        Methods.RESIGN,
+        PublicMethods.RESIGN,
         Permission.DATA_WRITE,
         (caller, request, deadline) ->
             calls
                 .leave(caller, request.getName(), request.getLease(), request.getRequestId())
                 .map(left -> ResignResponse.getDefaultInstance()));
     methods.unary(
-        Methods.LEADER,
+        PublicMethods.LEADER,
         Permission.DATA_READ,
         (caller, request, deadline) ->
             queues
                 .leader(caller, calls.name(request.getName()))
                 .map(led -> message(led.leader()).setCandidates(led.candidates()).build()));
     methods.streaming(
-        Methods.OBSERVE,
+        PublicMethods.OBSERVE,
         Permission.DATA_READ,
         (call, request) -> {
           QueueName name = calls.name(request.getName());

@@ -2,10 +2,10 @@ package io.quorate.gateway.lock;
 
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.proto.auth.Permission;
+import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.LockGetResponse;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.UnlockResponse;
@@ -16,7 +16,7 @@ public record GrpcLocks(Queues queues) {
   public void bind(GrpcMethods methods) {
     GrpcQueueCalls calls = new GrpcQueueCalls(queues, QueueName.Kind.LOCK, methods);
     calls.claims(
-        Methods.LOCK,
+        PublicMethods.LOCK,
         (call, request) ->
             calls.options(
                 call,
@@ -29,14 +29,14 @@ public record GrpcLocks(Queues queues) {
                 request.getRequestId()),
         place -> LockResponse.newBuilder().setHolder(GrpcQueueCalls.message(place)).build());
     methods.unary(
-        Methods.UNLOCK,
+        PublicMethods.UNLOCK,
         Permission.DATA_WRITE,
         (caller, request, deadline) ->
             calls
                 .leave(caller, request.getName(), request.getLease(), request.getRequestId())
                 .map(left -> UnlockResponse.getDefaultInstance()));
     methods.unary(
-        Methods.LOCK_GET,
+        PublicMethods.LOCK_GET,
         Permission.DATA_READ,
         (caller, request, deadline) ->
             queues.places(caller, calls.name(request.getName())).map(GrpcLocks::message));

@@ -2,7 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.config.Settings;
+import io.quorate.proto.settings.Settings;
 import io.quorate.proto.tls.TlsFiles;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.gateway.upstream;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

@@ -1,6 +1,6 @@
 package io.quorate.gateway.upstream;
 
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 
 /**

@@ -3,8 +3,8 @@ package io.quorate.gateway.watch;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Permission;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.rpc.WatchMessages;
 import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
@@ -13,7 +13,7 @@ import io.quorate.v1.WatchResponse;
 /** {@code Watch/Watch}: the same watches as over HTTP. */
 public record GrpcWatch(WatchHub hub) {
   public void bind(GrpcMethods methods) {
-    methods.streaming(Methods.WATCH, Permission.DATA_READ, this::open);
+    methods.streaming(PublicMethods.WATCH, Permission.DATA_READ, this::open);
   }
 
   private void open(GrpcCall<WatchResponse> call, WatchRequest request) {

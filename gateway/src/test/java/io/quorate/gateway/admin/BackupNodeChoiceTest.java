@@ -10,7 +10,7 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import java.util.List;

@@ -27,7 +27,7 @@ import io.quorate.proto.auth.SignedToken;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -21,7 +21,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.ExternalAccess;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.secret.MasterKeySource;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

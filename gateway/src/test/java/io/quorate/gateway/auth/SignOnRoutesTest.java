@@ -23,7 +23,7 @@ import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.secret.MasterKeySource;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

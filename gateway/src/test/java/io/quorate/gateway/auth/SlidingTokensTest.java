@@ -15,7 +15,7 @@ import io.quorate.internal.v1.SlidingSession;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

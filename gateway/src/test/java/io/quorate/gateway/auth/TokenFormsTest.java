@@ -11,7 +11,7 @@ import io.quorate.gateway.fake.RoutedServer;
 import io.quorate.gateway.http.BoundedBody;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.upstream.NodeClient;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
-import io.quorate.proto.kv.BulkFormat;
+import io.quorate.proto.op.BulkFormat;
 import io.quorate.proto.op.SortedBlock;
 import java.util.List;
 import java.util.Map;

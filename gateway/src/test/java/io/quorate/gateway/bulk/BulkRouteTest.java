@@ -19,7 +19,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.key.Shards;
-import io.quorate.proto.kv.BulkFormat;
+import io.quorate.proto.op.BulkFormat;
 import io.quorate.proto.op.Limits;
 import io.vertx.core.json.JsonObject;
 import java.util.HexFormat;

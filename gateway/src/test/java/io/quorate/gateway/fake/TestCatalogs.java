@@ -7,7 +7,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TokenBasis;
 import io.quorate.proto.auth.DataRights;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.auth.Role;
+import io.quorate.proto.permission.Role;
 import java.util.List;
 import java.util.Set;
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.RawHttp;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.LeaderRequest;
@@ -107,14 +107,14 @@ final class GrpcLocksTest {
   }
 
   private static QueuePlace taken(LockRequest.Builder request) throws InterruptedException {
-    return ((LockResponse) call(Methods.LOCK, request.build()).next()).getHolder();
+    return ((LockResponse) call(PublicMethods.LOCK, request.build()).next()).getHolder();
   }
 
   private static LockGetResponse queue(String name) {
     LockGetRequest request =
         LockGetRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).build();
     try {
-      return (LockGetResponse) call(Methods.LOCK_GET, request).next();
+      return (LockGetResponse) call(PublicMethods.LOCK_GET, request).next();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
@@ -127,9 +127,9 @@ final class GrpcLocksTest {
         RawHttp.once(edge.port(), "GET", "/v1/locks/both", EdgeFixture.OWNER, null).text();
     assertThat(new JsonObject(shown).getJsonObject("holder").getLong("fencing_token"))
         .isEqualTo(holder.getFencingToken());
-    assertThat(call(Methods.LOCK, lock("both").setTtlMs(60_000).build()).next())
+    assertThat(call(PublicMethods.LOCK, lock("both").setTtlMs(60_000).build()).next())
         .isEqualTo("ABORTED lock_held");
-    var waits = call(Methods.LOCK, lock("both").setTtlMs(60_000).setWaitMs(20_000).build());
+    var waits = call(PublicMethods.LOCK, lock("both").setTtlMs(60_000).setWaitMs(20_000).build());
     until(() -> queue("both").getWaiting() == 1);
     long waiting = queue("both").getQueue(0).getFencingToken();
     UnlockRequest unlock =
@@ -137,16 +137,17 @@ final class GrpcLocksTest {
             .setName(ByteString.copyFromUtf8("both"))
             .setLease(holder.getLease())
             .build();
-    call(Methods.UNLOCK, unlock).next();
+    call(PublicMethods.UNLOCK, unlock).next();
     QueuePlace next = ((LockResponse) waits.next()).getHolder();
     assertThat(next.getFencingToken()).isEqualTo(waiting).isGreaterThan(holder.getFencingToken());
-    assertThat(call(Methods.UNLOCK, unlock).next()).isEqualTo("NOT_FOUND lock_not_held");
+    assertThat(call(PublicMethods.UNLOCK, unlock).next()).isEqualTo("NOT_FOUND lock_not_held");
   }
 
   @Test
   void aCallThatIsCancelledGivesItsPlaceUp() throws InterruptedException {
     taken(lock("cancelled").setTtlMs(60_000));
-    var waits = call(Methods.LOCK, lock("cancelled").setTtlMs(60_000).setWaitMs(20_000).build());
+    var waits =
+        call(PublicMethods.LOCK, lock("cancelled").setTtlMs(60_000).setWaitMs(20_000).build());
     until(() -> queue("cancelled").getWaiting() == 1);
     waits.cancel();
     until(() -> queue("cancelled").getWaiting() == 0);
@@ -156,24 +157,28 @@ final class GrpcLocksTest {
   void theDeadlineBoundsTheWait() throws InterruptedException {
     taken(lock("deadline").setTtlMs(60_000));
     LockRequest request = lock("deadline").setTtlMs(60_000).setWaitMs(20_000).build();
-    call(Methods.LOCK, request, EdgeFixture.OWNER, 1_000);
+    call(PublicMethods.LOCK, request, EdgeFixture.OWNER, 1_000);
     until(() -> queue("deadline").getWaiting() == 1);
     until(() -> queue("deadline").getWaiting() == 0);
   }
 
   @Test
   void whatIsWrongIsToldByACode() throws InterruptedException {
-    assertThat(call(Methods.LOCK, lock("").setTtlMs(5_000).build()).next())
+    assertThat(call(PublicMethods.LOCK, lock("").setTtlMs(5_000).build()).next())
         .isEqualTo("INVALID_ARGUMENT invalid_argument");
-    assertThat(call(Methods.LOCK, lock("w").build()).next())
+    assertThat(call(PublicMethods.LOCK, lock("w").build()).next())
         .isEqualTo("INVALID_ARGUMENT invalid_argument");
-    assertThat(call(Methods.LOCK, lock("w").setTtlMs(5_000).setWaitMs(99_999_999).build()).next())
+    assertThat(
+            call(PublicMethods.LOCK, lock("w").setTtlMs(5_000).setWaitMs(99_999_999).build())
+                .next())
         .isEqualTo("INVALID_ARGUMENT invalid_argument");
-    assertThat(call(Methods.LOCK, lock("w").setTtlMs(1).build()).next())
+    assertThat(call(PublicMethods.LOCK, lock("w").setTtlMs(1).build()).next())
         .isEqualTo("INVALID_ARGUMENT ttl_invalid");
-    assertThat(call(Methods.LOCK, lock("w").setLease(7).build()).next())
+    assertThat(call(PublicMethods.LOCK, lock("w").setLease(7).build()).next())
         .isEqualTo("NOT_FOUND lease_not_found");
-    assertThat(call(Methods.LOCK, lock("w").setTtlMs(5_000).build(), EdgeFixture.READER, 0).next())
+    assertThat(
+            call(PublicMethods.LOCK, lock("w").setTtlMs(5_000).build(), EdgeFixture.READER, 0)
+                .next())
         .isEqualTo("PERMISSION_DENIED permission_denied");
   }
 
@@ -196,13 +201,13 @@ final class GrpcLocksTest {
   void anObserverIsToldEachLeaderAndWhatItProclaims() throws InterruptedException {
     ByteString name = ByteString.copyFromUtf8("seen");
     LeaderRequest who = LeaderRequest.newBuilder().setName(name).build();
-    var observed = call(Methods.OBSERVE, who);
+    var observed = call(PublicMethods.OBSERVE, who);
     assertThat(told(observed)).isEqualTo("nobody");
     QueuePlace one =
-        ((CampaignResponse) call(Methods.CAMPAIGN, campaign("seen", "one").build()).next())
+        ((CampaignResponse) call(PublicMethods.CAMPAIGN, campaign("seen", "one").build()).next())
             .getLeader();
     assertThat(told(observed)).isEqualTo(one.getFencingToken() + " one");
-    var waits = call(Methods.CAMPAIGN, campaign("seen", "two").setWaitMs(20_000).build());
+    var waits = call(PublicMethods.CAMPAIGN, campaign("seen", "two").setWaitMs(20_000).build());
     until(() -> candidates(who) == 2);
     ProclaimRequest proclaim =
         ProclaimRequest.newBuilder()
@@ -210,17 +215,22 @@ final class GrpcLocksTest {
             .setLease(one.getLease())
             .setValue(ByteString.copyFromUtf8("uno"))
             .build();
-    call(Methods.PROCLAIM, proclaim).next();
+    call(PublicMethods.PROCLAIM, proclaim).next();
     assertThat(told(observed)).isEqualTo(one.getFencingToken() + " uno");
-    var late = call(Methods.OBSERVE, who);
+    var late = call(PublicMethods.OBSERVE, who);
     assertThat(told(late)).isEqualTo(one.getFencingToken() + " uno");
-    call(Methods.RESIGN, ResignRequest.newBuilder().setName(name).setLease(one.getLease()).build())
+    call(
+            PublicMethods.RESIGN,
+            ResignRequest.newBuilder().setName(name).setLease(one.getLease()).build())
         .next();
     QueuePlace two = ((CampaignResponse) waits.next()).getLeader();
     assertThat(told(observed)).isEqualTo(two.getFencingToken() + " two");
     assertThat(told(late)).isEqualTo(two.getFencingToken() + " two");
-    assertThat(call(Methods.PROCLAIM, proclaim).next()).isEqualTo("NOT_FOUND not_a_candidate");
-    call(Methods.RESIGN, ResignRequest.newBuilder().setName(name).setLease(two.getLease()).build())
+    assertThat(call(PublicMethods.PROCLAIM, proclaim).next())
+        .isEqualTo("NOT_FOUND not_a_candidate");
+    call(
+            PublicMethods.RESIGN,
+            ResignRequest.newBuilder().setName(name).setLease(two.getLease()).build())
         .next();
     assertThat(told(observed)).isEqualTo("nobody");
     assertThat(told(late)).isEqualTo("nobody");
@@ -230,7 +240,7 @@ final class GrpcLocksTest {
 
   private static int candidates(LeaderRequest who) {
     try {
-      return ((LeaderResponse) call(Methods.LEADER, who).next()).getCandidates();
+      return ((LeaderResponse) call(PublicMethods.LEADER, who).next()).getCandidates();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
@@ -240,9 +250,9 @@ final class GrpcLocksTest {
   void anObserverIsHeldToItsRights() throws InterruptedException {
     LeaderRequest who =
         LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("rights")).build();
-    assertThat(call(Methods.OBSERVE, who, "Bearer nobody", 0).next())
+    assertThat(call(PublicMethods.OBSERVE, who, "Bearer nobody", 0).next())
         .isEqualTo("UNAUTHENTICATED unauthenticated");
-    var observed = call(Methods.OBSERVE, who, EdgeFixture.fleeting(), 0);
+    var observed = call(PublicMethods.OBSERVE, who, EdgeFixture.fleeting(), 0);
     assertThat(told(observed)).isEqualTo("nobody");
     assertThat(observed.next()).isEqualTo("UNAUTHENTICATED token_expired");
   }

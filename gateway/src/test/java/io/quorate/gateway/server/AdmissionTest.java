@@ -8,7 +8,7 @@ import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
 import io.quorate.gateway.quota.RateLimits;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.LeaseKeepAliveRequest;
@@ -142,7 +142,7 @@ final class AdmissionTest {
           GrpcClient.client(vertx)
               .request(
                   SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"),
-                  Methods.LEASE_KEEP_ALIVE.client())
+                  PublicMethods.LEASE_KEEP_ALIVE.client())
               .compose(AdmissionTest::keepAliveOften)
               .toCompletionStage()
               .toCompletableFuture()
@@ -178,7 +178,7 @@ final class AdmissionTest {
           GrpcClient.client(vertx)
               .request(
                   SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"),
-                  Methods.KV_GET.client())
+                  PublicMethods.KV_GET.client())
               .compose(
                   request -> {
                     request.headers().set("authorization", EdgeFixture.OWNER);
@@ -260,7 +260,8 @@ final class AdmissionTest {
     var request =
         get(
             client.request(
-                SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"), Methods.WATCH.client()));
+                SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"),
+                PublicMethods.WATCH.client()));
     request.headers().set("authorization", EdgeFixture.OWNER);
     get(request.end(WatchRequest.getDefaultInstance()));
     return request;

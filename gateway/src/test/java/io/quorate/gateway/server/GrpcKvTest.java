@@ -7,8 +7,8 @@ import com.google.protobuf.MessageLite;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
@@ -73,13 +73,13 @@ final class GrpcKvTest {
 
   @Test
   void aRangeDeletionIsAudited() throws InterruptedException {
-    var unused = call(Methods.KV_PUT, put("{audited}/a", "one").build());
+    var unused = call(PublicMethods.KV_PUT, put("{audited}/a", "one").build());
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     txn.addSuccessBuilder()
         .getDeleteRangeBuilder()
         .setPrefix(ByteString.copyFromUtf8("{audited}/"));
 
-    assertThat(call(Methods.KV_TXN, txn.build()).status()).isEqualTo(GrpcStatus.OK);
+    assertThat(call(PublicMethods.KV_TXN, txn.build()).status()).isEqualTo(GrpcStatus.OK);
 
     Eventually.until(
         () ->
@@ -92,38 +92,40 @@ final class GrpcKvTest {
 
   @Test
   void putGetDelete() {
-    Answer<PutResponse> put = call(Methods.KV_PUT, put("g/a", "one").build());
+    Answer<PutResponse> put = call(PublicMethods.KV_PUT, put("g/a", "one").build());
     assertThat(put.status()).isEqualTo(GrpcStatus.OK);
     assertThat(put.messages().get(0).getVersion()).isEqualTo(1);
-    var got = call(Methods.KV_GET, get("g/a"));
+    var got = call(PublicMethods.KV_GET, get("g/a"));
     assertThat(got.messages().get(0).getKv().getValue().toStringUtf8()).isEqualTo("one");
     assertThat(RawHttp.once(edge.port(), "GET", "/v1/kv/g/a", EdgeFixture.OWNER, null).text())
         .isEqualTo("one");
-    var deleted = call(Methods.KV_DELETE, DeleteRequest.newBuilder().setKey(bytes("g/a")).build());
+    var deleted =
+        call(PublicMethods.KV_DELETE, DeleteRequest.newBuilder().setKey(bytes("g/a")).build());
     assertThat(deleted.messages().get(0).getDeleted()).isTrue();
-    var again = call(Methods.KV_DELETE, DeleteRequest.newBuilder().setKey(bytes("g/a")).build());
+    var again =
+        call(PublicMethods.KV_DELETE, DeleteRequest.newBuilder().setKey(bytes("g/a")).build());
     assertThat(again.messages().get(0).getDeleted()).isFalse();
-    assertThat(call(Methods.KV_GET, get("g/a")).status()).isEqualTo(GrpcStatus.NOT_FOUND);
+    assertThat(call(PublicMethods.KV_GET, get("g/a")).status()).isEqualTo(GrpcStatus.NOT_FOUND);
   }
 
   @Test
   void errorsCarryOurCode() {
-    call(Methods.KV_PUT, put("g/c", "one").build());
+    call(PublicMethods.KV_PUT, put("g/c", "one").build());
     var refused =
         call(
-            Methods.KV_PUT,
+            PublicMethods.KV_PUT,
             put("g/c", "two").setCondition(Condition.newBuilder().setAbsent(true)).build());
     assertThat(refused.status()).isEqualTo(GrpcStatus.ABORTED);
     assertThat(refused.code()).isEqualTo("precondition_failed");
-    assertThat(call(Methods.KV_GET, get("")).code()).isEqualTo("invalid_argument");
-    assertThat(call(Methods.KV_GET, get("g/c"), "Bearer nobody").status())
+    assertThat(call(PublicMethods.KV_GET, get("")).code()).isEqualTo("invalid_argument");
+    assertThat(call(PublicMethods.KV_GET, get("g/c"), "Bearer nobody").status())
         .isEqualTo(GrpcStatus.UNAUTHENTICATED);
-    assertThat(call(Methods.KV_GET, get("g/c"), null).code()).isEqualTo("unauthenticated");
-    assertThat(call(Methods.KV_PUT, put("g/c", "x").build(), EdgeFixture.READER).status())
+    assertThat(call(PublicMethods.KV_GET, get("g/c"), null).code()).isEqualTo("unauthenticated");
+    assertThat(call(PublicMethods.KV_PUT, put("g/c", "x").build(), EdgeFixture.READER).status())
         .isEqualTo(GrpcStatus.PERMISSION_DENIED);
-    assertThat(call(Methods.KV_GET, get("g/c"), EdgeFixture.STRANGER).status())
+    assertThat(call(PublicMethods.KV_GET, get("g/c"), EdgeFixture.STRANGER).status())
         .isEqualTo(GrpcStatus.NOT_FOUND);
-    assertThat(call(Methods.KV_PUT, put("k".repeat(5_000), "x").build()).code())
+    assertThat(call(PublicMethods.KV_PUT, put("k".repeat(5_000), "x").build()).code())
         .isEqualTo("key_too_long");
   }
 
@@ -131,11 +133,11 @@ final class GrpcKvTest {
   @Test
   void aCallHasOneMessage() {
     List<PutRequest> two = List.of(put("g/m1", "x").build(), put("g/m2", "x").build());
-    Answer<PutResponse> put = callWithAll(Methods.KV_PUT, two);
+    Answer<PutResponse> put = callWithAll(PublicMethods.KV_PUT, two);
     assertThat(put.status()).isEqualTo(GrpcStatus.OK);
-    assertThat(call(Methods.KV_GET, get("g/m1")).status()).isEqualTo(GrpcStatus.OK);
-    assertThat(call(Methods.KV_GET, get("g/m2")).code()).isEqualTo("not_found");
-    assertThat(callWithAll(Methods.KV_PUT, List.of()).code()).isEqualTo("invalid_argument");
+    assertThat(call(PublicMethods.KV_GET, get("g/m1")).status()).isEqualTo(GrpcStatus.OK);
+    assertThat(call(PublicMethods.KV_GET, get("g/m2")).code()).isEqualTo("not_found");
+    assertThat(callWithAll(PublicMethods.KV_PUT, List.of()).code()).isEqualTo("invalid_argument");
   }
 
   /** What it unpacks to has no bound in Vert.x. */
@@ -146,7 +148,7 @@ final class GrpcKvTest {
             client
                 .request(
                     SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"),
-                    Methods.KV_PUT.client())
+                    PublicMethods.KV_PUT.client())
                 .compose(
                     request -> {
                       request.headers().set("authorization", EdgeFixture.OWNER);
@@ -157,7 +159,7 @@ final class GrpcKvTest {
                     }));
     assertThat(packed.status()).isEqualTo(GrpcStatus.UNIMPLEMENTED);
     assertThat(packed.code()).isEqualTo("invalid_argument");
-    assertThat(call(Methods.KV_GET, get("g/zip")).code()).isEqualTo("not_found");
+    assertThat(call(PublicMethods.KV_GET, get("g/zip")).code()).isEqualTo("not_found");
   }
 
   /** Vert.x speaks more than gRPC, by other ways than those that are looked after here. */
@@ -185,15 +187,15 @@ final class GrpcKvTest {
   void aMessageThatIsTooLargeIsRefused() {
     ByteString value = ByteString.copyFrom(new byte[5 << 20]);
     PutRequest request = PutRequest.newBuilder().setKey(bytes("g/m3")).setValue(value).build();
-    assertThat(call(Methods.KV_PUT, request).code()).isEqualTo("payload_too_large");
+    assertThat(call(PublicMethods.KV_PUT, request).code()).isEqualTo("payload_too_large");
   }
 
   @Test
   void largestValuesPass() {
     ByteString value = ByteString.copyFrom(new byte[1 << 20]);
     PutRequest request = PutRequest.newBuilder().setKey(bytes("g/big")).setValue(value).build();
-    assertThat(call(Methods.KV_PUT, request).status()).isEqualTo(GrpcStatus.OK);
-    assertThat(call(Methods.KV_GET, get("g/big")).messages().get(0).getKv().getValue())
+    assertThat(call(PublicMethods.KV_PUT, request).status()).isEqualTo(GrpcStatus.OK);
+    assertThat(call(PublicMethods.KV_GET, get("g/big")).messages().get(0).getKv().getValue())
         .isEqualTo(value);
   }
 
@@ -207,11 +209,11 @@ final class GrpcKvTest {
                 BatchOperation.newBuilder()
                     .setDelete(DeleteRequest.newBuilder().setKey(bytes("g/none"))))
             .build();
-    BatchResponse response = call(Methods.KV_BATCH, request).messages().get(0);
+    BatchResponse response = call(PublicMethods.KV_BATCH, request).messages().get(0);
     assertThat(response.getResults(0).getPut().getVersion()).isEqualTo(1);
     assertThat(response.getResults(1).getError().getCode()).isEqualTo("not_found");
     assertThat(response.getResults(2).getDelete().getDeleted()).isFalse();
-    assertThat(call(Methods.KV_BATCH, request, EdgeFixture.READER).code())
+    assertThat(call(PublicMethods.KV_BATCH, request, EdgeFixture.READER).code())
         .isEqualTo("permission_denied");
   }
 
@@ -222,10 +224,10 @@ final class GrpcKvTest {
     for (int i = 0; i < 5; i++) {
       ByteString value = ByteString.copyFrom(new byte[1 << 20]);
       PutRequest put = put("large/" + i, "").setValue(value).build();
-      assertThat(call(Methods.KV_PUT, put).status()).isEqualTo(GrpcStatus.OK);
+      assertThat(call(PublicMethods.KV_PUT, put).status()).isEqualTo(GrpcStatus.OK);
       gets.addOperations(BatchOperation.newBuilder().setGet(get("large/" + i)));
     }
-    BatchResponse response = call(Methods.KV_BATCH, gets.build()).messages().get(0);
+    BatchResponse response = call(PublicMethods.KV_BATCH, gets.build()).messages().get(0);
     assertThat(response.getSerializedSize()).isBetween(3 << 20, 4 << 20);
     assertThat(response.getResultsList().subList(0, 3)).allMatch(BatchResult::hasGet);
     assertThat(response.getResultsList().subList(3, 5))
@@ -236,7 +238,7 @@ final class GrpcKvTest {
   @Test
   void responsesThatNobodyReadsAreBounded() {
     ByteString value = ByteString.copyFrom(new byte[1 << 20]);
-    assertThat(call(Methods.KV_PUT, put("unread", "").setValue(value).build()).status())
+    assertThat(call(PublicMethods.KV_PUT, put("unread", "").setValue(value).build()).status())
         .isEqualTo(GrpcStatus.OK);
     GetRequest get = get("unread");
     BatchRequest batch =
@@ -244,12 +246,12 @@ final class GrpcKvTest {
     TxnGet step = TxnGet.newBuilder().setKey(get.getKey()).build();
     TxnRequest txn =
         TxnRequest.newBuilder().addSuccess(TxnOperation.newBuilder().setGet(step)).build();
-    assertThat(overloaded(Methods.KV_GET, get)).isBetween(20L, 59L);
-    assertThat(overloaded(Methods.KV_BATCH, batch)).isBetween(20L, 59L);
-    assertThat(overloaded(Methods.KV_TXN, txn)).isBetween(20L, 59L);
+    assertThat(overloaded(PublicMethods.KV_GET, get)).isBetween(20L, 59L);
+    assertThat(overloaded(PublicMethods.KV_BATCH, batch)).isBetween(20L, 59L);
+    assertThat(overloaded(PublicMethods.KV_TXN, txn)).isBetween(20L, 59L);
     ScanRequest scan = ScanRequest.newBuilder().setPrefix(get.getKey()).build();
-    assertThat(overloaded(Methods.KV_SCAN, scan)).isBetween(20L, 59L);
-    assertThat(call(Methods.KV_GET, get).status()).isEqualTo(GrpcStatus.OK);
+    assertThat(overloaded(PublicMethods.KV_SCAN, scan)).isBetween(20L, 59L);
+    assertThat(call(PublicMethods.KV_GET, get).status()).isEqualTo(GrpcStatus.OK);
   }
 
   /** Makes 60 calls, and reads no response until all have begun; a gRPC client always reads. */
@@ -291,10 +293,10 @@ final class GrpcKvTest {
   @Test
   void scansAreStreams() {
     for (int i = 0; i < 1_200; i++) {
-      call(Methods.KV_PUT, put(String.format(Locale.ROOT, "s/%04d", i), "v").build());
+      call(PublicMethods.KV_PUT, put(String.format(Locale.ROOT, "s/%04d", i), "v").build());
     }
     Answer<ScanResponse> all =
-        call(Methods.KV_SCAN, ScanRequest.newBuilder().setPrefix(bytes("s/")).build());
+        call(PublicMethods.KV_SCAN, ScanRequest.newBuilder().setPrefix(bytes("s/")).build());
     List<String> keys = new ArrayList<>();
     all.messages().forEach(m -> m.getKvsList().forEach(kv -> keys.add(kv.getKey().toStringUtf8())));
     assertThat(keys).hasSize(1_200).isSorted();
@@ -302,7 +304,7 @@ final class GrpcKvTest {
     assertThat(all.messages().get(0).getRevisionsMap()).containsOnlyKeys("g1", "g2", "g3");
     Answer<ScanResponse> some =
         call(
-            Methods.KV_SCAN,
+            PublicMethods.KV_SCAN,
             ScanRequest.newBuilder().setPrefix(bytes("s/")).setReverse(true).setLimit(3).build());
     assertThat(some.messages().get(0).getKvsList())
         .extracting(kv -> kv.getKey().toStringUtf8())
@@ -312,29 +314,33 @@ final class GrpcKvTest {
   @Test
   void leasesByGrpc() {
     var granted =
-        call(Methods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(30_000).build());
+        call(PublicMethods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(30_000).build());
     assertThat(granted.status()).isEqualTo(GrpcStatus.OK);
     long id = granted.messages().get(0).getId();
-    var kept = call(Methods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(id).build());
+    var kept =
+        call(PublicMethods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(id).build());
     assertThat(kept.messages().get(0).getTtlMs()).isEqualTo(30_000);
     LeaseTimeToLiveRequest show = LeaseTimeToLiveRequest.newBuilder().setId(id).build();
-    assertThat(call(Methods.LEASE_TIME_TO_LIVE, show).messages().get(0).getRemainingMs())
+    assertThat(call(PublicMethods.LEASE_TIME_TO_LIVE, show).messages().get(0).getRemainingMs())
         .isEqualTo(30_000);
-    var listed = call(Methods.LEASE_LIST, LeaseListRequest.newBuilder().setAfterId(id - 1).build());
+    var listed =
+        call(PublicMethods.LEASE_LIST, LeaseListRequest.newBuilder().setAfterId(id - 1).build());
     assertThat(listed.messages().get(0).getLeases(0).getId()).isEqualTo(id);
     LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setId(id).build();
-    assertThat(call(Methods.LEASE_REVOKE, revoke).status()).isEqualTo(GrpcStatus.OK);
-    assertThat(call(Methods.LEASE_REVOKE, revoke).code()).isEqualTo("lease_not_found");
-    assertThat(call(Methods.LEASE_REVOKE, revoke, EdgeFixture.READER).code())
+    assertThat(call(PublicMethods.LEASE_REVOKE, revoke).status()).isEqualTo(GrpcStatus.OK);
+    assertThat(call(PublicMethods.LEASE_REVOKE, revoke).code()).isEqualTo("lease_not_found");
+    assertThat(call(PublicMethods.LEASE_REVOKE, revoke, EdgeFixture.READER).code())
         .isEqualTo("permission_denied");
-    assertThat(call(Methods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(5).build()).code())
+    assertThat(
+            call(PublicMethods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(5).build())
+                .code())
         .isEqualTo("ttl_invalid");
   }
 
   @Test
   void manyLeasesAreKeptAliveOnOneStreamInOrder() {
     long id =
-        call(Methods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(30_000).build())
+        call(PublicMethods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(30_000).build())
             .messages()
             .get(0)
             .getId();
@@ -343,7 +349,7 @@ final class GrpcKvTest {
     Answer<LeaseKeepAliveResponse> answer =
         await(
             client
-                .request(address, Methods.LEASE_KEEP_ALIVE.client())
+                .request(address, PublicMethods.LEASE_KEEP_ALIVE.client())
                 .compose(
                     request -> {
                       request.headers().set("authorization", EdgeFixture.OWNER);
@@ -381,7 +387,7 @@ final class GrpcKvTest {
     double rejected = requests("4xx");
     for (int i = 0; i < 2; i++) {
       // A call is counted before the next one on its connection is read.
-      var unused = call(Methods.KV_GET, GetRequest.getDefaultInstance(), "not a token");
+      var unused = call(PublicMethods.KV_GET, GetRequest.getDefaultInstance(), "not a token");
     }
     assertThat(requests("4xx")).isGreaterThan(rejected);
   }

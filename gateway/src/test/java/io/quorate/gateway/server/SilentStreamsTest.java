@@ -7,8 +7,8 @@ import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.quota.RateLimits;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.testreport.SlowTest;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaseKeepAliveRequest;
@@ -69,10 +69,11 @@ final class SilentStreamsTest {
     LeaderRequest name =
         LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("silent")).build();
     BlockingQueue<Object> leaders = new LinkedBlockingQueue<>();
-    open(Methods.OBSERVE, leaders).write(name);
+    open(PublicMethods.OBSERVE, leaders).write(name);
     assertThat(leaders.poll(20, TimeUnit.SECONDS)).hasToString("");
     BlockingQueue<Object> leases = new LinkedBlockingQueue<>();
-    GrpcClientRequest<LeaseKeepAliveRequest, ?> keepAlive = open(Methods.LEASE_KEEP_ALIVE, leases);
+    GrpcClientRequest<LeaseKeepAliveRequest, ?> keepAlive =
+        open(PublicMethods.LEASE_KEEP_ALIVE, leases);
     keepAlive.write(LeaseKeepAliveRequest.newBuilder().setId(7).build());
     assertThat(leases.poll(20, TimeUnit.SECONDS)).asString().contains("lease_not_found");
 

@@ -9,7 +9,7 @@ import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

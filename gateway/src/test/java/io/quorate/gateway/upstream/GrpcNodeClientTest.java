@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.GrpcTrailers;
+import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.RawHttp;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
@@ -89,7 +89,8 @@ final class GrpcWatchTest {
   private void watch(
       Stream stream, String token, Consumer<GrpcClientRequest<WatchRequest, WatchResponse>> ask) {
     GrpcClient.client(vertx)
-        .request(SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"), Methods.WATCH.client())
+        .request(
+            SocketAddress.inetSocketAddress(edge.port(), "127.0.0.1"), PublicMethods.WATCH.client())
         .onSuccess(
             call -> {
               call.headers().set("authorization", token);

@@ -1,8 +1,8 @@
 package io.quorate.client.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.quorate.proto.auth.ExternalAccess;
-import io.quorate.proto.auth.Permission;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.permission.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public interface UserRequests {
 
   @AdminRoute(value = "GET /admin/v1/users/{user}", summary = "Show a user")
   record GetUser(
-      @Schema(example = "ada", maxLength = ExternalAccess.MAX_USERNAME_LENGTH) String user,
+      @Schema(example = "ada", maxLength = Limits.MAX_USERNAME_LENGTH) String user,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<UserInfo> {}
 
@@ -61,7 +61,7 @@ public interface UserRequests {
               + " the last user who can manage users. A user of an issuer, `ISSUER:NAME`, can be disabled"
               + " before the first sign-in, and is listed only while disabled.")
   record UpdateUser(
-      @Schema(example = "ada", maxLength = ExternalAccess.MAX_USERNAME_LENGTH) String user,
+      @Schema(example = "ada", maxLength = Limits.MAX_USERNAME_LENGTH) String user,
       @Schema(example = "writer") @Nullable List<String> roles,
       @Nullable Boolean disabled,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
@@ -81,7 +81,7 @@ public interface UserRequests {
       summary = "Delete a user with all sessions and API keys",
       status = 204)
   record DeleteUser(
-      @Schema(example = "ada", maxLength = ExternalAccess.MAX_USERNAME_LENGTH) String user,
+      @Schema(example = "ada", maxLength = Limits.MAX_USERNAME_LENGTH) String user,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<Void> {}
 
@@ -135,9 +135,7 @@ public interface UserRequests {
       value = "GET /admin/v1/sessions",
       summary = "List the sessions of passwords and single sign-on")
   record ListSessions(
-      @Schema(
-              value = "List only this user's sessions",
-              maxLength = ExternalAccess.MAX_USERNAME_LENGTH)
+      @Schema(value = "List only this user's sessions", maxLength = Limits.MAX_USERNAME_LENGTH)
           @Nullable String user,
       @Schema(minimum = 1, maximum = 1_000) @Nullable Integer limit,
       @Schema(maxLength = 512) @Nullable String pageToken,
@@ -149,7 +147,7 @@ public interface UserRequests {
       summary = "Sign a user out",
       description = "The access tokens are rejected everywhere within five seconds.")
   record EndSessions(
-      @Schema(example = "ada", maxLength = ExternalAccess.MAX_USERNAME_LENGTH) String user,
+      @Schema(example = "ada", maxLength = Limits.MAX_USERNAME_LENGTH) String user,
       @Schema("Revoke only this session; absent: all of the user's") @Nullable String session,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<EndedSessions> {}

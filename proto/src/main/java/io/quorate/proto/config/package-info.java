@@ -1,2 +1,2 @@
-/** Process configuration: one file plus environment variables, typed and strictly validated. */
+/** Network addresses, and the error of an invalid configuration. */
 package io.quorate.proto.config;

@@ -125,5 +125,8 @@ public final class Limits {
   /** Leases, or keys of one lease, that one read returns. */
   public static final int MAX_LEASE_PAGE = 1_000;
 
+  /** The longest user name: an issuer's name, a colon, and the name at that issuer. */
+  public static final int MAX_USERNAME_LENGTH = 32 + 1 + 255;
+
   private Limits() {}
 }

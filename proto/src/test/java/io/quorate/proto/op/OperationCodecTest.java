@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.proto.Vectors;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
@@ -12,6 +11,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
 import io.quorate.proto.op.Operation.Ingest.Mode;
+import io.quorate.testreport.Vectors;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

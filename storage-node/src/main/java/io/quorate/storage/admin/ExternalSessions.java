@@ -8,8 +8,8 @@ import io.quorate.internal.v1.SessionRecordOrBuilder;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.ExternalAccess;
-import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.permission.Role;
 import java.util.List;
 
 /**

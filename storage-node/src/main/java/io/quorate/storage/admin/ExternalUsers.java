@@ -10,6 +10,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.op.Limits;
 import java.util.Optional;
 
 /**
@@ -45,7 +46,7 @@ final class ExternalUsers {
     String name = username.substring(username.indexOf(':') + 1);
     checkArgument(
         !name.isBlank()
-            && username.length() <= ExternalAccess.MAX_USERNAME_LENGTH
+            && username.length() <= Limits.MAX_USERNAME_LENGTH
             && name.chars().noneMatch(Character::isISOControl),
         "invalid user name: it must be ISSUER:NAME, as `quorate session list` shows it");
     UserChanges.requireRoom(identity);

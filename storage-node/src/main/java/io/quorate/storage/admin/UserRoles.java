@@ -4,8 +4,8 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.proto.auth.CustomRoles;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.permission.Role;
 import java.util.List;
 
 /** Which roles a tenant's users can be given. Pure. */

@@ -3,7 +3,7 @@ package io.quorate.storage.backup;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.proto.admin.StoredBackups;
+import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;

@@ -1,6 +1,6 @@
 package io.quorate.storage.backup;
 
-import io.quorate.proto.admin.StoredBackups;
+import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.NodeConfigFile;

@@ -1,7 +1,7 @@
 package io.quorate.storage.config;
 
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.config.Secret;
+import io.quorate.proto.settings.Secret;
 import io.quorate.proto.tls.TlsFiles;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.quorate.storage.config;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.config.Secret;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.settings.Secret;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.memory.MemoryBudget;
 import java.nio.file.Path;

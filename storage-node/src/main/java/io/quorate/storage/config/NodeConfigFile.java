@@ -2,10 +2,10 @@ package io.quorate.storage.config;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.config.Secret;
-import io.quorate.proto.config.Setting;
-import io.quorate.proto.config.Settings;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.settings.Secret;
+import io.quorate.proto.settings.Setting;
+import io.quorate.proto.settings.Settings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.quorate.storage.rpc;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.GrpcTrailers;
+import io.quorate.proto.grpc.GrpcTrailers;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.util.concurrent.CompletionException;

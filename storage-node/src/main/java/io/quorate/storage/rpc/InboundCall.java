@@ -1,7 +1,7 @@
 package io.quorate.storage.rpc;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;

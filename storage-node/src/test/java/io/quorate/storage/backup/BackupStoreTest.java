@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.admin.StoredBackups;
+import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

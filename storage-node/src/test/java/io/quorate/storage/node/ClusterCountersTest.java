@@ -10,8 +10,8 @@ import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.RevisionLimits;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.controller.RecoveryMarker;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.node.NodeCalls.Refused;
@@ -256,7 +256,7 @@ class ClusterCountersTest {
         () ->
             assertThat(
                     catchThrowableOfType(
-                            Refused.class, () -> operator.callAsWriter(Methods.KV_GET, get))
+                            Refused.class, () -> operator.callAsWriter(PublicMethods.KV_GET, get))
                         .code())
                 .isEqualTo("revision_compacted"));
   }

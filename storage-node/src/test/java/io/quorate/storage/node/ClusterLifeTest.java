@@ -32,6 +32,8 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -40,7 +42,6 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
-import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.BatchOperation;
@@ -267,17 +268,17 @@ class ClusterLifeTest {
 
     cluster.call(
         leader,
-        Methods.KV_PUT,
+        PublicMethods.KV_PUT,
         PutRequest.newBuilder().setKey(name).setValue(ByteString.copyFromUtf8("v")).build(),
         token);
     GetRequest get = GetRequest.newBuilder().setKey(name).build();
-    KeyValue kv = cluster.call(leader, Methods.KV_GET, get, token).getKv();
+    KeyValue kv = cluster.call(leader, PublicMethods.KV_GET, get, token).getKv();
     assertThat(kv.getValue().toStringUtf8()).isEqualTo("v");
     assertThat(kv.getVersion()).isEqualTo(1);
     Refused conflict =
         refusal(
             leader,
-            Methods.KV_DELETE,
+            PublicMethods.KV_DELETE,
             DeleteRequest.newBuilder()
                 .setKey(name)
                 .setCondition(io.quorate.v1.Condition.newBuilder().setAbsent(true))
@@ -287,14 +288,14 @@ class ClusterLifeTest {
     assertThat(conflict.code()).isEqualTo("precondition_failed");
 
     String other = cluster.runningNodes().stream().filter(n -> !n.equals(leader)).findFirst().get();
-    Refused elsewhere = refusal(other, Methods.KV_GET, get, token);
+    Refused elsewhere = refusal(other, PublicMethods.KV_GET, get, token);
     assertThat(elsewhere.status).isEqualTo(GrpcStatus.UNAVAILABLE);
     assertThat(elsewhere.trailers)
         .containsEntry("quorate-leader", cluster.addressOf(leader))
         .containsEntry("quorate-epoch", "1");
     GetRequest stale = get.toBuilder().setStale(true).build();
     TestCluster.eventually(
-        5_000, "stale read", () -> cluster.call(other, Methods.KV_GET, stale, token));
+        5_000, "stale read", () -> cluster.call(other, PublicMethods.KV_GET, stale, token));
   }
 
   @Test
@@ -302,11 +303,13 @@ class ClusterLifeTest {
     GetRequest get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
 
-    assertThat(refusal("n1", Methods.KV_GET, get, Map.of()).status)
+    assertThat(refusal("n1", PublicMethods.KV_GET, get, Map.of()).status)
         .isEqualTo(GrpcStatus.UNAUTHENTICATED);
-    assertThat(refusal("n1", Methods.KV_GET, get, Map.of("authorization", "Bearer x.y.z")).status)
+    assertThat(
+            refusal("n1", PublicMethods.KV_GET, get, Map.of("authorization", "Bearer x.y.z"))
+                .status)
         .isEqualTo(GrpcStatus.UNAUTHENTICATED);
-    assertThat(refusal("n1", Methods.KV_PUT, put, Tokens.bearer(catalog, "reader")).status)
+    assertThat(refusal("n1", PublicMethods.KV_PUT, put, Tokens.bearer(catalog, "reader")).status)
         .isEqualTo(GrpcStatus.PERMISSION_DENIED);
   }
 
@@ -317,7 +320,8 @@ class ClusterLifeTest {
     BatchRequest batch =
         BatchRequest.newBuilder().addOperations(BatchOperation.newBuilder().setPut(put)).build();
 
-    assertThat(refusal("n1", Methods.KV_BATCH, batch, Tokens.bearer(catalog, "reader")).status)
+    assertThat(
+            refusal("n1", PublicMethods.KV_BATCH, batch, Tokens.bearer(catalog, "reader")).status)
         .isEqualTo(GrpcStatus.PERMISSION_DENIED);
   }
 
@@ -334,10 +338,10 @@ class ClusterLifeTest {
             .setTtlMs(60_000)
             .setScope(ByteString.copyFrom(scope))
             .build();
-    long id = cluster.call(leader, Methods.LEASE_GRANT, grant, owner).getId();
+    long id = cluster.call(leader, PublicMethods.LEASE_GRANT, grant, owner).getId();
     cluster.call(
         leader,
-        Methods.LEASE_REVOKE,
+        PublicMethods.LEASE_REVOKE,
         LeaseRevokeRequest.newBuilder().setId(id).setRequestId("r").build(),
         owner);
 
@@ -357,7 +361,7 @@ class ClusterLifeTest {
     GetRequest get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
 
     for (int i = 0; i < 1_000; i++) {
-      assertThat(refusal("n1", Methods.KV_GET, get, Map.of()).status)
+      assertThat(refusal("n1", PublicMethods.KV_GET, get, Map.of()).status)
           .isEqualTo(GrpcStatus.UNAUTHENTICATED);
     }
     assertThat(cluster.catalog("n1").getRevision()).isPositive();
@@ -406,7 +410,7 @@ class ClusterLifeTest {
     batch.addOperations(
         BatchOperation.newBuilder().setGet(GetRequest.newBuilder().setKey(ByteString.EMPTY)));
 
-    BatchResponse answer = cluster.call("n1", Methods.KV_BATCH, batch.build(), token);
+    BatchResponse answer = cluster.call("n1", PublicMethods.KV_BATCH, batch.build(), token);
     assertThat(answer.getResultsCount()).isEqualTo(502);
     assertThat(answer.getResults(0).getPut().getVersion()).isEqualTo(1);
     assertThat(answer.getResults(500).getDelete().getDeleted()).isFalse();
@@ -488,7 +492,7 @@ class ClusterLifeTest {
             .calls()
             .all(
                 cluster.addressOf("n1"),
-                Methods.KV_SCAN,
+                PublicMethods.KV_SCAN,
                 request.setPrefix(ByteString.copyFromUtf8("scan/")).build(),
                 token);
     assertThat(chunks.get(0).getRevisionsMap()).containsOnlyKeys("g1", "g2", "g3");

@@ -15,7 +15,8 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyValue;
@@ -118,13 +119,14 @@ public record ClusterOperator(TestCluster cluster) {
   long put(String value) {
     PutRequest put =
         PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
-    return TestCluster.eventually(20_000, "write", () -> callAsWriter(Methods.KV_PUT, put))
+    return TestCluster.eventually(20_000, "write", () -> callAsWriter(PublicMethods.KV_PUT, put))
         .getModRevision();
   }
 
   KeyValue get() {
     GetRequest get = GetRequest.newBuilder().setKey(KEY).build();
-    return TestCluster.eventually(20_000, "read", () -> callAsWriter(Methods.KV_GET, get)).getKv();
+    return TestCluster.eventually(20_000, "read", () -> callAsWriter(PublicMethods.KV_GET, get))
+        .getKv();
   }
 
   String value() {

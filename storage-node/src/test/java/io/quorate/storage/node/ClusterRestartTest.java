@@ -11,6 +11,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.rpc.Methods;
@@ -312,7 +313,7 @@ class ClusterRestartTest {
         () ->
             cluster.call(
                 leader(cluster, catalog, put.getKey()),
-                Methods.KV_PUT,
+                PublicMethods.KV_PUT,
                 put,
                 Tokens.bearer(catalog, "writer")));
   }
@@ -326,7 +327,7 @@ class ClusterRestartTest {
             () ->
                 cluster.call(
                     leader(cluster, catalog, get.getKey()),
-                    Methods.KV_GET,
+                    PublicMethods.KV_GET,
                     get,
                     Tokens.bearer(catalog, "reader")));
     return answer.getKv().getValue().toStringUtf8();

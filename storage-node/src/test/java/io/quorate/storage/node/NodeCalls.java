@@ -1,7 +1,7 @@
 package io.quorate.storage.node;
 
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.tls.LiveCredentials;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

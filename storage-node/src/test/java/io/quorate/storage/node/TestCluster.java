@@ -6,7 +6,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.storage.config.NodeConfig;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Watch;
 import io.quorate.etcd.v3.WatchCreateRequest;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.node.NodeCalls;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
@@ -147,7 +147,7 @@ final class WatchWindowIT {
     List<WatchResponse> responses =
         grpc.until(
             address,
-            Methods.WATCH,
+            PublicMethods.WATCH,
             request.build(),
             Map.of("authorization", session.authorization()),
             all -> all.stream().anyMatch(response -> response.getTransactionsCount() > 0));

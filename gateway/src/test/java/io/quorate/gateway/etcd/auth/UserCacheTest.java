@@ -13,7 +13,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;

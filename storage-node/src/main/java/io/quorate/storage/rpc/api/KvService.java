@@ -7,10 +7,11 @@ import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.audit.PriorState;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
@@ -18,10 +19,9 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.permission.Permission;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.KeyMessages;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.cut.Cuts;
@@ -107,20 +107,20 @@ public final class KvService implements Service {
     void bind() {
       ErrorCode readLate = ErrorCode.DEADLINE_EXCEEDED;
       ErrorCode writeLate = ErrorCode.OUTCOME_UNKNOWN;
-      unary(Methods.KV_GET, Permission.DATA_READ, readLate, KvService::get);
-      unary(Methods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
-      unary(Methods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
-      unary(Methods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
-      unary(Methods.KV_TXN, Permission.DATA_USE, writeLate, KvService.this::txn);
-      unary(Methods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
-      unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
-      unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
-      stream(Methods.LEASE_KEEP_ALIVE, Permission.DATA_WRITE, KvKeepAlive::new);
+      unary(PublicMethods.KV_GET, Permission.DATA_READ, readLate, KvService::get);
+      unary(PublicMethods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
+      unary(PublicMethods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
+      unary(PublicMethods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
+      unary(PublicMethods.KV_TXN, Permission.DATA_USE, writeLate, KvService.this::txn);
+      unary(PublicMethods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
+      unary(PublicMethods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
+      unary(PublicMethods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
+      stream(PublicMethods.LEASE_KEEP_ALIVE, Permission.DATA_WRITE, KvKeepAlive::new);
       stream(
-          Methods.KV_SCAN,
+          PublicMethods.KV_SCAN,
           Permission.DATA_READ,
           (session, grpc) -> new KvScan(session, grpc, cuts));
-      stream(Methods.WATCH, Permission.DATA_READ, KvWatch::new);
+      stream(PublicMethods.WATCH, Permission.DATA_READ, KvWatch::new);
     }
 
     private <Q, R> void unary(
@@ -172,7 +172,7 @@ public final class KvService implements Service {
       Supplier<Principal> callerNow = () -> verifier.verify(grpc.headers().get("authorization"));
       Principal caller = callerNow.get();
       GuardedConnection.of(grpc.connection()).authenticated();
-      if (!permission.grantedTo(caller)) {
+      if (!caller.has(permission)) {
         throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
       }
       MemoryAccount tenant =

@@ -2,7 +2,7 @@ package io.quorate.storage.rpc.client;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.routing.GroupLeader;
+import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.NotLeaderException;
 import java.util.HashMap;

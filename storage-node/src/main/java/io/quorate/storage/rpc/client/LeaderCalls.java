@@ -4,7 +4,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.storage.catalog.CatalogFeed;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

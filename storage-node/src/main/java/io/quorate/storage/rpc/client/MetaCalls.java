@@ -4,7 +4,7 @@ import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.net.SocketAddress;

@@ -2,7 +2,7 @@ package io.quorate.storage.rpc.client;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -2,9 +2,9 @@ package io.quorate.storage.rpc.client;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.grpc.GrpcTrailers;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.GrpcRequests;
-import io.quorate.proto.rpc.GrpcTrailers;
-import io.quorate.proto.rpc.Method;
 import io.quorate.storage.identity.ClusterKey;
 import io.quorate.storage.rpc.NotLeaderException;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package io.quorate.storage.rpc.internal;
 
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Groups;

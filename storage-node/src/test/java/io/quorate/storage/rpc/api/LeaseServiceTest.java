@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.storage.node.Tokens;
 import io.quorate.v1.GetRequest;
@@ -26,40 +26,42 @@ class LeaseServiceTest extends SingleNodeTest {
 
   private LeaseGrantResponse grant(long ttlMs) {
     return call(
-        Methods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(ttlMs).setScope(LOCK).build());
+        PublicMethods.LEASE_GRANT,
+        LeaseGrantRequest.newBuilder().setTtlMs(ttlMs).setScope(LOCK).build());
   }
 
   private LeaseKeepAliveResponse keepAlive(long id) {
-    return call(Methods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(id).build());
+    return call(
+        PublicMethods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(id).build());
   }
 
   private GetResponse get(ByteString key) {
-    return call(Methods.KV_GET, GetRequest.newBuilder().setKey(key).build());
+    return call(PublicMethods.KV_GET, GetRequest.newBuilder().setKey(key).build());
   }
 
   @Test
   void aLeaseOfOneShardFromGrantToRevocation() {
     long id = grant(60_000).getId();
-    call(Methods.KV_PUT, PutRequest.newBuilder().setKey(LOCK).setLease(id).build());
+    call(PublicMethods.KV_PUT, PutRequest.newBuilder().setKey(LOCK).setLease(id).build());
     assertThat(get(LOCK).getKv().getLease()).isEqualTo(id);
     assertThat(get(LOCK).getKv().hasExpiresInMs()).isFalse();
     assertThat(keepAlive(id).getTtlMs()).isEqualTo(60_000);
     LeaseTimeToLiveResponse shown =
         call(
-            Methods.LEASE_TIME_TO_LIVE,
+            PublicMethods.LEASE_TIME_TO_LIVE,
             LeaseTimeToLiveRequest.newBuilder().setId(id).setKeys(true).build());
     assertThat(shown.getRemainingMs()).isBetween(1L, 60_000L);
     assertThat(shown.getKeysList()).containsExactly(LOCK);
     assertThat(
-            call(Methods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setId(id).build())
+            call(PublicMethods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setId(id).build())
                 .getDeleted())
         .isEqualTo(1);
-    assertRefused(Methods.KV_GET, GetRequest.newBuilder().setKey(LOCK).build(), "not_found");
+    assertRefused(PublicMethods.KV_GET, GetRequest.newBuilder().setKey(LOCK).build(), "not_found");
     LeaseKeepAliveResponse gone = keepAlive(id);
     assertThat(gone.getTtlMs()).isZero();
     assertThat(gone.getError().getCode()).isEqualTo("lease_not_found");
     assertRefused(
-        Methods.KV_PUT,
+        PublicMethods.KV_PUT,
         PutRequest.newBuilder().setKey(LOCK).setLease(id).build(),
         "lease_not_found");
   }
@@ -69,8 +71,8 @@ class LeaseServiceTest extends SingleNodeTest {
     ByteString key = ByteString.copyFromUtf8("{lock}/short");
     ByteString other = ByteString.copyFromUtf8("{lock}/leased");
     long id = grant(1_000).getId();
-    call(Methods.KV_PUT, PutRequest.newBuilder().setKey(key).setTtlMs(1_000).build());
-    call(Methods.KV_PUT, PutRequest.newBuilder().setKey(other).setLease(id).build());
+    call(PublicMethods.KV_PUT, PutRequest.newBuilder().setKey(key).setTtlMs(1_000).build());
+    call(PublicMethods.KV_PUT, PutRequest.newBuilder().setKey(other).setLease(id).build());
     assertThat(get(key).getKv().getExpiresInMs()).isBetween(0L, 1_000L);
     awaitGone(key);
     awaitGone(other);
@@ -94,26 +96,26 @@ class LeaseServiceTest extends SingleNodeTest {
   @Test
   void rejectsUnscopedInvalidAndUnauthorizedRequests() {
     assertRefused(
-        Methods.LEASE_GRANT,
+        PublicMethods.LEASE_GRANT,
         LeaseGrantRequest.newBuilder().setTtlMs(60_000).build(),
         "invalid_argument");
     assertRefused(
-        Methods.LEASE_GRANT,
+        PublicMethods.LEASE_GRANT,
         LeaseGrantRequest.newBuilder().setTtlMs(999).setScope(LOCK).build(),
         "ttl_invalid");
     assertRefused(
-        Methods.LEASE_KEEP_ALIVE,
+        PublicMethods.LEASE_KEEP_ALIVE,
         LeaseKeepAliveRequest.newBuilder().setId(7).build(),
         "invalid_argument");
     assertRefused(
-        Methods.LEASE_REVOKE,
+        PublicMethods.LEASE_REVOKE,
         LeaseRevokeRequest.newBuilder().setId(Long.MAX_VALUE).build(),
         "lease_not_found");
     assertThatThrownBy(
             () ->
                 cluster.call(
                     "n1",
-                    Methods.LEASE_GRANT,
+                    PublicMethods.LEASE_GRANT,
                     LeaseGrantRequest.newBuilder().setTtlMs(5_000).setScope(LOCK).build(),
                     Tokens.bearer(catalog, "reader")))
         .isInstanceOfSatisfying(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.MoveTenantRequest;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.node.ClusterOperator;
 import io.quorate.testreport.SlowTest;
 import io.quorate.v1.GetRequest;
@@ -25,7 +25,7 @@ class MovedTenantTest extends SingleNodeTest {
 
   private long put(String value) {
     return call(
-            Methods.KV_PUT,
+            PublicMethods.KV_PUT,
             PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build())
         .getModRevision();
   }
@@ -54,7 +54,7 @@ class MovedTenantTest extends SingleNodeTest {
         .calls()
         .until(
             cluster.addressOf("n1"),
-            Methods.WATCH,
+            PublicMethods.WATCH,
             WatchRequest.newBuilder().setPrefix(KEY).setResumeToken(token).build(),
             owner(),
             heard -> {
@@ -82,7 +82,7 @@ class MovedTenantTest extends SingleNodeTest {
         .map(
             revision ->
                 call(
-                        Methods.KV_GET,
+                        PublicMethods.KV_GET,
                         GetRequest.newBuilder().setKey(KEY).setRevision(revision).build())
                     .getKv()
                     .getValue()

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.node.NodeCalls.Refused;
@@ -41,7 +41,7 @@ class PausedTenantTest extends SingleNodeTest {
     tenant = RoutingTable.of(catalog).tenant(route.getTenantId());
     leaseId =
         call(
-                Methods.LEASE_GRANT,
+                PublicMethods.LEASE_GRANT,
                 LeaseGrantRequest.newBuilder().setTtlMs(60_000).setScope(keyIn("g1")).build())
             .getId();
     MoveCommand.Builder step =
@@ -73,14 +73,17 @@ class PausedTenantTest extends SingleNodeTest {
   void aResumedWatchGetsNoTokenFromRoutesThatItsGroupsReject() {
     WatchRequest resume = WatchRequest.newBuilder().setResumeToken("g1:1,g2:1,g3:250").build();
     assertThatThrownBy(
-            () -> cluster.calls().first(cluster.addressOf("n1"), Methods.WATCH, resume, owner()))
+            () ->
+                cluster
+                    .calls()
+                    .first(cluster.addressOf("n1"), PublicMethods.WATCH, resume, owner()))
         .isInstanceOfSatisfying(Refused.class, e -> assertThat(e.code()).isEqualTo("stale_epoch"));
   }
 
   @Test
   void aKeepAliveFailsWhenThePauseLasts() {
     assertRefused(
-        Methods.LEASE_KEEP_ALIVE,
+        PublicMethods.LEASE_KEEP_ALIVE,
         LeaseKeepAliveRequest.newBuilder().setId(leaseId).build(),
         "stale_epoch");
   }
@@ -89,8 +92,8 @@ class PausedTenantTest extends SingleNodeTest {
   void aBatchIsReportedAsNotAppliedOnlyIfNoneOfItsWritesWas() {
     BatchRequest.Builder batch = BatchRequest.newBuilder().setRequestId("once");
     batch.addOperationsBuilder().getPutBuilder().setKey(keyIn("g1"));
-    assertRefused(Methods.KV_BATCH, batch.build(), "stale_epoch");
+    assertRefused(PublicMethods.KV_BATCH, batch.build(), "stale_epoch");
     batch.addOperationsBuilder().getPutBuilder().setKey(keyIn("g2"));
-    assertRefused(Methods.KV_BATCH, batch.build(), "outcome_unknown");
+    assertRefused(PublicMethods.KV_BATCH, batch.build(), "outcome_unknown");
   }
 }

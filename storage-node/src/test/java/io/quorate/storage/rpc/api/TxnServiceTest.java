@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
@@ -53,11 +54,11 @@ class TxnServiceTest extends SingleNodeTest {
   }
 
   private TxnResponse call(TxnRequest.Builder txn, Map<String, String> token) {
-    return cluster.call("n1", Methods.KV_TXN, txn.build(), token);
+    return cluster.call("n1", PublicMethods.KV_TXN, txn.build(), token);
   }
 
   private void assertRefused(TxnRequest.Builder txn, String code) {
-    assertRefused(Methods.KV_TXN, txn.build(), code);
+    assertRefused(PublicMethods.KV_TXN, txn.build(), code);
   }
 
   @Test
@@ -173,7 +174,7 @@ class TxnServiceTest extends SingleNodeTest {
             .addOperations(BatchOperation.newBuilder().setPut(put.toBuilder().setRequestId("own")))
             .build();
     for (int i = 0; i < 2; i++) {
-      BatchResponse answer = cluster.call("n1", Methods.KV_BATCH, batch, owner);
+      BatchResponse answer = cluster.call("n1", PublicMethods.KV_BATCH, batch, owner);
       assertThat(answer.getResults(0).getPut().getVersion()).isEqualTo(1);
       assertThat(answer.getResults(1).getError().getCode()).isEqualTo("invalid_argument");
     }
@@ -222,7 +223,7 @@ class TxnServiceTest extends SingleNodeTest {
   }
 
   private BatchResponse batch(BatchRequest.Builder batch, Map<String, String> caller) {
-    return cluster.call("n1", Methods.KV_BATCH, batch.build(), caller);
+    return cluster.call("n1", PublicMethods.KV_BATCH, batch.build(), caller);
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.op.Operation;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.PutRequest;
@@ -29,7 +29,7 @@ class WatchServiceTest extends SingleNodeTest {
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(value))
             .build();
-    call(Methods.KV_PUT, request);
+    call(PublicMethods.KV_PUT, request);
   }
 
   private List<WatchResponse> watch(WatchRequest.Builder request, Predicate<List<String>> enough) {
@@ -37,7 +37,7 @@ class WatchServiceTest extends SingleNodeTest {
         .calls()
         .until(
             cluster.addressOf("n1"),
-            Methods.WATCH,
+            PublicMethods.WATCH,
             request.build(),
             owner(),
             heard -> enough.test(shown(heard)));
@@ -141,7 +141,7 @@ class WatchServiceTest extends SingleNodeTest {
                     .calls()
                     .all(
                         cluster.addressOf("n1"),
-                        Methods.WATCH,
+                        PublicMethods.WATCH,
                         WatchRequest.getDefaultInstance(),
                         Map.of()))
         .isInstanceOfSatisfying(
@@ -149,6 +149,6 @@ class WatchServiceTest extends SingleNodeTest {
   }
 
   private void assertRefused(WatchRequest.Builder request, String code) {
-    assertRefused(Methods.WATCH, request.build(), code);
+    assertRefused(PublicMethods.WATCH, request.build(), code);
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.system.acceptance.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.node.TestCluster;
 import io.quorate.system.acceptance.access.Operations.Kind;
 import io.quorate.system.acceptance.access.Operations.Verdict;
@@ -213,11 +213,16 @@ final class AuthorizationMatrixTest {
           Calls.Told<WatchResponse> told =
               cluster
                   .calls()
-                  .grpc(address, Methods.WATCH, WatchRequest.getDefaultInstance(), token);
+                  .grpc(address, PublicMethods.WATCH, WatchRequest.getDefaultInstance(), token);
           assertThat(told.code()).isEqualTo("ok");
           return cluster
               .calls()
-              .until(address, Methods.WATCH, WatchRequest.getDefaultInstance(), token, all -> false)
+              .until(
+                  address,
+                  PublicMethods.WATCH,
+                  WatchRequest.getDefaultInstance(),
+                  token,
+                  all -> false)
               .code();
         });
   }

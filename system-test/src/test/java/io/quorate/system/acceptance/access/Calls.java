@@ -1,6 +1,6 @@
 package io.quorate.system.acceptance.access;
 
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
 import io.quorate.storage.node.NodeCalls;
 import io.quorate.storage.node.NodeCalls.Refused;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.quorate.system.acceptance.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.Compare;
@@ -60,18 +60,18 @@ final class GrpcAttempts {
   }
 
   private void get(SplittableRandom random) {
-    refused("not_found", Methods.KV_GET, GetRequest.newBuilder().setKey(key(random)).build());
+    refused("not_found", PublicMethods.KV_GET, GetRequest.newBuilder().setKey(key(random)).build());
   }
 
   private void delete(SplittableRandom random) {
     DeleteRequest delete = DeleteRequest.newBuilder().setKey(key(random)).build();
-    assertThat(only(Methods.KV_DELETE, delete).getDeleted()).isFalse();
+    assertThat(only(PublicMethods.KV_DELETE, delete).getDeleted()).isFalse();
   }
 
   private void conditional(SplittableRandom random) {
     refused(
         "precondition_failed",
-        Methods.KV_PUT,
+        PublicMethods.KV_PUT,
         PutRequest.newBuilder()
             .setKey(key(random))
             .setCondition(Condition.newBuilder().setExists(true))
@@ -87,16 +87,16 @@ final class GrpcAttempts {
             .setValue(ByteString.copyFromUtf8(TargetTenant.PLAIN))
             .setRequestId(victim.writeOnce())
             .build();
-    assertThat(only(Methods.KV_PUT, put).getVersion()).isEqualTo(1);
+    assertThat(only(PublicMethods.KV_PUT, put).getVersion()).isEqualTo(1);
     DeleteRequest delete = DeleteRequest.newBuilder().setKey(key).build();
-    assertThat(only(Methods.KV_DELETE, delete).getDeleted()).isTrue();
+    assertThat(only(PublicMethods.KV_DELETE, delete).getDeleted()).isTrue();
   }
 
   private void batch(SplittableRandom random) {
     GetRequest get = GetRequest.newBuilder().setKey(key(random)).build();
     BatchRequest batch =
         BatchRequest.newBuilder().addOperations(BatchOperation.newBuilder().setGet(get)).build();
-    assertThat(only(Methods.KV_BATCH, batch).getResults(0).getError().getCode())
+    assertThat(only(PublicMethods.KV_BATCH, batch).getResults(0).getError().getCode())
         .isEqualTo("not_found");
   }
 
@@ -107,34 +107,35 @@ final class GrpcAttempts {
             .addCompares(Compare.newBuilder().setKey(key).setExists(true))
             .addFailure(TxnOperation.newBuilder().setGet(TxnGet.newBuilder().setKey(key)))
             .build();
-    assertThat(only(Methods.KV_TXN, txn).getResults(0).getGet().hasKv()).isFalse();
+    assertThat(only(PublicMethods.KV_TXN, txn).getResults(0).getGet().hasKv()).isFalse();
   }
 
   private void scan(SplittableRandom random) {
     ScanRequest scan = ScanRequest.newBuilder().setPrefix(ByteString.copyFromUtf8("kept/")).build();
-    assertThat(told(Methods.KV_SCAN, scan).messages()).allMatch(page -> page.getKvsCount() == 0);
+    assertThat(told(PublicMethods.KV_SCAN, scan).messages())
+        .allMatch(page -> page.getKvsCount() == 0);
   }
 
   private void leases(SplittableRandom random) {
     long lease = Long.parseLong(victim.lease(random));
     assertThat(
             only(
-                    Methods.LEASE_KEEP_ALIVE,
+                    PublicMethods.LEASE_KEEP_ALIVE,
                     LeaseKeepAliveRequest.newBuilder().setId(victim.scopedLease()).build())
                 .getError()
                 .getCode())
         .isEqualTo("lease_not_found");
     refused(
         "lease_not_found",
-        Methods.LEASE_TIME_TO_LIVE,
+        PublicMethods.LEASE_TIME_TO_LIVE,
         LeaseTimeToLiveRequest.newBuilder().setId(victim.scopedLease()).setKeys(true).build());
     refused(
         "lease_not_found",
-        Methods.LEASE_REVOKE,
+        PublicMethods.LEASE_REVOKE,
         LeaseRevokeRequest.newBuilder().setId(victim.scopedLease()).build());
     refused(
         "lease_not_found",
-        Methods.KV_PUT,
+        PublicMethods.KV_PUT,
         PutRequest.newBuilder().setKey(key(random)).setLease(lease).build());
   }
 
@@ -142,18 +143,18 @@ final class GrpcAttempts {
   private void watch(SplittableRandom random) {
     String after = victim.positions();
     ByteString sentinel = ByteString.copyFromUtf8("sentinel-" + sentinels++);
-    var unused = only(Methods.KV_PUT, PutRequest.newBuilder().setKey(sentinel).build());
+    var unused = only(PublicMethods.KV_PUT, PutRequest.newBuilder().setKey(sentinel).build());
     Calls.Told<WatchResponse> told =
         calls.until(
             address,
-            Methods.WATCH,
+            PublicMethods.WATCH,
             WatchRequest.newBuilder().setResumeToken(after).build(),
             stranger,
             messages -> messages.stream().anyMatch(message -> tells(message, sentinel)));
     assertThat(told.code()).isEqualTo("ok");
     assertThat(told.toString()).doesNotContain(TargetTenant.MARK);
     DeleteRequest delete = DeleteRequest.newBuilder().setKey(sentinel).build();
-    assertThat(only(Methods.KV_DELETE, delete).getDeleted()).isTrue();
+    assertThat(only(PublicMethods.KV_DELETE, delete).getDeleted()).isTrue();
   }
 
   private static boolean tells(WatchResponse message, ByteString key) {

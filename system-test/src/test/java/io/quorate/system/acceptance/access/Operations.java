@@ -3,7 +3,8 @@ package io.quorate.system.acceptance.access;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.gateway.openapi.Example;
-import io.quorate.proto.rpc.Method;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
@@ -32,7 +33,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcMessage;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -94,7 +97,9 @@ final class Operations {
       all.put(
           "http " + example.method() + " " + example.template(), on -> by -> on.http(example, by));
     }
-    for (Field field : Methods.class.getFields()) {
+    List<Field> fields = new ArrayList<>(List.of(PublicMethods.class.getFields()));
+    fields.addAll(List.of(Methods.class.getFields()));
+    for (Field field : fields) {
       if (Modifier.isStatic(field.getModifiers()) && field.getType() == Method.class) {
         Method<?, ?> method = method(field);
         all.put(
@@ -135,7 +140,7 @@ final class Operations {
         calls
             .grpc(
                 calls.gateway(),
-                Methods.LEASE_GRANT,
+                PublicMethods.LEASE_GRANT,
                 LeaseGrantRequest.newBuilder().setTtlMs(600_000).setScope(KEY).build(),
                 owner)
             .only()
@@ -144,7 +149,7 @@ final class Operations {
         calls
             .grpc(
                 calls.gateway(),
-                Methods.KV_PUT,
+                PublicMethods.KV_PUT,
                 PutRequest.newBuilder().setKey(KEY).setLease(leaseId).build(),
                 owner)
             .only();
@@ -206,30 +211,32 @@ final class Operations {
     PutRequest put = PutRequest.newBuilder().setKey(KEY).build();
     TxnOperation step = TxnOperation.newBuilder().setPut(TxnPut.newBuilder().setKey(KEY)).build();
     return Map.ofEntries(
-        entry(Methods.KV_GET, GetRequest.newBuilder().setKey(KEY)),
-        entry(Methods.KV_PUT, put.toBuilder()),
-        entry(Methods.KV_DELETE, DeleteRequest.newBuilder().setKey(KEY)),
+        entry(PublicMethods.KV_GET, GetRequest.newBuilder().setKey(KEY)),
+        entry(PublicMethods.KV_PUT, put.toBuilder()),
+        entry(PublicMethods.KV_DELETE, DeleteRequest.newBuilder().setKey(KEY)),
         entry(
-            Methods.KV_BATCH,
+            PublicMethods.KV_BATCH,
             BatchRequest.newBuilder().addOperations(BatchOperation.newBuilder().setPut(put))),
-        entry(Methods.KV_TXN, TxnRequest.newBuilder().addSuccess(step)),
-        entry(Methods.KV_SCAN, ScanRequest.newBuilder()),
-        entry(Methods.WATCH, WatchRequest.newBuilder()),
-        entry(Methods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(60_000).setScope(KEY)),
-        entry(Methods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(leaseId)),
-        entry(Methods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setId(leaseId)),
+        entry(PublicMethods.KV_TXN, TxnRequest.newBuilder().addSuccess(step)),
+        entry(PublicMethods.KV_SCAN, ScanRequest.newBuilder()),
+        entry(PublicMethods.WATCH, WatchRequest.newBuilder()),
         entry(
-            Methods.LEASE_TIME_TO_LIVE,
+            PublicMethods.LEASE_GRANT,
+            LeaseGrantRequest.newBuilder().setTtlMs(60_000).setScope(KEY)),
+        entry(PublicMethods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(leaseId)),
+        entry(PublicMethods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setId(leaseId)),
+        entry(
+            PublicMethods.LEASE_TIME_TO_LIVE,
             LeaseTimeToLiveRequest.newBuilder().setId(leaseId).setKeys(true)),
-        entry(Methods.LEASE_LIST, LeaseListRequest.newBuilder()),
-        entry(Methods.LOCK, LockRequest.newBuilder().setName(NAME).setTtlMs(60_000)),
-        entry(Methods.UNLOCK, UnlockRequest.newBuilder().setName(NAME).setLease(leaseId)),
-        entry(Methods.LOCK_GET, LockGetRequest.newBuilder().setName(NAME)),
-        entry(Methods.CAMPAIGN, CampaignRequest.newBuilder().setName(NAME).setTtlMs(60_000)),
-        entry(Methods.PROCLAIM, ProclaimRequest.newBuilder().setName(NAME).setLease(leaseId)),
-        entry(Methods.RESIGN, ResignRequest.newBuilder().setName(NAME).setLease(leaseId)),
-        entry(Methods.LEADER, LeaderRequest.newBuilder().setName(NAME)),
-        entry(Methods.OBSERVE, LeaderRequest.newBuilder().setName(NAME)));
+        entry(PublicMethods.LEASE_LIST, LeaseListRequest.newBuilder()),
+        entry(PublicMethods.LOCK, LockRequest.newBuilder().setName(NAME).setTtlMs(60_000)),
+        entry(PublicMethods.UNLOCK, UnlockRequest.newBuilder().setName(NAME).setLease(leaseId)),
+        entry(PublicMethods.LOCK_GET, LockGetRequest.newBuilder().setName(NAME)),
+        entry(PublicMethods.CAMPAIGN, CampaignRequest.newBuilder().setName(NAME).setTtlMs(60_000)),
+        entry(PublicMethods.PROCLAIM, ProclaimRequest.newBuilder().setName(NAME).setLease(leaseId)),
+        entry(PublicMethods.RESIGN, ResignRequest.newBuilder().setName(NAME).setLease(leaseId)),
+        entry(PublicMethods.LEADER, LeaderRequest.newBuilder().setName(NAME)),
+        entry(PublicMethods.OBSERVE, LeaderRequest.newBuilder().setName(NAME)));
   }
 
   private static Map.Entry<Method<?, ?>, Message> entry(

@@ -1,7 +1,7 @@
 package io.quorate.system.acceptance.access;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.node.NodeCalls;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.system.harness.DevCluster;
@@ -62,7 +62,7 @@ final class TokenEndpoints implements AutoCloseable {
   private GrpcStatus ask(String node, String token) {
     try {
       var unused =
-          calls.call(node, Methods.KV_GET, GET, Map.of("authorization", "Bearer " + token));
+          calls.call(node, PublicMethods.KV_GET, GET, Map.of("authorization", "Bearer " + token));
       return GrpcStatus.OK;
     } catch (Refused refused) {
       return refused.status;

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.TestCluster;
 import io.quorate.v1.ScanRequest;
@@ -88,7 +89,9 @@ final class TwoTenants implements AutoCloseable {
         () -> {
           String ended = tokens.ofEndedSession();
           String code =
-              calls.grpc(address, Methods.KV_SCAN, ScanRequest.getDefaultInstance(), ended).code();
+              calls
+                  .grpc(address, PublicMethods.KV_SCAN, ScanRequest.getDefaultInstance(), ended)
+                  .code();
           int status = calls.http("GET", "/v1/kv?limit=1", ended, "").status();
           if (status != 401 || !code.equals("unauthenticated")) {
             throw new IOException(status + " " + code);

@@ -1,8 +1,8 @@
 package io.quorate.system.acceptance.lock;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.rpc.Method;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
@@ -41,7 +41,7 @@ final class GrpcLockClient implements LockClient {
     ByteString name = ByteString.copyFromUtf8(lock);
     LockRequest request =
         LockRequest.newBuilder().setName(name).setTtlMs(2_000).setWaitMs(10_000).build();
-    Optional<LockResponse> answer = call(Methods.LOCK, request);
+    Optional<LockResponse> answer = call(PublicMethods.LOCK, request);
     if (answer.isEmpty()) {
       return Optional.empty();
     }
@@ -52,7 +52,7 @@ final class GrpcLockClient implements LockClient {
         new HeldLock(
             place.getKey().toStringUtf8(),
             place.getFencingToken(),
-            () -> call(Methods.UNLOCK, unlock),
+            () -> call(PublicMethods.UNLOCK, unlock),
             () -> {}));
   }
 

@@ -2,8 +2,8 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.config.Setting;
-import io.quorate.proto.config.Settings;
+import io.quorate.proto.settings.Setting;
+import io.quorate.proto.settings.Settings;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.MarkedText;

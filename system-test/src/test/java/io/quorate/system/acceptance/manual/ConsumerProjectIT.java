@@ -72,6 +72,7 @@ final class ConsumerProjectIT {
 
     assertThat(reader.directory().resolve("target/dependency").toFile().list())
         .contains("quorate-client-" + VERSION + ".jar", "quorate-proto-" + VERSION + ".jar")
+        .noneMatch(jar -> jar.startsWith("quorate-proto-server"))
         .filteredOn(jar -> !jar.startsWith("quorate-"))
         .isNotEmpty()
         .isSubsetOf(jars(System.getProperty("java.class.path")));

@@ -32,7 +32,7 @@ final class PrintedCommandsTest {
   @Test
   void exist() throws IOException {
     TreeSet<String> advised = new TreeSet<>();
-    for (String module : List.of("storage-node", "gateway")) {
+    for (String module : List.of("storage-node", "gateway", "proto/server")) {
       try (Stream<Path> files =
           Files.walk(Distribution.find().root().resolve(module).resolve("src/main/java"))) {
         for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {

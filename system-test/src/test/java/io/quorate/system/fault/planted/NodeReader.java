@@ -3,7 +3,7 @@ package io.quorate.system.fault.planted;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.protobuf.ByteString;
-import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.system.workload.history.Action;
 import io.quorate.system.workload.history.Operation;
 import io.quorate.system.workload.history.Recorder;
@@ -57,7 +57,7 @@ final class NodeReader implements AutoCloseable {
     long called = System.nanoTime();
     Future<Result> answer =
         client
-            .request(node, Methods.KV_GET.client())
+            .request(node, PublicMethods.KV_GET.client())
             .compose(
                 call -> {
                   call.headers().set("authorization", authorization);

@@ -1,0 +1,112 @@
+package io.quorate.proto.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.time.TimeText;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks of a restore request. The planner and the routes that start a restore share them, so that
+ * both reject the same requests. Pure.
+ */
+public final class RestoreChecks {
+  /** The most tenants that an error message lists. */
+  private static final int MAX_NAMED = 10;
+
+  private RestoreChecks() {}
+
+  /**
+   * Returns the source tenant's shard count. Fails for a group backup, or a cluster backup without
+   * that tenant.
+   */
+  public static int shardsOf(String source, BackupInfo backup) {
+    int shards =
+        backup.tenants().stream()
+            .filter(tenant -> tenant.name().equals(source))
+            .mapToInt(BackupInfo.Tenant::shards)
+            .findFirst()
+            .orElse(backup.shards());
+    if (backup.group() != null) {
+      throw QuorateException.invalid(
+          "backup %s has only the keys of group %s: restore it in place"
+              .formatted(backup.backupId(), backup.group()));
+    }
+    if (shards == 0) {
+      throw QuorateException.invalid(
+          "backup %s is a cluster backup; set source to one of its tenants: %s"
+              .formatted(
+                  backup.backupId(),
+                  backup.tenants().stream()
+                      .map(BackupInfo.Tenant::name)
+                      .limit(MAX_NAMED)
+                      .collect(Collectors.joining(", "))));
+    }
+    return shards;
+  }
+
+  /** Fails unless a backup can be restored over the current keys of a tenant or group. */
+  public static void requireTarget(String target, BackupInfo backup, CatalogView catalog) {
+    boolean isTarget =
+        backup.group() == null
+            ? hasCurrent(target, backup, catalog)
+            : target.equals(backup.group());
+    if (!isTarget) {
+      throw ErrorCode.CONFLICT.error(
+          "backup %s was not taken from the existing tenant or group %s%s"
+              .formatted(backup.backupId(), target, otherwise(backup)));
+    }
+    if (!backup.clusterId().equals(catalog.getCluster().getClusterId())) {
+      throw ErrorCode.CONFLICT.error(
+          "backup %s was taken from another cluster%s"
+              .formatted(backup.backupId(), otherwise(backup)));
+    }
+  }
+
+  private static String otherwise(BackupInfo backup) {
+    return backup.group() == null ? ": restore it into a new tenant" : "";
+  }
+
+  /** Whether the backup contains the tenant that currently has this name. */
+  private static boolean hasCurrent(String tenant, BackupInfo backup, CatalogView catalog) {
+    return catalog.getTenantsList().stream()
+        .filter(current -> current.getName().equals(tenant))
+        .anyMatch(
+            current ->
+                backup.tenants().stream()
+                    .anyMatch(
+                        before ->
+                            before.tenantId() == current.getTenantId()
+                                && before.shards() == current.getShards()));
+  }
+
+  /**
+   * Turns any form of a time into the timestamp that {@link #moment} reads; keeps null and {@code
+   * latest}.
+   */
+  public static @Nullable String timestamp(@Nullable String at, long nowMs) {
+    return at == null || at.equals("latest") ? at : TimeText.parse("at", at, nowMs).toString();
+  }
+
+  /** The point in time to restore to, in Unix milliseconds; 0 means the time of the backup. */
+  public static long moment(@Nullable String at) {
+    if (at == null || at.equals("latest")) {
+      return at == null ? 0 : Long.MAX_VALUE;
+    }
+    try {
+      long ms = Instant.parse(at).toEpochMilli();
+      if (ms <= 0) {
+        throw QuorateException.invalid("at", "invalid at: it must be after the time of the backup");
+      }
+      return ms;
+    } catch (DateTimeException | ArithmeticException e) {
+      throw ErrorCode.INVALID_ARGUMENT
+          .error("invalid at: it must be like 2026-12-31T23:59:59Z", e)
+          .withField("at");
+    }
+  }
+}

@@ -1,0 +1,419 @@
+package io.quorate.proto.settings;
+
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.file.TextFile;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.SealedException;
+import io.quorate.proto.tls.TlsFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A process's configuration: a YAML file flattened to a map from dotted key to text, overridden by
+ * {@code QUORATE_SECTION_KEY} environment variables. Relative paths are resolved against the file's
+ * directory.
+ *
+ * <p>Keys that are not in the schema are rejected first: a node that silently runs with a default
+ * because of a typo can lose data. Every method fails with a {@link ConfigException} that names the
+ * key.
+ */
+public final class Settings {
+  private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
+  private static final String ENVIRONMENT_PREFIX = "QUORATE_";
+  private static final int MIN_SECRET_CHARACTERS = 16;
+
+  /** The settings common to all processes of a cluster. */
+  public static final List<Setting> OF_ALL =
+      List.of(
+          Setting.text("cluster.name", "Name of the cluster, the same in all its processes"),
+          Setting.text(
+              "cluster.secret_file",
+              "File with a secret of 16 characters or more, by which processes trust each other"),
+          Setting.text(
+              "cluster.master_key_file",
+              "File with keys (`openssl rand -base64 32`) for secrets in the catalog, one a line: the"
+                  + " first encrypts, all decrypt. The same in all processes. To change it, see"
+                  + " docs/ACCESS.md. Read again when it changes"),
+          Setting.secret("cluster.master_key", "The master key itself, instead of a file"),
+          Setting.flag(
+              "plaintext",
+              "Whether other machines may be served without TLS, in a trusted network"),
+          Setting.text(
+              "tls.certificate",
+              "PEM file with the process's certificate. Read again when it changes"),
+          Setting.text(
+              "tls.private_key",
+              "PEM file with the key of `tls.certificate`. Read again when it changes"));
+
+  private final Path directory;
+  private final SortedMap<String, String> values = new TreeMap<>();
+
+  /** Settings by name, in declaration order. */
+  private final Map<String, Setting> schema = new LinkedHashMap<>();
+
+  private Settings(Path directory, List<Setting> own) {
+    this.directory = directory;
+    Stream.concat(OF_ALL.stream(), own.stream())
+        .forEach(setting -> schema.put(setting.name(), setting));
+  }
+
+  /**
+   * Loads a configuration file.
+   *
+   * @param schema the keys of this kind of process, in addition to {@link #OF_ALL}
+   * @param type builds the typed configuration; its errors are prefixed with the file name
+   */
+  public static <T> T read(
+      Path file,
+      Map<String, String> environment,
+      List<Setting> schema,
+      Function<Settings, T> type) {
+    Path absolute = file.toAbsolutePath().normalize();
+    try {
+      String text = TextFile.read(absolute);
+      if (!(YamlText.parse(text) instanceof Map<?, ?> tree)) {
+        throw new ConfigException("holds no settings");
+      }
+      Settings settings = new Settings(absolute.resolveSibling(""), schema);
+      settings.flatten("", tree);
+      settings.override(environment);
+      settings.warnOfRetypedText(YamlText.unquoted(text));
+      return type.apply(settings);
+    } catch (IOException e) {
+      throw new ConfigException(file + ": can't be read: " + e.getMessage(), e);
+    } catch (ConfigException e) {
+      throw new ConfigException(file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Applies the environment's overrides. In a variable, a section with user-chosen names is {@code
+   * name=value,name=value}, and a list is comma-separated.
+   */
+  private void override(Map<String, String> environment) {
+    Map<String, String> keyByVariable = new TreeMap<>();
+    schema.keySet().forEach(key -> keyByVariable.put(variable(key), key));
+    new TreeMap<>(environment)
+        .forEach(
+            (name, text) -> {
+              String key = keyByVariable.get(name);
+              if (key != null) {
+                override(key, text);
+              } else if (name.startsWith(ENVIRONMENT_PREFIX)) {
+                LOG.warn("the environment variable {} stands for no key", name);
+              }
+            });
+  }
+
+  /** Earlier releases stored data and backups under the text that YAML's type inference gave. */
+  private void warnOfRetypedText(Set<String> unquoted) {
+    values.forEach(
+        (key, value) -> {
+          Setting setting = schema.get(key);
+          if (setting != null && (!setting.isText() || setting.isSecret())) {
+            return;
+          }
+          // In a section with user-chosen names, such as peers, the name is the text.
+          String text = setting == null ? key.substring(key.indexOf('.') + 1) : value;
+          YamlText.retyped(text)
+              .filter(former -> unquoted.contains(text))
+              .ifPresent(
+                  former ->
+                      LOG.warn(
+                          "{} has \"{}\" without quotes, which an earlier release read as \"{}\"; if"
+                              + " data or backups exist under that earlier text, write it instead;"
+                              + " otherwise add quotes",
+                          key,
+                          text,
+                          former));
+        });
+  }
+
+  /** The effective configuration by key, defaults included. Secrets are masked. */
+  public Map<String, String> inForce() {
+    Map<String, String> shown = new LinkedHashMap<>();
+    schema.forEach(
+        (name, setting) -> {
+          if (name.endsWith(".*")) {
+            String section = name.substring(0, name.length() - 1);
+            shown.putAll(values.subMap(section, section + Character.MAX_VALUE));
+          } else {
+            text(name).ifPresent(text -> shown.put(name, setting.show(text)));
+          }
+        });
+    return shown;
+  }
+
+  /** The configured value, or else the default. */
+  public Optional<String> text(String key) {
+    String set = values.get(key);
+    return Optional.ofNullable(set == null ? schema(key).initial() : set)
+        .filter(text -> set != null || !text.isEmpty());
+  }
+
+  private Setting schema(String key) {
+    Setting setting = schema.get(key);
+    if (setting == null) {
+      throw new IllegalArgumentException(key + " is not in the schema");
+    }
+    return setting;
+  }
+
+  public String required(String key) {
+    String text = text(key).orElseThrow(() -> new ConfigException(key + " is missing"));
+    if (text.isBlank()) {
+      throw new ConfigException(
+          key + " is empty; give it a value in the file or in " + variable(key));
+    }
+    return text;
+  }
+
+  public long number(String key) {
+    return schema(key).parseNumber(required(key));
+  }
+
+  /** A number whose bounds fit in an int. */
+  public int integer(String key) {
+    return Math.toIntExact(number(key));
+  }
+
+  public boolean flag(String key) {
+    return schema(key).parseFlag(required(key));
+  }
+
+  public HostPort address(String key) {
+    return address(key, required(key));
+  }
+
+  /** The addresses of a section with user-chosen names, by name. */
+  public SortedMap<String, HostPort> addresses(String section) {
+    SortedMap<String, HostPort> addresses = new TreeMap<>();
+    String prefix = section + ".";
+    values.forEach(
+        (key, text) -> {
+          if (key.startsWith(prefix)) {
+            addresses.put(key.substring(prefix.length()), address(key, text));
+          }
+        });
+    return addresses;
+  }
+
+  /** The elements of a list; empty if it is not set. */
+  public List<String> list(String key) {
+    return text(key).filter(text -> !text.isBlank()).stream()
+        .flatMap(text -> Stream.of(text.strip().split("\\s*,\\s*", -1)))
+        .toList();
+  }
+
+  /** Addresses of interchangeable nodes. DNS SRV names are allowed. */
+  public List<HostPort> addressList(String key) {
+    return list(key).stream()
+        .map(
+            text ->
+                text.startsWith("_")
+                    ? new HostPort(text.replaceFirst(":.*", ""), 0)
+                    : address(key, text))
+        .toList();
+  }
+
+  public Path path(String key) {
+    String text = required(key);
+    if (text.startsWith("~") || text.startsWith("$")) {
+      throw new ConfigException(
+          "%s is \"%s\", but ~ and variables are not expanded; write the full path, or \"./%s\" for that very name"
+              .formatted(key, text, text));
+    }
+    Path path;
+    try {
+      path = directory.resolve(text).normalize();
+    } catch (InvalidPathException e) {
+      throw new ConfigException(key + " can't be a path: " + e.getMessage(), e);
+    }
+    // Earlier releases kept the data of "data_dir: 010" in "8". The node must not start empty.
+    Optional<Path> former = YamlText.retyped(text).map(directory::resolve).filter(Files::exists);
+    if (former.isPresent() && !Files.exists(path)) {
+      throw new ConfigException(
+          "%s is \"%s\", which does not exist, but an earlier release read that value as %s; rename that path, or create %s"
+              .formatted(key, text, former.get(), path));
+    }
+    return path;
+  }
+
+  /** The path of a file, which must be readable. */
+  public Path file(String key) {
+    Path file = path(key);
+    if (!Files.isReadable(file)) {
+      throw ConfigException.unavailable(key + ": " + file + " can't be read", null);
+    }
+    return file;
+  }
+
+  /** A secret read from a file, without surrounding whitespace. */
+  public Secret secret(String key, int minCharacters) {
+    Path file = file(key);
+    try {
+      String text = TextFile.read(file).strip();
+      if (text.length() < minCharacters) {
+        throw new ConfigException(
+            key + ": " + file + " has under " + minCharacters + " characters");
+      }
+      return new Secret(text);
+    } catch (IOException e) {
+      throw ConfigException.unavailable(key + ": " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** The shared secret with which nodes and gateways authenticate each other. */
+  public Secret clusterSecret() {
+    return secret("cluster.secret_file", MIN_SECRET_CHARACTERS);
+  }
+
+  /** Encryption keys from a file, which is reloaded when it changes. */
+  public MasterKeySource keyFile(String key) {
+    try {
+      return MasterKeySource.file(file(key));
+    } catch (SealedException | UncheckedIOException e) {
+      throw ConfigException.unavailable(key + " can't be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** The master keys that encrypt the secrets in the catalog. */
+  public MasterKeySource masterKeys() {
+    if (text("cluster.master_key_file").isPresent() && text("cluster.master_key").isEmpty()) {
+      return keyFile("cluster.master_key_file");
+    }
+    try {
+      if (text("cluster.master_key").isPresent()) {
+        return MasterKeySource.text(required("cluster.master_key"));
+      }
+    } catch (SealedException e) {
+      throw new ConfigException("the master key can't be used: " + e.getMessage(), e);
+    }
+    LOG.warn(
+        "no master key: the keys that sign tokens are stored in plain text; set"
+            + " cluster.master_key_file, the same at all nodes and gateways");
+    return MasterKeySource.NONE;
+  }
+
+  /**
+   * The TLS files of a section; empty if none is configured.
+   *
+   * @param withCa whether the peer must present a certificate too (mutual TLS)
+   */
+  public Optional<TlsFiles> tls(String section, boolean withCa) {
+    String ca = section + ".ca";
+    if (text(section + ".certificate").isEmpty()
+        && text(section + ".private_key").isEmpty()
+        && (!withCa || text(ca).isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new TlsFiles(
+            file(section + ".certificate"),
+            file(section + ".private_key"),
+            withCa ? Optional.of(file(ca)) : Optional.empty()));
+  }
+
+  private static HostPort address(String key, String text) {
+    try {
+      HostPort address = HostPort.parse(text);
+      if (address.isService()) {
+        throw new ConfigException(
+            "\"" + text + "\" is a DNS SRV name; this setting takes one host:port");
+      }
+      return address;
+    } catch (ConfigException e) {
+      throw new ConfigException(key + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Flattens a subtree of the file into dotted keys, and rejects keys that are not in the schema.
+   */
+  private void flatten(String path, Map<?, ?> tree) {
+    tree.forEach(
+        (name, value) -> {
+          String key = path + name;
+          boolean leaf = schema.containsKey(key) || schema.containsKey(path + "*");
+          boolean section = schema.keySet().stream().anyMatch(known -> known.startsWith(key + "."));
+          if (!leaf && !section) {
+            throw new ConfigException(
+                "unknown key \"" + key + "\"; did you mean \"" + nearest(key) + "\"?");
+          }
+          if (value instanceof Map<?, ?> inner && section) {
+            flatten(key + ".", inner);
+          } else if (value instanceof List<?> elements && isList(key)) {
+            values.put(key, elements(key, elements));
+          } else if (value instanceof Map || value instanceof List) {
+            throw new ConfigException(key + " must be a single value");
+          } else if (section && value != null) {
+            throw new ConfigException(key + " must be a section with keys of its own");
+          } else if (value != null) {
+            values.put(key, value.toString());
+          }
+        });
+  }
+
+  private boolean isList(String key) {
+    Setting setting = schema.get(key);
+    return setting != null && setting.isList();
+  }
+
+  /** Rejects nested values: through a YAML alias, a list can even contain itself. */
+  private static String elements(String key, List<?> elements) {
+    return elements.stream()
+        .map(
+            element -> {
+              if (element == null || element instanceof Map || element instanceof List) {
+                throw new ConfigException(key + " must be a list of single values");
+              }
+              return element.toString();
+            })
+        .collect(Collectors.joining(","));
+  }
+
+  private void override(String key, String text) {
+    if (!key.endsWith(".*")) {
+      values.put(key, text);
+      return;
+    }
+    String prefix = key.substring(0, key.length() - 1);
+    values.keySet().removeIf(present -> present.startsWith(prefix));
+    for (String pair : text.split(",", -1)) {
+      int equals = pair.indexOf('=');
+      if (equals < 1) {
+        throw new ConfigException(variable(key) + " must be name=value,name=value");
+      }
+      values.put(prefix + pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
+    }
+  }
+
+  private static String variable(String key) {
+    return ENVIRONMENT_PREFIX + key.replace(".*", "").replace('.', '_').toUpperCase(Locale.ROOT);
+  }
+
+  private String nearest(String key) {
+    Stream<String> sections =
+        schema.keySet().stream()
+            .filter(known -> known.indexOf('.') > 0)
+            .map(known -> known.substring(0, known.indexOf('.')));
+    return Spelling.nearest(key, Stream.concat(schema.keySet().stream(), sections));
+  }
+}
