@@ -5,7 +5,7 @@
     </encoder>
   </appender>
   <!-- Damage is what these tests make: its warnings would bury others. -->
-  <logger name="io.quorate.storage.mvcc.mapdb.MapDbStores" level="ERROR"/>
+  <logger name="io.quorate.storage.data.mvcc.mapdb.MapDbStores" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

@@ -3,6 +3,7 @@ package io.quorate.gateway;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -63,4 +64,23 @@ final class ArchitectureTest {
   @ArchTest
   static final ArchRule theStorageNodeIsAnotherProcess =
       noClasses().should().dependOnClassesThat().resideInAPackage("io.quorate.storage..");
+
+  @ArchTest
+  static final ArchRule theAdminPackagesHaveNoCycles =
+      slices().matching("io.quorate.gateway.admin.(*)").should().beFreeOfCycles();
+
+  /** Other code asks for a job's claims or for its description. */
+  @ArchTest
+  static final ArchRule onlyAJobsOwnPackageTestsForItsKind =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "tests for a kind of job",
+                  access ->
+                      access
+                          .getTarget()
+                          .getFullName()
+                          .matches(
+                              ".*\\.JobRecord\\S*\\.(has(Backup|Overwrite|Revert|Move|Summary)|get(Raising|Restarts|Changing|Steps)\\w*)\\(.*")));
 }

@@ -4,12 +4,18 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The directions between packages, as docs/ARCHITECTURE.md has them. */
@@ -30,7 +36,7 @@ class ArchitectureTest {
   static final ArchRule onlyTheRaftAdapterKnowsJRaft =
       noClasses()
           .that()
-          .resideOutsideOfPackage(ROOT + "raft.jraft..")
+          .resideOutsideOfPackage(ROOT + "data.raft.jraft..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("com.alipay..");
@@ -39,7 +45,7 @@ class ArchitectureTest {
   static final ArchRule onlyTheImportOfOldLogsKnowsRocksDb =
       noClasses()
           .that()
-          .resideOutsideOfPackage(ROOT + "raft.log.legacy")
+          .resideOutsideOfPackage(ROOT + "data.raft.log.legacy")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.rocksdb..");
@@ -48,16 +54,16 @@ class ArchitectureTest {
   static final ArchRule logAndTransportKnowNoReplicas =
       noClasses()
           .that()
-          .resideInAnyPackage(ROOT + "raft.log..", ROOT + "raft.transport..")
+          .resideInAnyPackage(ROOT + "data.raft.log..", ROOT + "data.raft.transport..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(ROOT + "raft", ROOT + "raft.jraft..");
+          .resideInAnyPackage(ROOT + "data.raft", ROOT + "data.raft.jraft..");
 
   @ArchTest
   static final ArchRule onlyTheEngineKnowsMapDb =
       noClasses()
           .that()
-          .resideOutsideOfPackage(ROOT + "mvcc.mapdb..")
+          .resideOutsideOfPackage(ROOT + "data.mvcc.mapdb..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.mapdb..");
@@ -66,10 +72,11 @@ class ArchitectureTest {
   static final ArchRule onlyTheCompositionRootKnowsImplementations =
       noClasses()
           .that()
-          .resideOutsideOfPackages(ROOT + "node..", ROOT + "raft.*..", ROOT + "mvcc.mapdb..")
+          .resideOutsideOfPackages(
+              ROOT + "node..", ROOT + "data.raft.*..", ROOT + "data.mvcc.mapdb..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(ROOT + "raft.*..", ROOT + "mvcc.mapdb..", ROOT + "node..");
+          .resideInAnyPackage(ROOT + "data.raft.*..", ROOT + "data.mvcc.mapdb..", ROOT + "node..");
 
   /** A class that decides or serves something belongs in the package of its subject. */
   @ArchTest
@@ -84,27 +91,56 @@ class ArchitectureTest {
               ".*\\.(StorageNode|StorageNodeMain|AdminResetMain|RecoveryPrompt|\\w+Wiring|package-info)");
 
   @ArchTest
-  static final ArchRule internalServicesPublicApiAndClientsAreIndependent =
-      slices().matching(ROOT + "rpc.(*)").should().notDependOnEachOther();
+  static final ArchRule internalServicesAndPublicApiAreIndependent =
+      slices()
+          .matching(ROOT + "service.(*)")
+          .that(
+              DescribedPredicate.describe(
+                  "are served", slice -> slice.getNamePart(1).matches("api|internal")))
+          .should()
+          .notDependOnEachOther();
+
+  @ArchTest
+  static final ArchRule servicesDoNotCallOtherNodes =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              ROOT + "service.api", ROOT + "service.internal", ROOT + "control.catalog")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(ROOT + "cluster.client");
 
   @ArchTest
   static final ArchRule theStateMachineKnowsNoNetworkAndNoClock =
       noClasses()
           .that()
-          .resideInAnyPackage(ROOT + "apply..", ROOT + "command..", ROOT + "mvcc..")
+          .resideInAnyPackage(ROOT + "data.apply..", ROOT + "data.command..", ROOT + "data.mvcc..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              "io.vertx..", "io.netty..", "java.time..", "java.util.random..", ROOT + "rpc..");
+              "io.vertx..",
+              "io.netty..",
+              "java.time..",
+              "java.util.random..",
+              ROOT + "cluster.rpc..",
+              ROOT + "cluster.client..",
+              ROOT + "service..");
 
   @ArchTest
   static final ArchRule theCatalogAndTheAutopilotArePure =
       noClasses()
           .that()
-          .resideInAnyPackage(ROOT + "catalog..", ROOT + "admin..", ROOT + "controller.autopilot..")
+          .resideInAnyPackage(
+              ROOT + "cluster.catalog..", ROOT + "control.admin..", ROOT + "control.autopilot..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.vertx..", "java.nio.file..", ROOT + "group..", ROOT + "rpc..");
+          .resideInAnyPackage(
+              "io.vertx..",
+              "java.nio.file..",
+              ROOT + "data.group..",
+              ROOT + "cluster.rpc..",
+              ROOT + "cluster.client..",
+              ROOT + "service..");
 
   @Test
   void plannersAndPlacementArePure() {
@@ -122,4 +158,65 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
       slices().matching("io.quorate.storage.(**)").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule theRulesOfJobsArePure =
+      noClasses()
+          .that(
+              DescribedPredicate.describe("change the catalog", ArchitectureTest::usesTransaction))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "io.vertx..",
+              "java.nio.file..",
+              ROOT + "data.group..",
+              ROOT + "cluster.rpc..",
+              ROOT + "cluster.client..");
+
+  private static boolean usesTransaction(JavaClass type) {
+    return type.getDirectDependenciesFromSelf().stream()
+        .anyMatch(used -> used.getTargetClass().isEquivalentTo(CatalogTransaction.class));
+  }
+
+  /** A layer uses only those that come before it. */
+  private static final List<String> LAYERS =
+      List.of("platform", "data", "cluster", "background", "control", "service", "node");
+
+  @ArchTest
+  static void noDependencyRunsUpwards(JavaClasses all) {
+    String[] layers = LAYERS.stream().map(layer -> ROOT + layer + "..").toArray(String[]::new);
+    classes().should().resideInAnyPackage(layers).check(all);
+    for (int i = 0; i < layers.length - 1; i++) {
+      noClasses()
+          .that()
+          .resideInAPackage(layers[i])
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(Arrays.copyOfRange(layers, i + 1, layers.length))
+          .check(all);
+    }
+  }
+
+  /** Other code asks for a job's claims or for its description. */
+  @ArchTest
+  static final ArchRule onlyAJobsOwnPackageTestsForItsKind =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              ROOT + "control.job.backup",
+              ROOT + "control.job.revert",
+              ROOT + "control.job.move",
+              ROOT + "control.job.membership",
+              ROOT + "control.job.restart",
+              ROOT + "control.job.raise")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "tests for a kind of job",
+                  access ->
+                      access
+                          .getTarget()
+                          .getFullName()
+                          .matches(
+                              ".*\\.JobRecord\\S*\\.(has(Backup|Overwrite|Revert|Move|Summary)|get(Raising|Restarts|Changing|Steps)\\w*)\\(.*")));
 }

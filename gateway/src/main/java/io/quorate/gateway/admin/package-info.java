@@ -1,2 +1,2 @@
-/** The admin API: cluster health, groups, members, snapshots, backups, tenants and audit logs. */
+/** The admin API. {@code AdminRoutes} mounts the actions of the subpackages. */
 package io.quorate.gateway.admin;

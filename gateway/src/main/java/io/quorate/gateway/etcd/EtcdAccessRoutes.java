@@ -7,7 +7,7 @@ import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
 import io.quorate.client.admin.EtcdRequests.SetClientCas;
-import io.quorate.gateway.admin.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;

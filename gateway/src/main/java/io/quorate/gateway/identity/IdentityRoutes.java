@@ -2,7 +2,7 @@ package io.quorate.gateway.identity;
 
 import io.quorate.client.admin.AccessToken;
 import io.quorate.client.admin.TenantRequests.ReadTenant;
-import io.quorate.gateway.admin.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.PasswordVerifier;

@@ -2,7 +2,7 @@ package io.quorate.gateway.identity;
 
 import com.google.protobuf.Parser;
 import io.quorate.client.admin.UserRequests.Page;
-import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChanged;

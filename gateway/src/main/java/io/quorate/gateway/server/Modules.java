@@ -1,9 +1,9 @@
 package io.quorate.gateway.server;
 
 import io.quorate.gateway.admin.AdminRoutes;
-import io.quorate.gateway.admin.ClusterProbe;
-import io.quorate.gateway.admin.OperatorHealth;
-import io.quorate.gateway.admin.RevertRoutes;
+import io.quorate.gateway.admin.backup.RevertRoutes;
+import io.quorate.gateway.admin.health.ClusterProbe;
+import io.quorate.gateway.admin.health.OperatorHealth;
 import io.quorate.gateway.audit.SignInJournal;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AuthRoutes;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.gateway.admin.access.AuditRoutes;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.RawHttp;

@@ -3,7 +3,7 @@ package io.quorate.gateway.fake;
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.gateway.admin.AdminRoutes;
-import io.quorate.gateway.admin.ClusterProbe;
+import io.quorate.gateway.admin.health.ClusterProbe;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.catalog.CatalogClient;

@@ -1,6 +1,6 @@
 package io.quorate.gateway.fake;
 
-import io.quorate.gateway.admin.ClusterView;
+import io.quorate.gateway.admin.health.ClusterView;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;

@@ -1,13 +1,13 @@
 package io.quorate.storage.node;
 
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.storage.config.NodeConfig;
-import io.quorate.storage.identity.DataDirectory;
-import io.quorate.storage.identity.IdentityException;
-import io.quorate.storage.raft.jraft.LogEnd;
-import io.quorate.storage.raft.log.SharedLog;
-import io.quorate.storage.raft.log.legacy.RocksDbImport;
-import io.quorate.storage.replica.SnapshotArchives;
+import io.quorate.storage.data.raft.jraft.LogEnd;
+import io.quorate.storage.data.raft.log.SharedLog;
+import io.quorate.storage.data.raft.log.legacy.RocksDbImport;
+import io.quorate.storage.data.replica.SnapshotArchives;
+import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.DataDirectory;
+import io.quorate.storage.platform.identity.IdentityException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

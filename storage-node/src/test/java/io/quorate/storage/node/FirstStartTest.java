@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.storage.config.NodeConfigFile;
+import io.quorate.storage.platform.config.NodeConfigFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -3,7 +3,7 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.storage.identity.IdentityException;
+import io.quorate.storage.platform.identity.IdentityException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

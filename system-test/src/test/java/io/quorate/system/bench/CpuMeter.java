@@ -1,6 +1,6 @@
 package io.quorate.system.bench;
 
-import io.quorate.storage.replica.IncrementSchedule;
+import io.quorate.storage.data.replica.IncrementSchedule;
 import io.quorate.system.harness.Await;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
-import io.quorate.storage.apply.GroupStateMachine;
-import io.quorate.storage.raft.RaftReplica.Proposal;
-import io.quorate.storage.raft.StateMachine;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.raft.RaftReplica.Proposal;
+import io.quorate.storage.data.raft.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

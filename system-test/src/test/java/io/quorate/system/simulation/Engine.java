@@ -1,15 +1,15 @@
 package io.quorate.system.simulation;
 
-import io.quorate.storage.apply.SnapshotFiles;
-import io.quorate.storage.mvcc.InMemoryStores;
-import io.quorate.storage.mvcc.MvccStore.KeySink;
-import io.quorate.storage.mvcc.MvccStore.PinnedView;
-import io.quorate.storage.mvcc.MvccStores;
-import io.quorate.storage.mvcc.Position;
-import io.quorate.storage.mvcc.mapdb.MapDbStores;
-import io.quorate.storage.replica.GroupSnapshots;
-import io.quorate.storage.snapshot.SnapshotArchive;
-import io.quorate.storage.throttle.BackgroundThrottle;
+import io.quorate.storage.data.apply.saving.SnapshotFiles;
+import io.quorate.storage.data.mvcc.InMemoryStores;
+import io.quorate.storage.data.mvcc.MvccStore.KeySink;
+import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.data.mvcc.MvccStores;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
+import io.quorate.storage.data.replica.GroupSnapshots;
+import io.quorate.storage.data.snapshot.SnapshotArchive;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

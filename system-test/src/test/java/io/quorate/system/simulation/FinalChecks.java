@@ -1,13 +1,13 @@
 package io.quorate.system.simulation;
 
-import io.quorate.storage.apply.GroupStateMachine;
-import io.quorate.storage.apply.StateView;
-import io.quorate.storage.apply.StoreKeys;
-import io.quorate.storage.apply.TenantRevision;
-import io.quorate.storage.apply.Usage;
-import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.mvcc.MvccStore.ScanBudget;
-import io.quorate.storage.mvcc.Version;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.TenantRevision;
+import io.quorate.storage.data.apply.state.Usage;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
+import io.quorate.storage.data.mvcc.Version;
 import io.quorate.system.checker.FinalReads;
 import io.quorate.system.checker.LinearizabilityChecker;
 import io.quorate.system.checker.Verdict;

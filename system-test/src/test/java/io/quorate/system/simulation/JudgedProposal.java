@@ -1,10 +1,10 @@
 package io.quorate.system.simulation;
 
-import io.quorate.storage.apply.AppliedProposal;
-import io.quorate.storage.command.CommandResult;
-import io.quorate.storage.command.LogEntry;
-import io.quorate.storage.raft.RaftReplica.Proposal;
-import io.quorate.storage.raft.RaftReplica.Rejection;
+import io.quorate.storage.data.apply.AppliedProposal;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.raft.RaftReplica.Proposal;
+import io.quorate.storage.data.raft.RaftReplica.Rejection;
 import java.util.List;
 
 /** A pending proposal whose results are compared with the reference model. */

@@ -1,8 +1,8 @@
 package io.quorate.system.simulation;
 
-import io.quorate.storage.raft.RaftReplica.Proposal;
-import io.quorate.storage.raft.RaftReplica.ReadCallback;
-import io.quorate.storage.raft.RaftReplica.Rejection;
+import io.quorate.storage.data.raft.RaftReplica.Proposal;
+import io.quorate.storage.data.raft.RaftReplica.ReadCallback;
+import io.quorate.storage.data.raft.RaftReplica.Rejection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -2,11 +2,11 @@ package io.quorate.system.simulation;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
-import io.quorate.storage.command.Command;
-import io.quorate.storage.command.CommandResult;
-import io.quorate.storage.command.EntryCodec;
-import io.quorate.storage.command.LogEntry;
-import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.EntryCodec;
+import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.mvcc.Position;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,10 +4,10 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
-import io.quorate.storage.command.Command;
-import io.quorate.storage.command.EntryBuilder;
-import io.quorate.storage.command.EntryCodec;
-import io.quorate.storage.command.LogEntry;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.EntryBuilder;
+import io.quorate.storage.data.command.EntryCodec;
+import io.quorate.storage.data.command.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 

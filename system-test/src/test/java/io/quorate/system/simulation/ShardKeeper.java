@@ -3,7 +3,7 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.internal.v1.ShardMove;
-import io.quorate.storage.command.Command;
+import io.quorate.storage.data.command.Command;
 import io.quorate.system.simulation.ReferenceState.Place;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
-import io.quorate.storage.apply.GroupStateMachine;
-import io.quorate.storage.raft.FakeReplica;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.raft.FakeReplica;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

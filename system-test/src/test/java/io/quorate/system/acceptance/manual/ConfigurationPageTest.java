@@ -25,7 +25,7 @@ final class ConfigurationPageTest {
   private static List<Setting> settings(String part) {
     return switch (part) {
       case "all" -> Settings.OF_ALL;
-      case "node" -> io.quorate.storage.config.NodeConfigFile.SETTINGS;
+      case "node" -> io.quorate.storage.platform.config.NodeConfigFile.SETTINGS;
       case "gateway" -> io.quorate.gateway.server.GatewayConfigFile.SETTINGS;
       default -> throw new IllegalArgumentException(part);
     };

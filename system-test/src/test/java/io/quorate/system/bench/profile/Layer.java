@@ -11,7 +11,9 @@ import java.util.Arrays;
 enum Layer {
   HTTP("HTTP and gRPC libraries", "io/netty/ io/vertx/"),
   GATEWAY("Gateway", "io/quorate/gateway/"),
-  RPC("Request handling on storage nodes", "io/quorate/storage/rpc/ io/quorate/storage/group/"),
+  RPC(
+      "Request handling on storage nodes",
+      "io/quorate/storage/rpc/ io/quorate/storage/api/ io/quorate/storage/internal/ io/quorate/storage/client/ io/quorate/storage/group/"),
   LOG("Log", "io/quorate/storage/raft/log/"),
   RAFT("Raft", "com/alipay/ io/quorate/storage/raft/ com/lmax/"),
   APPLY(

@@ -3,9 +3,14 @@ package io.quorate.system.bench.profile;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Collapsed stacks, summed up by layer. Pure. */
 final class Layers {
+  /** Earlier releases lack this level of packages, and their profiles must be comparable. */
+  private static final Pattern TOP_PACKAGE =
+      Pattern.compile("quorate/storage/(platform|data|cluster|background|control|service)/");
+
   private final Map<Layer, Long> samples = new EnumMap<>(Layer.class);
 
   /**
@@ -28,7 +33,7 @@ final class Layers {
   }
 
   static Layer layerOf(String stack) {
-    String[] frames = stack.split(";", -1);
+    String[] frames = TOP_PACKAGE.matcher(stack).replaceAll("quorate/storage/").split(";", -1);
     for (int i = frames.length - 1; i >= 0; i--) {
       for (Layer layer : Layer.values()) {
         if (layer.knows(frames[i])) {

@@ -16,16 +16,17 @@ final class LayersTest {
         .isEqualTo(Layer.GATEWAY);
     assertThat(Layers.layerOf(LOOP + "io/netty/channel/epoll/Native.writev;writev;tcp_sendmsg_[k]"))
         .isEqualTo(Layer.KERNEL);
-    assertThat(Layers.layerOf(LOOP + "io/quorate/storage/rpc/internal/DataService.write"))
+    assertThat(Layers.layerOf(LOOP + "io/quorate/storage/service/internal/DataService.write"))
         .isEqualTo(Layer.RPC);
-    assertThat(Layers.layerOf("a;io/quorate/storage/apply/Applier.run;org/mapdb/BTreeMap.put2"))
+    assertThat(
+            Layers.layerOf("a;io/quorate/storage/data/apply/Applier.run;org/mapdb/BTreeMap.put2"))
         .isEqualTo(Layer.APPLY);
     assertThat(
             Layers.layerOf(
-                "a;com/alipay/sofa/jraft/Log.append;io/quorate/storage/raft/log/GroupLog.append"))
+                "a;com/alipay/sofa/jraft/Log.append;io/quorate/storage/data/raft/log/GroupLog.append"))
         .isEqualTo(Layer.LOG);
     assertThat(Layers.layerOf("a;com/alipay/sofa/jraft/core/NodeImpl.apply")).isEqualTo(Layer.RAFT);
-    assertThat(Layers.layerOf("a;io/quorate/storage/quota/TenantRules.admit"))
+    assertThat(Layers.layerOf("a;io/quorate/storage/data/quota/TenantRules.admit"))
         .isEqualTo(Layer.NODE);
     assertThat(Layers.layerOf("start_thread;CompileBroker::compiler_thread_loop;Parse::do_one"))
         .isEqualTo(Layer.JIT);

@@ -1,6 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
-import io.quorate.storage.command.LogEntry;
+import io.quorate.storage.data.command.LogEntry;
 import java.util.NavigableMap;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;

@@ -3,7 +3,7 @@ package io.quorate.system.fault.planted.agent;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Operation;
-import io.quorate.storage.apply.LeaseRow;
+import io.quorate.storage.data.apply.state.LeaseRow;
 import net.bytebuddy.asm.Advice;
 
 /** Bugs in TTLs and leases. */

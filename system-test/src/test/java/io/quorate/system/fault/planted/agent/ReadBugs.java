@@ -1,6 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
-import io.quorate.storage.raft.RaftReplica.ReadCallback;
+import io.quorate.storage.data.raft.RaftReplica.ReadCallback;
 import net.bytebuddy.asm.Advice;
 
 /** Bugs that cause stale reads. */

@@ -1,6 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
-import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.data.mvcc.Position;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;

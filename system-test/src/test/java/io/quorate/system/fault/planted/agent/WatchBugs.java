@@ -1,6 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
-import io.quorate.storage.apply.StateView;
+import io.quorate.storage.data.apply.state.StateView;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 

@@ -1,0 +1,2 @@
+/** Actions on issuers, signing keys and audit logs. */
+package io.quorate.gateway.admin.access;

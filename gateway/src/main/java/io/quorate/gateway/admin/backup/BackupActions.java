@@ -1,0 +1,174 @@
+package io.quorate.gateway.admin.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.AdoptBackupStore;
+import io.quorate.client.admin.BackupRequests.CreateBackup;
+import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
+import io.quorate.client.admin.BackupRequests.DeleteBackup;
+import io.quorate.client.admin.BackupRequests.GetBackup;
+import io.quorate.client.admin.BackupRequests.ListBackups;
+import io.quorate.client.admin.BackupRequests.VerifyBackup;
+import io.quorate.client.admin.BackupStoreInfo;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes.Call;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.AdoptBackupStoreRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.JobPriority;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.JobPriorities;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.rpc.Methods;
+import io.vertx.core.Future;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Actions on backups, which nodes keep in their backup store. */
+public record BackupActions(CatalogSource catalogs, CatalogClient client) {
+  /** Limit for owners on the number of manual backups, and on each keep count of a schedule. */
+  static final int MAX_OWNED = 30;
+
+  public void mount(ActionRoutes routes) {
+    routes.serve(CreateBackup.class, this::create);
+    routes.serve(
+        CreateGroupBackup.class,
+        call -> createOfGroup(call, call.request().group(), call.request().priority()));
+    routes.serve(ListBackups.class, call -> list(call.caller()));
+    routes.serve(GetBackup.class, call -> find(call, call.request().backup()));
+    routes.serve(
+        VerifyBackup.class,
+        call ->
+            find(call, call.request().backup())
+                .compose(found -> client.backups(Methods.NODE_VERIFY_BACKUP, found.backupId()))
+                .map(found -> found.get(0)));
+    routes.serve(DeleteBackup.class, this::delete);
+    routes.serve(AdoptBackupStore.class, this::adoptStore);
+  }
+
+  Future<List<BackupInfo>> list(Principal caller) {
+    return client
+        .backups(Methods.NODE_LIST_BACKUPS, "", caller.isStaff() ? "" : caller.tenant())
+        .map(all -> all.stream().filter(backup -> isOf(caller, backup)).toList());
+  }
+
+  private Future<BackupInfo> delete(Call<DeleteBackup> call) {
+    String backupId = call.request().backup();
+    // The owner of a damaged backup is unknown, so staff skip the lookup.
+    Future<?> mayDelete = call.caller().isStaff() ? Future.succeededFuture() : find(call, backupId);
+    return mayDelete
+        .compose(may -> client.backups(Methods.NODE_DELETE_BACKUP, backupId))
+        .map(found -> found.get(0));
+  }
+
+  private Future<BackupStoreInfo> adoptStore(Call<AdoptBackupStore> call) {
+    return client
+        .change(
+            call.actor(),
+            CatalogChange.newBuilder()
+                .setAdoptBackupStore(AdoptBackupStoreRequest.getDefaultInstance()))
+        .map(CatalogChanged::getBackupStore)
+        .map(store -> new BackupStoreInfo(store.getStoreId(), store.getLocation()));
+  }
+
+  /**
+   * Whether the caller may see the backup. Compares cluster and tenant ids, since tenant names are
+   * reused, also by other clusters that share the store. A deleted tenant's tokens have yet to
+   * expire, and must not reach what may be the only copy of its keys.
+   */
+  private boolean isOf(Principal caller, BackupInfo backup) {
+    return caller.isStaff()
+        || (backup.clusterId().equals(catalogs.current().getCluster().getClusterId())
+            && catalogs
+                .tenant(caller.tenantId())
+                .filter(own -> own.getRemoveAtMs() == 0)
+                .isPresent()
+            && backup.tenant().equals(caller.tenant())
+            && !backup.tenants().isEmpty()
+            && backup.tenants().stream()
+                .allMatch(tenant -> tenant.tenantId() == caller.tenantId()));
+  }
+
+  /** Looks up a backup. To an owner, another tenant's backup is reported as not found. */
+  Future<BackupInfo> find(Call<?> call, String backupId) {
+    return client
+        .backups(Methods.NODE_LIST_BACKUPS, backupId)
+        .map(
+            found -> {
+              if (!isOf(call.caller(), found.get(0))) {
+                throw ErrorCode.BACKUP_NOT_FOUND.error(
+                    "there is no backup " + backupId + "; `quorate backup list` lists them");
+              }
+              return found.get(0);
+            });
+  }
+
+  private Future<JobInfo> create(Call<CreateBackup> call) {
+    TenantRecord tenant = catalogs.tenantOf(call.caller(), call.request().tenant());
+    String group = call.request().group();
+    if (group != null) {
+      if (tenant.getShards() > 0) {
+        throw QuorateException.invalid(
+            "group", "invalid group: a group backup covers all tenants; set tenant to 'system'");
+      }
+      return createOfGroup(call, group, call.request().priority());
+    }
+    JobPriority priority = priority(call, call.request().priority());
+    return requireBelowLimit(call.caller())
+        .compose(
+            isBelow ->
+                backUp(
+                    call,
+                    CreateBackupRequest.newBuilder()
+                        .setTenant(tenant.getName())
+                        .setPriority(priority)));
+  }
+
+  private Future<JobInfo> backUp(Call<?> call, CreateBackupRequest.Builder create) {
+    return begin(call, CatalogChange.newBuilder().setCreateBackup(create));
+  }
+
+  /** Backs up a group. An older node ignores the group field, and fails to find a tenant. */
+  private Future<JobInfo> createOfGroup(Call<?> call, String group, @Nullable String priority) {
+    return backUp(
+        call,
+        CreateBackupRequest.newBuilder().setGroup(group).setPriority(priority(call, priority)));
+  }
+
+  /** Parses a requested priority. Owners can't choose high, which slows down other tenants. */
+  static JobPriority priority(Call<?> call, @Nullable String name) {
+    JobPriority priority = JobPriorities.parse(name);
+    if (priority == JobPriority.JOB_PRIORITY_HIGH && !call.caller().isStaff()) {
+      throw QuorateException.invalid("priority", "invalid priority: only staff can choose high");
+    }
+    return priority;
+  }
+
+  /** Fails for an owner whose tenant has reached the limit on manual backups. */
+  Future<?> requireBelowLimit(Principal caller) {
+    if (caller.isStaff()) {
+      return Future.succeededFuture();
+    }
+    return list(caller)
+        .map(
+            all -> {
+              long own = all.stream().filter(backup -> !backup.scheduled()).count();
+              if (own >= MAX_OWNED) {
+                throw ErrorCode.CONFLICT.error(
+                    "backup limit reached: your tenant has %s manual backups; delete one first"
+                        .formatted(own));
+              }
+              return own;
+            });
+  }
+
+  Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {
+    return client.change(call.actor(), change).map(begun -> Job.of(begun.getJob()).info());
+  }
+}

@@ -1,0 +1,149 @@
+package io.quorate.gateway.admin.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.GetRestoreRange;
+import io.quorate.client.admin.RestoreRange;
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.NodeFanOut;
+import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.Methods;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the backup for a restore to a time, and shows which times are possible. One per event
+ * loop.
+ */
+public record RestoreRanges(BackupActions backups, NodeClient nodes) {
+  public void mount(ActionRoutes routes) {
+    routes.serve(
+        GetRestoreRange.class,
+        call -> {
+          String at = RestoreChecks.timestamp(call.request().at(), System.currentTimeMillis());
+          String tenant =
+              call.caller().isStaff() ? call.request().tenant() : call.caller().tenant();
+          return candidates(call.caller(), call.request().tenant())
+              .compose(
+                  all ->
+                      isArchiving()
+                          .map(
+                              archive ->
+                                  new RestoreRange(
+                                      tenant != null || all.isEmpty()
+                                          ? tenant
+                                          : all.get(0).tenants().get(0).name(),
+                                      archive,
+                                      archive ? earliest(all) : null,
+                                      at,
+                                      at == null
+                                          ? null
+                                          : lastBefore(all, RestoreChecks.moment(at)).backupId())));
+        });
+  }
+
+  /** The last backup with a tenant's keys before a time. Without a name, it has only one tenant. */
+  Future<BackupInfo> choose(Principal caller, @Nullable String tenant, long atMs) {
+    return candidates(caller, tenant).map(all -> lastBefore(all, atMs));
+  }
+
+  /** This cluster's backups that have all keys of a tenant, oldest first. */
+  private Future<List<BackupInfo>> candidates(Principal caller, @Nullable String tenant) {
+    if (tenant != null && !caller.isStaff()) {
+      var unused = backups.catalogs().tenantOf(caller, tenant);
+    }
+    // The backups of a former tenant with the same name are not the tenant's.
+    Map<String, Integer> idByName =
+        backups.catalogs().current().getTenantsList().stream()
+            .collect(Collectors.toMap(TenantRecord::getName, TenantRecord::getTenantId));
+    String clusterId = backups.catalogs().current().getCluster().getClusterId();
+    return backups
+        .list(caller)
+        .map(
+            all -> {
+              List<BackupInfo> found =
+                  all.stream()
+                      .filter(
+                          backup -> backup.group() == null && backup.clusterId().equals(clusterId))
+                      .filter(
+                          backup ->
+                              backup.tenants().stream()
+                                  .anyMatch(
+                                      saved ->
+                                          (tenant == null || saved.name().equals(tenant))
+                                              && saved.lostShards() == null
+                                              && idByName.getOrDefault(
+                                                      saved.name(), saved.tenantId())
+                                                  == saved.tenantId()))
+                      .sorted(Comparator.comparingLong(RestoreRanges::createdMs))
+                      .toList();
+              if (tenant == null
+                  && found.stream().flatMap(RestoreRanges::names).distinct().count() > 1) {
+                throw QuorateException.invalid(
+                    "the backups have several tenants: name the one to restore (`quorate restore start --source TENANT`)");
+              }
+              return found;
+            });
+  }
+
+  private static Stream<String> names(BackupInfo backup) {
+    return backup.tenants().stream().map(BackupInfo.Tenant::name);
+  }
+
+  private static long createdMs(BackupInfo backup) {
+    return Instant.parse(backup.createdAt()).toEpochMilli();
+  }
+
+  private static BackupInfo lastBefore(List<BackupInfo> all, long atMs) {
+    return all.stream()
+        .filter(backup -> createdMs(backup) <= atMs)
+        .reduce((older, newer) -> newer)
+        .orElseThrow(
+            () ->
+                ErrorCode.BACKUP_NOT_FOUND.error(
+                    all.isEmpty()
+                        ? "this cluster has no backup of the tenant; `quorate backup list` lists all backups"
+                        : "the tenant has no backup from before that time; its oldest is of "
+                            + all.get(0).createdAt()));
+  }
+
+  private @Nullable String earliest(List<BackupInfo> all) {
+    long gapMs = backups.catalogs().current().getCluster().getBackupStore().getArchiveGapAtMs();
+    return all.stream()
+        .filter(backup -> createdMs(backup) >= gapMs)
+        .map(BackupInfo::createdAt)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Any node can answer, since health reports nodes that differ in this setting. */
+  private Future<Boolean> isArchiving() {
+    return NodeFanOut.askUntil(
+            Memberships.nodeIds(backups.catalogs().current()),
+            nodes,
+            Methods.NODE_STATUS,
+            node -> StatusRequest.getDefaultInstance(),
+            replies -> true)
+        .map(
+            replies ->
+                replies.values().stream()
+                    .findFirst()
+                    .orElseThrow(
+                        () -> ErrorCode.UNAVAILABLE.error("no storage node replies; retry later")))
+        .map(
+            status ->
+                !status.getSharedSettingsOrDefault("backup.archive_interval_ms", "0").equals("0"));
+  }
+}

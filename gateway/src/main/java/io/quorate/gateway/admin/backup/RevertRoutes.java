@@ -1,0 +1,185 @@
+package io.quorate.gateway.admin.backup;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.RevertInfo;
+import io.quorate.client.admin.RevertPreview;
+import io.quorate.client.admin.RevertRequests.GetRevert;
+import io.quorate.client.admin.RevertRequests.ListReverts;
+import io.quorate.client.admin.RevertRequests.PreviewRevert;
+import io.quorate.client.admin.RevertRequests.StartRevert;
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes.Call;
+import io.quorate.gateway.admin.cluster.JobActions;
+import io.quorate.gateway.audit.AuditReader;
+import io.quorate.gateway.audit.AuditTrail;
+import io.quorate.gateway.audit.DeletionLookup;
+import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.auth.KeyedRateLimiter;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.http.RouteModule;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.scan.RevertScans;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.RevertJob;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.TimeText;
+import io.quorate.proto.time.Timestamps;
+import io.quorate.proto.watch.Positions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes of reverts. They are for a tenant's users, and the caller's rights on the keys decide.
+ * One per event loop.
+ */
+public record RevertRoutes(
+    Vertx vertx,
+    Access access,
+    CatalogSource catalogs,
+    CatalogClient client,
+    RevertScans scans,
+    Clock clock)
+    implements RouteModule {
+  private static final int USUAL_LIMIT = 1_000;
+
+  /** Each revert takes several writes to the catalog, and a place among the last jobs. */
+  private static final int START_BURST = 60;
+
+  private static final long START_INTERVAL_MS = 2_000;
+
+  @Override
+  public void mount(Router router) {
+    ActionRoutes routes = new ActionRoutes(router, access, new AuditTrail(vertx, client), () -> {});
+    KeyedRateLimiter starts = new KeyedRateLimiter(START_BURST, START_INTERVAL_MS);
+    routes.serve(PreviewRevert.class, this::preview);
+    routes.serve(StartRevert.class, call -> start(call, starts));
+    routes.serve(ListReverts.class, call -> list(call.caller()));
+    routes.serve(
+        GetRevert.class,
+        call ->
+            JobActions.findJob(client, call.request().job())
+                .map(
+                    found ->
+                        found
+                            .filter(job -> maySee(call.caller(), job))
+                            .map(RevertRoutes::info)
+                            .orElseThrow(JobActions::noJob)));
+  }
+
+  private Future<RevertPreview> preview(Call<PreviewRevert> call) {
+    PreviewRevert request = call.request();
+    RevertScope scope =
+        scope(call.caller(), request.prefix(), request.key(), request.onlyDeleted());
+    byte[] start =
+        Keys.checkBound(Objects.requireNonNullElse(request.start(), RevertWorks.start(scope)));
+    if (!RevertWorks.contains(scope, ByteString.copyFrom(start))) {
+      throw QuorateException.invalid(
+          "start", "invalid start: it must be the next_start of a page for the same keys");
+    }
+    return resolve(scope, request.before())
+        .compose(
+            resolved ->
+                scans.preview(
+                    resolved, start, Objects.requireNonNullElse(request.limit(), USUAL_LIMIT)));
+  }
+
+  private Future<RevertInfo> start(Call<StartRevert> call, KeyedRateLimiter starts) {
+    StartRevert request = call.request();
+    RevertScope scope =
+        scope(call.caller(), request.prefix(), request.key(), request.onlyDeleted());
+    Authorizer.requireWrite(call.caller(), RevertWorks.start(scope), RevertWorks.end(scope));
+    if (!FormatLevel.UNDO.isActiveIn(catalogs.current())) {
+      throw ErrorCode.CONFLICT.error(
+          "can't start a revert until all nodes are upgraded; finish the upgrade, or use `quorate kv revert` of the previous release");
+    }
+    if (!starts.take(Integer.toString(scope.getTenantId()), clock.millis())) {
+      throw ErrorCode.TOO_MANY_REQUESTS.error(
+          "the tenant has started too many reverts; retry in a few seconds");
+    }
+    return resolve(scope, request.before())
+        .compose(
+            resolved -> client.change(call.actor(), CatalogChange.newBuilder().setRevert(resolved)))
+        .map(changed -> info(changed.getJob()));
+  }
+
+  /** The keys of a request, which the caller must be allowed to read. */
+  private static RevertScope scope(
+      Principal caller, byte @Nullable [] prefix, byte @Nullable [] key, boolean onlyDeleted) {
+    if ((prefix == null) == (key == null)) {
+      throw QuorateException.invalid("name either a 'prefix' or a 'key'");
+    }
+    byte[] keys = key == null ? Keys.checkBound(Objects.requireNonNull(prefix)) : Keys.check(key);
+    RevertScope scope =
+        RevertScope.newBuilder()
+            .setTenantId(caller.tenantId())
+            .setKeys(ByteString.copyFrom(keys))
+            .setOneKey(key != null)
+            .setOnlyDeleted(onlyDeleted)
+            .build();
+    Authorizer.requireRead(caller, keys, RevertWorks.end(scope));
+    return scope;
+  }
+
+  private Future<RevertScope> resolve(RevertScope scope, String before) {
+    if (Positions.looksLike(before) || TimeSpan.parseMs(before.strip()).isPresent()) {
+      return scans.resolve(scope, before);
+    }
+    return new DeletionLookup(new AuditReader(client))
+        .at(TimeText.parse("before", before, clock.millis()), scope)
+        .compose(
+            deletion ->
+                deletion
+                    .map(
+                        start ->
+                            scans.resolve(
+                                scope.toBuilder().setAsOfMs(start.timeMs()).build(), start.text()))
+                    .orElseGet(() -> scans.resolve(scope, before)));
+  }
+
+  private Future<List<RevertInfo>> list(Principal caller) {
+    // Running jobs first, since one may end between the two reads.
+    return client
+        .all(CatalogKeys.RUNNING_JOBS, JobRecord.parser())
+        .compose(running -> JobActions.withEnded(client, running, job -> maySee(caller, job)))
+        .map(jobs -> jobs.stream().map(RevertRoutes::info).toList());
+  }
+
+  private static boolean maySee(Principal caller, JobRecord job) {
+    RevertScope scope = job.getRevert().getScope();
+    return RevertJob.reverts(job, caller.tenantId())
+        && caller.data().write().covers(RevertWorks.start(scope), RevertWorks.end(scope));
+  }
+
+  private static RevertInfo info(JobRecord job) {
+    RevertScope scope = job.getRevert().getScope();
+    RevertCounts done = job.getRevert().getDone();
+    JobInfo info = Job.of(job).info();
+    return new RevertInfo(
+        info,
+        done.getRestored(),
+        done.getDeleted(),
+        done.getSkipped(),
+        Timestamps.orNull(scope.getAsOfMs()),
+        Positions.of(scope.getTargetMap()).text(),
+        Positions.of(scope.getReplacedMap()).text(),
+        info.state().equals("failed") ? job.getResult() : null);
+  }
+}

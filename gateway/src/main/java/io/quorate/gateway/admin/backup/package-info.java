@@ -1,0 +1,2 @@
+/** Actions on backups, restores and reverts. */
+package io.quorate.gateway.admin.backup;

@@ -1,0 +1,167 @@
+package io.quorate.gateway.admin.cluster;
+
+import static io.quorate.proto.error.QuorateException.invalid;
+
+import io.quorate.client.admin.Compaction;
+import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.GroupRequests.CompactGroup;
+import io.quorate.client.admin.GroupRequests.GetGroup;
+import io.quorate.client.admin.GroupRequests.ListGroups;
+import io.quorate.client.admin.GroupRequests.ListMembers;
+import io.quorate.client.admin.GroupRequests.ListScrubs;
+import io.quorate.client.admin.GroupRequests.StartScrub;
+import io.quorate.client.admin.GroupRequests.TransferLeader;
+import io.quorate.client.admin.Leadership;
+import io.quorate.client.admin.MemberInfo;
+import io.quorate.client.admin.ScrubInfo;
+import io.quorate.client.admin.ScrubList;
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.NodeFanOut;
+import io.quorate.gateway.admin.health.ClusterView;
+import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.CompactRequest;
+import io.quorate.internal.v1.ScrubRequest;
+import io.quorate.internal.v1.ScrubStatus;
+import io.quorate.internal.v1.TransferLeaderRequest;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.Timestamps;
+import io.vertx.core.Future;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Actions on Raft groups: finds the node that must act and calls it. The node decides under Raft
+ * whether the action is possible; only what can't work is rejected here. One per event loop.
+ *
+ * @param views supplies a recent view of the cluster
+ */
+public record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
+  private static final long TRANSFER_TIMEOUT_MS = 10_000;
+  private static final long COMPACT_TIMEOUT_MS = 10_000;
+
+  public void mount(ActionRoutes routes) {
+    routes.serve(ListGroups.class, call -> views.get().map(ClusterView::groups));
+    routes.serve(GetGroup.class, call -> group(call.request().group()));
+    routes.serve(ListMembers.class, call -> group(call.request().group()).map(GroupInfo::members));
+    routes.serve(
+        TransferLeader.class,
+        call -> group(call.request().group()).compose(group -> transfer(group, call.request())));
+    routes.serve(CompactGroup.class, call -> compact(call.request()));
+    routes.serve(
+        StartScrub.class, call -> scrubs(call.request().group(), call.request().node(), true));
+    routes.serve(ListScrubs.class, call -> scrubs(call.request().group(), null, false));
+  }
+
+  Future<GroupInfo> group(String groupId) {
+    return views
+        .get()
+        .map(view -> view.group(groupId).orElseThrow(() -> Memberships.noGroup(groupId)));
+  }
+
+  private Future<Leadership> transfer(GroupInfo group, TransferLeader request) {
+    String target = request.target();
+    String leader = leaderOf(group);
+    if (target != null) {
+      MemberInfo member = memberOf(group, target);
+      if (target.equals(leader)) {
+        return Future.succeededFuture(new Leadership(group.groupId(), leader));
+      }
+      if (member.learner() || !GroupMembers.isUp(member)) {
+        throw ErrorCode.CONFLICT.error(
+            "%s can't lead %s: it is %s"
+                .formatted(
+                    target, group.groupId(), member.learner() ? "a learner" : member.state()));
+      }
+    }
+    String successor = target == null ? successorOf(group) : target;
+    if (request.dryRun()) {
+      return Future.succeededFuture(new Leadership(group.groupId(), successor));
+    }
+    TransferLeaderRequest transfer =
+        TransferLeaderRequest.newBuilder()
+            .setGroupId(group.groupId())
+            .setTargetNodeId(successor)
+            .build();
+    return nodes
+        .call(leader, Methods.NODE_TRANSFER_LEADER, transfer, TRANSFER_TIMEOUT_MS)
+        .map(transferred -> new Leadership(group.groupId(), transferred.getLeaderId()));
+  }
+
+  /** The follower that is most caught up. */
+  private static String successorOf(GroupInfo group) {
+    return group.members().stream()
+        .filter(member -> !member.learner() && GroupMembers.isUp(member))
+        .filter(member -> !member.nodeId().equals(group.leader()))
+        .max(
+            Comparator.comparing(GroupMembers::isFollowing)
+                .thenComparingLong(MemberInfo::appliedIndex))
+        .orElseThrow(
+            () -> ErrorCode.CONFLICT.error("no other voter of " + group.groupId() + " is up"))
+        .nodeId();
+  }
+
+  private Future<Compaction> compact(CompactGroup request) {
+    CompactRequest.Builder compact = CompactRequest.newBuilder().setGroupId(request.group());
+    if (request.revision() != null) {
+      compact.setRevision(request.revision());
+    }
+    return group(request.group())
+        .compose(
+            group ->
+                nodes.call(
+                    leaderOf(group), Methods.NODE_COMPACT, compact.build(), COMPACT_TIMEOUT_MS))
+        .map(
+            done -> new Compaction(request.group(), done.getCompactRevision(), done.getRevision()));
+  }
+
+  /**
+   * @param node null for all members
+   */
+  private Future<ScrubList> scrubs(String groupId, @Nullable String node, boolean start) {
+    ScrubRequest request = ScrubRequest.newBuilder().setGroupId(groupId).setStart(start).build();
+    return group(groupId)
+        .map(group -> node == null ? group.members() : List.of(memberOf(group, node)))
+        .map(members -> members.stream().map(MemberInfo::nodeId).toList())
+        .compose(
+            members ->
+                NodeFanOut.askEach(members, nodes, Methods.NODE_SCRUB, any -> request)
+                    .map(
+                        replies ->
+                            new ScrubList(
+                                replies.entrySet().stream()
+                                    .map(reply -> scrub(groupId, reply.getKey(), reply.getValue()))
+                                    .toList(),
+                                members.stream().filter(id -> !replies.containsKey(id)).toList())));
+  }
+
+  private static ScrubInfo scrub(String groupId, String nodeId, ScrubStatus status) {
+    return new ScrubInfo(
+        groupId,
+        nodeId,
+        status.getState(),
+        status.getEndedAtMs() == 0 ? null : Timestamps.of(status.getEndedAtMs()),
+        status.getDurationMs(),
+        status.getBytes(),
+        status.getFoundDamage(),
+        status.getDamagedFilesList());
+  }
+
+  static String leaderOf(GroupInfo group) {
+    if (group.leader() == null) {
+      throw ErrorCode.UNAVAILABLE.error(group.groupId() + " has no leader; retry in a few seconds");
+    }
+    return group.leader();
+  }
+
+  static MemberInfo memberOf(GroupInfo group, String nodeId) {
+    return group.members().stream()
+        .filter(member -> member.nodeId().equals(nodeId))
+        .findFirst()
+        .orElseThrow(() -> invalid(nodeId + " is not a member of " + group.groupId()));
+  }
+}

@@ -1,0 +1,225 @@
+package io.quorate.gateway.admin.cluster;
+
+import static io.quorate.gateway.admin.cluster.GroupActions.leaderOf;
+import static io.quorate.gateway.admin.cluster.GroupActions.memberOf;
+import static io.quorate.proto.error.QuorateException.invalid;
+
+import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.GroupRequests.CreateSnapshot;
+import io.quorate.client.admin.GroupRequests.DeleteSnapshots;
+import io.quorate.client.admin.GroupRequests.DownloadSnapshot;
+import io.quorate.client.admin.GroupRequests.ListSnapshots;
+import io.quorate.client.admin.GroupRequests.VerifySnapshot;
+import io.quorate.client.admin.MemberInfo;
+import io.quorate.client.admin.SnapshotInfo;
+import io.quorate.client.admin.SnapshotList;
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.action.ActionRoutes.Call;
+import io.quorate.gateway.admin.action.NodeFanOut;
+import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.CreateSnapshotRequest;
+import io.quorate.internal.v1.ListSnapshotsRequest;
+import io.quorate.internal.v1.ListSnapshotsResponse;
+import io.quorate.internal.v1.SnapshotRequest;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.Timestamps;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Actions on the snapshots that the members of a group keep. One per event loop. */
+public record SnapshotActions(NodeClient nodes, GroupActions groups) {
+  private static final long SNAPSHOT_TIMEOUT_MS = 120_000;
+  private static final long SLOWEST_SNAPSHOT_BYTES_PER_MS = 1_000;
+
+  /** More snapshots than a node ever has, so that all are kept. */
+  private static final int MAX_KEPT = 100;
+
+  private static final Comparator<SnapshotInfo> NEWEST_FIRST =
+      Comparator.comparing(SnapshotActions::createdAt)
+          .thenComparingLong(SnapshotInfo::index)
+          .reversed()
+          .thenComparing(SnapshotInfo::nodeId);
+
+  public void mount(ActionRoutes routes) {
+    routes.serve(CreateSnapshot.class, call -> createSnapshot(call.request()));
+    routes.serve(
+        ListSnapshots.class, call -> groups.group(call.request().group()).compose(this::snapshots));
+    routes.serve(VerifySnapshot.class, call -> verifySnapshot(call.request()));
+    routes.serveFile(DownloadSnapshot.class, this::download);
+    routes.serve(DeleteSnapshots.class, call -> deleteSnapshots(call.request()));
+  }
+
+  /** Completes when the snapshot is durable. */
+  private Future<SnapshotInfo> createSnapshot(CreateSnapshot request) {
+    var create = CreateSnapshotRequest.newBuilder().setGroupId(request.group()).build();
+    return groups
+        .group(request.group())
+        .compose(
+            group -> {
+              String node =
+                  request.node() == null
+                      ? leaderOf(group)
+                      : memberOf(group, request.node()).nodeId();
+              return nodes.call(
+                  node, Methods.NODE_CREATE_SNAPSHOT, create, snapshotTimeoutMs(group));
+            })
+        .map(SnapshotActions::snapshot);
+  }
+
+  private Future<SnapshotInfo> verifySnapshot(VerifySnapshot request) {
+    SnapshotRequest verify =
+        SnapshotRequest.newBuilder()
+            .setGroupId(request.group())
+            .setSnapshotId(request.snapshot())
+            .build();
+    return groups
+        .group(request.group())
+        .compose(
+            group ->
+                verifyingNode(group, request)
+                    .compose(
+                        node ->
+                            nodes.call(
+                                node,
+                                Methods.NODE_VERIFY_SNAPSHOT,
+                                verify,
+                                snapshotTimeoutMs(group))))
+        .map(SnapshotActions::snapshot);
+  }
+
+  private Future<String> verifyingNode(GroupInfo group, VerifySnapshot request) {
+    return request.node() == null
+        ? snapshots(group).map(found -> find(request.snapshot(), null, found).nodeId())
+        : Future.succeededFuture(memberOf(group, request.node()).nodeId());
+  }
+
+  private static long snapshotTimeoutMs(GroupInfo group) {
+    return Math.min(
+        Limits.MAX_FULL_PASS_SECONDS * 1_000L,
+        SNAPSHOT_TIMEOUT_MS + group.sizeBytes() / SLOWEST_SNAPSHOT_BYTES_PER_MS);
+  }
+
+  private Future<byte[]> download(Call<DownloadSnapshot> call, HttpServerRequest request) {
+    DownloadSnapshot wanted = call.request();
+    return groups
+        .group(wanted.group())
+        .compose(this::snapshots)
+        .map(found -> find(wanted.snapshot(), wanted.node(), found))
+        .compose(snapshot -> new SnapshotDownload(nodes, snapshot, request).start());
+  }
+
+  private static SnapshotInfo find(
+      String snapshotId, @Nullable String node, SnapshotList snapshots) {
+    return snapshots.items().stream()
+        .filter(snapshot -> snapshot.snapshotId().equals(snapshotId))
+        .filter(snapshot -> node == null || snapshot.nodeId().equals(node))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ErrorCode.NOT_FOUND.error(
+                    "there is no snapshot %s%s; `quorate snapshot list` lists them"
+                        .formatted(snapshotId, node == null ? "" : " on " + node)));
+  }
+
+  private Future<SnapshotList> deleteSnapshots(DeleteSnapshots request) {
+    if (request.keep() == null && request.olderThan() == null) {
+      throw invalid("set keep or older_than to select the snapshots to delete");
+    }
+    int keep = Objects.requireNonNullElse(request.keep(), 1);
+    if (request.olderThan() == null) {
+      return groups.group(request.group()).compose(group -> deleteAllBut(group, node -> keep));
+    }
+    Instant oldest = Instant.now().minusMillis(TimeSpan.parseMs(request.olderThan()).orElseThrow());
+    return groups
+        .group(request.group())
+        .compose(
+            group ->
+                snapshots(group)
+                    .compose(
+                        found ->
+                            deleteAllBut(
+                                group, node -> Math.max(keep, youngerThan(oldest, node, found)))));
+  }
+
+  /** Counts a node's snapshots newer than {@code oldest}; keeps all if the node did not reply. */
+  private static int youngerThan(Instant oldest, String node, SnapshotList snapshots) {
+    if (snapshots.unanswered().contains(node)) {
+      return MAX_KEPT;
+    }
+    return (int)
+        snapshots.items().stream()
+            .filter(snapshot -> snapshot.nodeId().equals(node))
+            .filter(snapshot -> createdAt(snapshot).isAfter(oldest))
+            .count();
+  }
+
+  /**
+   * Deletes the oldest snapshots on each member.
+   *
+   * @param keep how many a node keeps
+   */
+  private Future<SnapshotList> deleteAllBut(GroupInfo group, ToIntFunction<String> keep) {
+    return atMembers(
+        group,
+        Methods.NODE_DELETE_SNAPSHOTS,
+        node ->
+            SnapshotRequest.newBuilder()
+                .setGroupId(group.groupId())
+                .setKeep(keep.applyAsInt(node))
+                .build());
+  }
+
+  /** Lists the snapshots of all members that reply in time, and names the other members. */
+  private Future<SnapshotList> snapshots(GroupInfo group) {
+    return atMembers(
+        group,
+        Methods.NODE_LIST_SNAPSHOTS,
+        node -> ListSnapshotsRequest.newBuilder().setGroupId(group.groupId()).build());
+  }
+
+  private <Q> Future<SnapshotList> atMembers(
+      GroupInfo group, Method<Q, ListSnapshotsResponse> method, Function<String, Q> request) {
+    List<String> members = group.members().stream().map(MemberInfo::nodeId).toList();
+    return NodeFanOut.askEach(members, nodes, method, request)
+        .map(
+            replies ->
+                new SnapshotList(
+                    replies.values().stream()
+                        .flatMap(reply -> reply.getSnapshotsList().stream())
+                        .map(SnapshotActions::snapshot)
+                        .sorted(NEWEST_FIRST)
+                        .toList(),
+                    members.stream().filter(node -> !replies.containsKey(node)).toList()));
+  }
+
+  private static SnapshotInfo snapshot(io.quorate.internal.v1.SnapshotInfo snapshot) {
+    return new SnapshotInfo(
+        snapshot.getSnapshotId(),
+        snapshot.getGroupId(),
+        snapshot.getNodeId(),
+        snapshot.getIndex(),
+        snapshot.getTerm(),
+        snapshot.getRevision(),
+        snapshot.getKeys(),
+        snapshot.getSizeBytes(),
+        GroupMembers.checksum(snapshot.getChecksum()),
+        Timestamps.of(snapshot.getCreatedAtMs()));
+  }
+
+  /** Parses the time for comparison: timestamp strings vary in length, so they don't sort. */
+  private static Instant createdAt(SnapshotInfo snapshot) {
+    return Instant.parse(snapshot.createdAt());
+  }
+}

@@ -1,0 +1,2 @@
+/** Actions on nodes, groups, members, moves, jobs and the autopilot. */
+package io.quorate.gateway.admin.cluster;

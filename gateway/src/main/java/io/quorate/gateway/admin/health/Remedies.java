@@ -1,0 +1,137 @@
+package io.quorate.gateway.admin.health;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Remedies for lost nodes and replicas. Each names only commands that the cluster would accept in
+ * its observed state, and never advises to start a node that a recovery has given up. Pure.
+ */
+record Remedies(ClusterObservation observation) {
+
+  /** For a node that does not respond. */
+  String unreachable(String nodeId) {
+    String advice =
+        isGivenUp(nodeId)
+            ? "Do not start %s with its old data: a group was recovered without it%s. Instead, "
+                .formatted(
+                    nodeId, hasSingleCopy() ? ", and has one replica until you add more" : "")
+            : "Start %s, or fix its network. If it is lost, ".formatted(nodeId);
+    CatalogView catalog = observation.catalog();
+    String autopilot =
+        Memberships.groupsOf(catalog, nodeId).isEmpty()
+            ? "No group depends on it any more. "
+            : "The autopilot may replace it (quorate cluster autopilot status). ";
+    return (catalog.getCluster().getAutopilot() && !isGivenUp(nodeId) ? autopilot : "")
+        + advice
+        + removal(nodeId);
+  }
+
+  private boolean hasSingleCopy() {
+    return observation.catalog().getGroupsList().stream()
+        .anyMatch(group -> group.getRecoveredEpoch() > 0 && group.getReplicasCount() == 1);
+  }
+
+  /** For a group that needs so many more of its voters that are down. */
+  String noQuorum(GroupRecord group, List<String> down, int needed) {
+    if (!group.getChange().getWanted().getSurvivor().isEmpty()) {
+      return "Start none of its lost nodes. Wait for its recovery: quorate job follow "
+          + group.getChange().getJobId();
+    }
+    List<String> startable = down.stream().filter(node -> !isGivenUp(node)).toList();
+    String recovery = Memberships.howToRecover(group.getGroupId());
+    if (startable.size() < needed) {
+      return "Its nodes must not be started, because a recovery has given them up. Recover it: "
+          + recovery;
+    }
+    return "Start any %s of %s, with their data. Only if these are lost permanently: %s"
+        .formatted(
+            needed,
+            startable.size() == down.size() ? "them" : String.join(", ", startable),
+            recovery);
+  }
+
+  /** For a replica that is unusable. */
+  String repair(String nodeId, GroupRecord group) {
+    return Memberships.of(group).getVotersList().equals(List.of(nodeId))
+        ? "It is the only voter, so no other replica can replace it: restore a backup."
+        : "Copy it again from the other replicas: quorate cluster repair %s %s"
+            .formatted(nodeId, group.getGroupId());
+  }
+
+  /** The nodes that can take new replicas. */
+  Stream<NodeRecord> usableNodes() {
+    return observation.catalog().getNodesList().stream()
+        .filter(node -> !node.getMaintenance())
+        .filter(
+            node -> observation.statusOf(node.getNodeId()).filter(this::isAccepted).isPresent());
+  }
+
+  private boolean isAccepted(NodeStatus status) {
+    return status.getClusterId().equals(observation.catalog().getCluster().getClusterId())
+        && status.getFindingsList().stream()
+            .map(finding -> GroupMembers.finding(finding, status.getNodeId()))
+            .noneMatch(NodeAssessment::isRejected);
+  }
+
+  /**
+   * Whether a recovery has given a node up: with other old voters it could form a second quorum.
+   */
+  private boolean isGivenUp(String nodeId) {
+    return observation.statusOf(nodeId).isEmpty()
+        && observation.catalog().getNodesList().stream()
+            .anyMatch(node -> node.getNodeId().equals(nodeId) && node.getLost());
+  }
+
+  /** The next step towards a cluster without this node, as the end of a sentence. */
+  private String removal(String nodeId) {
+    List<GroupRecord> groups = Memberships.groupsOf(observation.catalog(), nodeId);
+    if (groups.isEmpty()) {
+      return "remove it: quorate cluster remove-node " + nodeId;
+    }
+    Optional<GroupRecord> stopped =
+        groups.stream()
+            .filter(
+                group ->
+                    group.getChange().getWanted().getSurvivor().isEmpty() && lacksQuorum(group))
+            .min(Comparator.comparing(group -> !group.getGroupId().equals(CatalogKeys.GROUP)));
+    if (stopped.isPresent()) {
+      return "first restore the quorum of %s, as the finding no_quorum says."
+          .formatted(stopped.get().getGroupId());
+    }
+    Optional<GroupRecord> changing = groups.stream().filter(GroupRecord::hasChange).findFirst();
+    if (changing.isPresent()) {
+      return "first let the job end that changes its groups, or cancel it: quorate job follow "
+          + changing.get().getChange().getJobId();
+    }
+    return groups.stream().allMatch(this::canDrain)
+        ? "move its replicas to other nodes: quorate cluster drain " + nodeId
+        : "add a node that can take its replicas (quorate cluster join-token), and then: quorate cluster drain "
+            + nodeId;
+  }
+
+  private boolean lacksQuorum(GroupRecord group) {
+    List<String> voters =
+        group.hasChange()
+            ? group.getChange().getBefore().getVotersList()
+            : Memberships.of(group).getVotersList();
+    return 2 * voters.stream().filter(node -> observation.statusOf(node).isPresent()).count()
+        <= voters.size();
+  }
+
+  /** Whether the planner would find a replacement, or could do without one. */
+  private boolean canDrain(GroupRecord group) {
+    return Memberships.of(group).getVotersCount() > Memberships.LEAST_VOTERS
+        || usableNodes().anyMatch(node -> !group.getReplicasList().contains(node.getNodeId()));
+  }
+}

@@ -1,0 +1,2 @@
+/** Actions on tenants and their definitions. */
+package io.quorate.gateway.admin.tenant;

@@ -1,0 +1,27 @@
+package io.quorate.gateway.admin.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.fake.TestCluster;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+/** The cluster's JSON, member by member: programs and the UI read it. */
+final class OverviewTest {
+  @Test
+  void membersKeepTheirNamesTypesAndValues() throws IOException {
+    ClusterView view =
+        new TestCluster(3)
+            .replica("g1", "n1", r -> r.setVerifiedRevision(80).setSnapshotIndex(40))
+            .silence("n3")
+            .view();
+    try (InputStream in = OverviewTest.class.getResourceAsStream("overview.json")) {
+      String expected = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(new JsonObject(ActionRoutes.json(view))).isEqualTo(new JsonObject(expected));
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.quorate.gateway.admin.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.admin.Finding;
+import io.quorate.gateway.fake.TestCluster;
+import io.quorate.internal.v1.CatalogView;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A remedy fits the state of the cluster. */
+final class RemediesTest {
+
+  @Test
+  void ofThreeNodesOneIsDrainedOnlyAfterANodeWasAdded() {
+    assertThat(remedies(new TestCluster(3).silence("n3").view()))
+        .hasSize(2)
+        .allSatisfy(
+            remedy -> assertThat(remedy).containsSubsequence("Start n3", "add a node", "drain n3"));
+  }
+
+  @Test
+  void withASpareNodeOneIsDrainedAtOnce() {
+    assertThat(remedies(withSpare().silence("n3").view()))
+        .hasSize(2)
+        .allSatisfy(remedy -> assertThat(remedy).endsWith("drain n3").doesNotContain("add a node"));
+  }
+
+  @Test
+  void aNodeInMaintenanceIsNoSpare() {
+    ClusterView view =
+        withSpare().silence("n3").view(catalog -> catalog.getNodesBuilder(3).setMaintenance(true));
+
+    assertThat(remedies(view))
+        .hasSize(2)
+        .allSatisfy(remedy -> assertThat(remedy).contains("add a node"));
+  }
+
+  @Test
+  void withoutAQuorumNoNodeIsToBeDrained() {
+    assertThat(remedies(withSpare().silence("n2", "n3").view()))
+        .isNotEmpty()
+        .noneMatch(remedy -> remedy.contains("drain"));
+  }
+
+  @Test
+  void theRecoveryOfMetaComesFirst() {
+    assertThat(remedies(new TestCluster(3).silence("n2", "n3").view()).get(0))
+        .contains("--recover-meta");
+  }
+
+  @Test
+  void nodesThatARecoveryGaveUpAreNotToBeStarted() {
+    TestCluster cluster =
+        new TestCluster(3)
+            .replica("meta", "n1", n1 -> n1.removeMembers(2).removeMembers(1))
+            .silence("n2", "n3");
+
+    List<String> remedies = remedies(cluster.view(RemediesTest::giveUpTwo));
+
+    assertThat(remedies)
+        .noneMatch(remedy -> remedy.contains("Start"))
+        .anyMatch(remedy -> remedy.startsWith("Do not start n2 with its old data"))
+        .anyMatch(remedy -> remedy.endsWith("quorate cluster recover g1"));
+  }
+
+  private static CatalogView.Builder giveUpTwo(CatalogView.Builder catalog) {
+    catalog.getNodesBuilder(1).setLost(true);
+    catalog.getNodesBuilder(2).setLost(true);
+    return catalog;
+  }
+
+  @Test
+  void whileAGroupIsRecoveredItsJobIsToBeFollowed() {
+    ClusterView view =
+        new TestCluster(3)
+            .replica("meta", "n1", n1 -> n1.removeMembers(2).removeMembers(1))
+            .silence("n2", "n3")
+            .view(
+                catalog ->
+                    giveUpTwo(catalog)
+                        .getGroupsBuilder(1)
+                        .getChangeBuilder()
+                        .setJobId(4)
+                        .getWantedBuilder()
+                        .addVoters("n1")
+                        .setSurvivor("n1"));
+
+    assertThat(remedies(view))
+        .hasSize(3)
+        .allMatch(remedy -> remedy.endsWith("quorate job follow 4"))
+        .noneMatch(remedy -> remedy.matches("Start (n\\d|any).*"));
+  }
+
+  /** Groups on n1 to n3, and nothing on n4. */
+  private static TestCluster withSpare() {
+    return new TestCluster(4)
+        .replica("meta", "n1", leader -> leader.removeMembers(3))
+        .replica("g1", "n2", leader -> leader.removeMembers(3))
+        .node("n4", n4 -> n4.clearReplicas());
+  }
+
+  private static List<String> remedies(ClusterView view) {
+    return view.health().findings().stream().map(Finding::remedy).toList();
+  }
+}

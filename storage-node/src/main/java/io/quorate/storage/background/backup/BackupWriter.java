@@ -1,0 +1,194 @@
+package io.quorate.storage.background.backup;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupPart;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.background.backup.legacy.LegacyParts;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.OwnKeys;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.snapshot.SnapshotMetadata;
+import io.quorate.storage.data.snapshot.SnapshotWriter;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Writes the parts of backups. Each group's leader writes a file with its keys of the tenant, at
+ * its revision in the job's consistent cut; {@link BackupCompletion} then writes the manifest. A
+ * backup of the tenant {@code system} covers the cluster: it has the keys of all tenants, and their
+ * records from {@code meta}. Blocks, with a page of keys in memory.
+ *
+ * <p>Each file is a snapshot file of store keys. Its name differs between attempts, so two leaders
+ * never write the same file. Expiry times are converted from group time to Unix time.
+ *
+ * @param cancelled checked for each block; true makes the call throw {@link CancellationException}
+ * @param copied counts the keys that are written
+ */
+public record BackupWriter(
+    BackupStore store,
+    String nodeId,
+    BackgroundThrottle throttle,
+    BooleanSupplier cancelled,
+    LongAdder copied) {
+  static final ScanBudget PAGE = new ScanBudget(1_000, 1 << 20, false, false);
+
+  /** Writes a group's part. The caller holds the history. */
+  public BackupPart write(BackupWork work, Group group, CatalogView catalog) {
+    try (StateView view = group.confirmedView()) {
+      long revision = revision(work, group.groupId(), view);
+      requireShards(work.getTenant(), group.groupId(), view, catalog);
+      BackupStore.throwIfCancelled(cancelled);
+      return store.access(() -> write(work, group, view, revision, catalog));
+    }
+  }
+
+  /** After a recovery, routes can be wrong until they are repaired. */
+  private static void requireShards(
+      TenantRecord tenant, String groupId, StateView view, CatalogView catalog) {
+    GroupRecord group =
+        Memberships.group(catalog, groupId).orElse(GroupRecord.getDefaultInstance());
+    if (catalog.getRoutesList().stream()
+        .filter(
+            route ->
+                route.getGroupId().equals(groupId)
+                    && (tenant.getShards() == 0 || route.getTenantId() == tenant.getTenantId()))
+        .anyMatch(route -> view.ownership().contradicts(route, group))) {
+      throw ErrorCode.CONFLICT.error(
+          "the group lacks shards that are routed to it: back up again when the recovery has ended");
+    }
+  }
+
+  /** The revision of the cut. A job that an earlier version began copies the current state. */
+  private static long revision(BackupWork work, String groupId, StateView view) {
+    HistoryPoint point = work.getCut().getGroupsMap().get(groupId);
+    if (point == null) {
+      return view.position().revision();
+    }
+    if (!Segment.isOwn(view, point)) {
+      throw ErrorCode.CONFLICT.error(
+          "the group was compacted or recovered after the backup began: back up again");
+    }
+    return point.getRevision();
+  }
+
+  private BackupPart write(
+      BackupWork work, Group group, StateView view, long revision, CatalogView catalog)
+      throws IOException {
+    String groupId = group.groupId();
+    List<KeyRange> ranges = new ArrayList<>();
+    int firstShard = 0;
+    int lastShard = 0;
+    if (groupId.equals(CatalogKeys.GROUP)) {
+      ranges.addAll(OwnKeys.ranges(CatalogKeys.RESTORED));
+    } else if (work.getTenant().getShards() == 0) {
+      ranges.addAll(allTenants(view, groupId, catalog));
+    } else {
+      List<ShardRangeRecord> routes = routes(work.getTenant(), groupId, catalog);
+      routes.forEach(route -> ranges.add(keys(route)));
+      firstShard = routes.get(0).getFirstShard();
+      lastShard = routes.get(routes.size() - 1).getLastShard();
+    }
+    long nowMs = System.currentTimeMillis();
+    long clockLagMs = nowMs - group.nowMs();
+    String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, LegacyParts.WITH_TENANTS);
+    Position now = view.position();
+    Position saved =
+        revision == now.revision()
+            ? now
+            : new Position(0, 0, revision, revision, now.stampMs(), 0, 0);
+    long savedMs = work.hasCut() ? work.getCut().getAtMs() : nowMs;
+    SnapshotMetadata info = new SnapshotMetadata(work.getBackupId(), groupId, savedMs, saved);
+    try (BackupFile file = store.create(work.getBackupId(), name);
+        SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
+      StateMerge.SortedRows rows = StateMerge.rowsAt(view, revision, ranges);
+      for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
+        out.add(row.key(), List.of(row.version().expiringLater(clockLagMs)));
+        copied.increment();
+      }
+      long keys = out.finish().rows();
+      return BackupPart.newBuilder()
+          .setFile(name)
+          .setGroupId(groupId)
+          .setFirstShard(firstShard)
+          .setLastShard(lastShard)
+          .setNodeId(nodeId)
+          .setRevision(revision)
+          .setKeys(keys)
+          .setSizeBytes(file.size())
+          .setSha256(ByteString.copyFrom(file.sha256()))
+          .build();
+    }
+  }
+
+  /** The keys of all tenants, without the rows that moves have copied here or not yet deleted. */
+  private static List<KeyRange> allTenants(StateView view, String groupId, CatalogView catalog) {
+    List<KeyRange> elsewhere =
+        catalog.getRoutesList().stream()
+            .filter(
+                route ->
+                    !route.getGroupId().equals(groupId)
+                        && (route.getHandoversCount() > 0
+                            || view.ownership().hasMoved(route.getTenantId())))
+            .map(BackupWriter::keys)
+            .sorted((one, other) -> Arrays.compareUnsigned(one.start(), other.start()))
+            .toList();
+    List<KeyRange> ranges = new ArrayList<>();
+    byte[] start = StoreKeys.startOfTenants();
+    for (KeyRange skipped : elsewhere) {
+      ranges.add(new KeyRange(start, skipped.start()));
+      start = skipped.end();
+    }
+    ranges.add(new KeyRange(start, StoreKeys.endOfTenants()));
+    return ranges;
+  }
+
+  /**
+   * The shards of a tenant that a group holds, ascending, with the epoch that writes to them need.
+   */
+  static List<ShardRangeRecord> routes(TenantRecord tenant, String groupId, CatalogView catalog) {
+    return catalog.getRoutesList().stream()
+        .filter(route -> route.getTenantId() == tenant.getTenantId())
+        .filter(route -> route.getGroupId().equals(groupId))
+        .sorted(Comparator.comparingInt(ShardRangeRecord::getFirstShard))
+        .map(
+            route ->
+                route.toBuilder().setEpoch(Math.max(route.getEpoch(), catalog.getEpoch())).build())
+        .toList();
+  }
+
+  /** The store key range of a range of shards. */
+  static KeyRange keys(int tenantId, int firstShard, int lastShard) {
+    return new KeyRange(
+        StoreKeys.of(tenantId, firstShard, new byte[0]),
+        StoreKeys.endOf(tenantId, lastShard, new byte[0]));
+  }
+
+  static KeyRange keys(ShardRangeRecord range) {
+    return keys(range.getTenantId(), range.getFirstShard(), range.getLastShard());
+  }
+
+  static boolean hasTenant(BackupInfo backup, TenantRecord tenant) {
+    return backup.tenants().stream().anyMatch(one -> one.tenantId() == tenant.getTenantId());
+  }
+}

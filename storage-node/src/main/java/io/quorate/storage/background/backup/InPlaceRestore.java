@@ -1,0 +1,187 @@
+package io.quorate.storage.background.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Condition;
+import io.quorate.storage.background.backup.WriteBatch.Destination;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.Version;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * In-place restore: merges a group's current keys with a backup's in key order, and writes the
+ * differences.
+ *
+ * <p>Only versions that were backed up before the restore are replaced. So later writes and
+ * deletions survive, even when a new leader starts over. Keys with a lease are left alone, since
+ * live clients hold them. The job holds the history since that backup. Blocks; not thread-safe.
+ */
+final class InPlaceRestore {
+  /** Limit on the archived changes that are buffered in memory for sorting. */
+  private static final long MAX_CHANGES_BYTES = 32L << 20;
+
+  private final BackupReader reader;
+  private final BackupInfo backup;
+  private final long savedRevision;
+
+  /** The groups that may have had the keys. */
+  private final Predicate<String> groups;
+
+  private final List<BackupInfo.Part> parts;
+
+  /** The changes between the backup and the target time, by key. */
+  private final SortedChanges changes = new SortedChanges();
+
+  /**
+   * @param savedRevision the group's revision at which its current keys were backed up
+   */
+  InPlaceRestore(BackupReader reader, BackupInfo backup, String groupId, long savedRevision) {
+    this.reader = reader;
+    this.backup = backup;
+    this.savedRevision = savedRevision;
+    this.groups = reader.hasMovedShards() ? any -> true : groupId::equals;
+    this.parts =
+        BackupCuts.dataParts(reader.narrowed(backup)).stream()
+            .filter(part -> groups.test(part.groupId()))
+            .toList();
+    if (parts.isEmpty()) {
+      throw ErrorCode.CONFLICT.error("the backup has no keys of " + groupId);
+    }
+  }
+
+  /**
+   * Writes the differences.
+   *
+   * @param ranges the store key ranges to restore, ascending
+   * @param replicasKeepDeletions whether the cluster has the format level {@code UNDO}. Below it, a
+   *     key comes back that a client creates and deletes while its write is in flight.
+   */
+  void run(List<KeyRange> ranges, boolean replicasKeepDeletions) throws IOException {
+    readChanges();
+    try (StateView view = reader.group.confirmedView();
+        MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
+      for (BackupInfo.Part part : parts) {
+        saved.open(part, ranges);
+      }
+      long revision = view.position().revision();
+      if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
+        throw ErrorCode.CONFLICT.error(
+            "the group was compacted or recovered after the restore began, so it can't keep later deletions");
+      }
+      StateMerge.join(
+          new Wanted(saved),
+          StateMerge.rowsAt(view, revision, ranges),
+          (storeKey, wanted, current) -> {
+            reader.batch.keyRead();
+            byte[] key = StoreKeys.keyOf(storeKey);
+            Destination place = reader.place(storeKey, key).orElse(null);
+            if (place != null && current != null) {
+              replace(place, key, current, wanted);
+            } else if (place != null && wanted != null && !BackupReader.isGone(wanted)) {
+              if (replicasKeepDeletions) {
+                reader.batch.putUntouched(
+                    place, key, wanted.value(), BackupReader.ttlMs(wanted), savedRevision);
+              } else if (!view.isSupersededAfter(storeKey, savedRevision)) {
+                reader.write(place, key, wanted, Condition.ABSENT);
+              }
+            }
+          });
+      reader.batch.flush();
+    }
+  }
+
+  /** Buffers the archived changes, and fails if they exceed the memory limit. */
+  void readChanges() throws IOException {
+    reader.forEachChange(backup, groups, this::change);
+  }
+
+  private void change(byte[] key, Version version) {
+    changes.add(key, version);
+    if (changes.bytes() > MAX_CHANGES_BYTES) {
+      throw ErrorCode.CONFLICT.error(
+          "too much has changed since the backup: restore a newer one, a prefix, or into a new"
+              + " tenant");
+    }
+  }
+
+  /** Iterates over the target state in key order: the backup, overlaid with the changes. */
+  private final class Wanted implements StateMerge.SortedRows {
+    private final StateMerge.SortedRows rows;
+    private final Iterator<Map.Entry<byte[], Version>> changed =
+        changes.byKey().entrySet().iterator();
+    private @Nullable KeyVersion row;
+    private @Nullable KeyVersion change;
+
+    Wanted(StateMerge.SortedRows rows) {
+      this.rows = rows;
+      this.row = nextRow();
+      this.change = nextChange();
+    }
+
+    @Override
+    public @Nullable KeyVersion next() {
+      KeyVersion saved = row;
+      KeyVersion later = change;
+      int order =
+          saved == null ? 1 : later == null ? -1 : Arrays.compareUnsigned(saved.key(), later.key());
+      if (order <= 0) {
+        row = nextRow();
+      }
+      if (order >= 0) {
+        change = nextChange();
+      }
+      return order < 0 ? saved : later;
+    }
+
+    private @Nullable KeyVersion nextRow() {
+      KeyVersion found = rows.next();
+      if (found != null) {
+        reader.copied.increment();
+      }
+      return found;
+    }
+
+    private @Nullable KeyVersion nextChange() {
+      if (!changed.hasNext()) {
+        return null;
+      }
+      Map.Entry<byte[], Version> found = changed.next();
+      return new KeyVersion(found.getKey(), found.getValue());
+    }
+  }
+
+  /**
+   * Replaces or deletes an existing key.
+   *
+   * @param wanted the target version; null: delete the key
+   */
+  private void replace(Destination place, byte[] key, Version present, @Nullable Version wanted) {
+    boolean isHeld = present.leaseId() != 0 || (wanted != null && wanted.leaseId() != 0);
+    if (isHeld || present.modRevision() > savedRevision) {
+      return;
+    }
+    // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
+    boolean isSame =
+        wanted != null
+            && !wanted.isDeleted()
+            && Arrays.equals(wanted.value(), present.value())
+            && wanted.expires() == present.expires()
+            && (!present.expires() || wanted.visibleRevision() == present.visibleRevision());
+    if (!isSame) {
+      Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
+      // A block compares the revisions of this group, and a deletion those that clients see.
+      long revision = next == null ? present.visibleRevision() : present.modRevision();
+      Condition unchanged = new Condition.Revisions(new long[] {revision});
+      reader.write(place, key, next, unchanged);
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.quorate.storage.background.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.IssuerRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.IssuerRecords;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.cluster.catalog.BootstrapPlan;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The records that a cluster restore brings back: those of the backup, with the archived changes up
+ * to the restore's cut. A tenant that would lack keys is left out, and so is every record and grant
+ * of a tenant that is not restored. Blocks; not thread-safe.
+ */
+public final class RestoredCatalog {
+  private static final List<String> OF_TENANTS =
+      List.of(CatalogKeys.API_KEYS, CatalogKeys.ROLES, CatalogKeys.USERS);
+
+  private final BackupContents backup;
+  private final ArchivedCatalog changes;
+  private final Set<Integer> tenantIds = new HashSet<>();
+
+  /** The users that every new cluster has and the backup has too, with their tenants' ids. */
+  private final Map<String, Integer> firstUsers = new HashMap<>();
+
+  /**
+   * @param cut that the restore reaches; without groups, it is the backup's
+   * @param cancelled checked while files are read
+   */
+  public RestoredCatalog(BackupContents backup, Cut cut, BooleanSupplier cancelled) {
+    this.backup = backup;
+    this.changes =
+        backup
+            .store()
+            .access(() -> ArchivedCatalog.read(backup.store(), backup.backup(), cut, cancelled));
+    forEachRecord(
+        (name, record) -> {
+          if (name.startsWith(CatalogKeys.TENANTS)) {
+            tenantIds.add(tenantOf(name, record));
+          } else if (BootstrapPlan.USERS.contains(name)) {
+            firstUsers.put(name, tenantOf(name, record));
+          }
+        });
+    cut.getCatalog().getRestoringTenantsList().forEach(tenantIds::remove);
+    if (cut.getGroupsCount() == 0) {
+      // Only the archive has all keys of a tenant that was created during the backup.
+      tenantIds.retainAll(
+          backup.backup().tenants().stream()
+              .map(BackupInfo.Tenant::tenantId)
+              .collect(Collectors.toSet()));
+    }
+    tenantIds.add(Principal.SYSTEM_TENANT_ID);
+  }
+
+  /** Whether the records have every change up to the cut, and not only those up to the backup. */
+  public boolean reachesCut() {
+    return changes.isWhole();
+  }
+
+  public boolean hasTenant(int tenantId) {
+    return tenantIds.contains(tenantId);
+  }
+
+  /**
+   * The records of users that every new cluster has and the restore does not bring back, sorted.
+   */
+  public List<String> absentUsers() {
+    return BootstrapPlan.USERS.stream()
+        .filter(name -> !firstUsers.containsKey(name) || !hasTenant(firstUsers.get(name)))
+        .sorted()
+        .toList();
+  }
+
+  /** Passes the name and the bytes of each record to the sink. */
+  public void forEach(BiConsumer<String, byte[]> sink) {
+    forEachRecord(
+        (name, record) -> {
+          if (name.startsWith(CatalogKeys.ISSUERS)) {
+            sink.accept(name, withoutOrphans(parse(name, record, IssuerRecord.parser())));
+          } else if (hasTenant(tenantOf(name, record))) {
+            sink.accept(name, record);
+          }
+        });
+  }
+
+  private void forEachRecord(BiConsumer<String, byte[]> sink) {
+    backup.forEachCatalogRecord(
+        (name, record) -> {
+          if (!changes.records().containsKey(name)) {
+            sink.accept(name, record);
+          }
+        });
+    changes
+        .records()
+        .forEach(
+            (name, version) -> {
+              if (!version.isDeleted()) {
+                sink.accept(name, version.value());
+              }
+            });
+  }
+
+  private byte[] withoutOrphans(IssuerRecord issuer) {
+    return IssuerRecords.only(issuer, this::hasTenant).toByteArray();
+  }
+
+  /** A record of the whole cluster counts as one of {@code system}. */
+  private static int tenantOf(String name, byte[] record) {
+    if (name.startsWith(CatalogKeys.TENANTS)) {
+      return parse(name, record, TenantRecord.parser()).getTenantId();
+    }
+    return OF_TENANTS.stream()
+        .filter(name::startsWith)
+        .findFirst()
+        .map(prefix -> name.substring(prefix.length(), name.indexOf('/', prefix.length())))
+        .map(Integer::parseInt)
+        .orElse(Principal.SYSTEM_TENANT_ID);
+  }
+
+  /** Decodes a record of a backup, and reports a failure as damage of the backup. */
+  public static <T> T parse(String name, byte[] record, Parser<T> parser) {
+    try {
+      return parser.parseFrom(record);
+    } catch (InvalidProtocolBufferException e) {
+      throw ErrorCode.BACKUP_DAMAGED.error("the backup's record " + name + " can't be read", e);
+    }
+  }
+}

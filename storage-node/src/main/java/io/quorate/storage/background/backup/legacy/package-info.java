@@ -1,0 +1,5 @@
+/** Readers of the backups and archives that earlier versions wrote. */
+@NullMarked
+package io.quorate.storage.background.backup.legacy;
+
+import org.jspecify.annotations.NullMarked;

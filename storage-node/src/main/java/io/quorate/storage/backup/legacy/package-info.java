@@ -1,5 +1,0 @@
-/** Readers of the backups and archives that earlier versions wrote. */
-@NullMarked
-package io.quorate.storage.backup.legacy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,100 @@
+package io.quorate.storage.cluster.catalog;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.CatalogOrder;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the newest catalog that this node knows, and notifies subscribers of each newer one. It may
+ * come from the local replica of {@code meta} or from another node; a stale one is ignored.
+ * Thread-safe. Listeners are called on the publisher's thread, one at a time, and must not block.
+ */
+public final class CatalogFeed {
+  private final List<Consumer<CatalogView>> listeners = new CopyOnWriteArrayList<>();
+  private volatile @Nullable CatalogView current;
+  private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
+  private volatile CatalogContent local = CatalogContent.EMPTY;
+
+  /** The tenants of the current view; none before the first view. */
+  public TenantDirectory tenants() {
+    return tenants;
+  }
+
+  /**
+   * What was last read from this node's replica of {@code meta}, which may be older than the
+   * current view.
+   */
+  public CatalogContent local() {
+    return local;
+  }
+
+  public void setLocal(CatalogContent content) {
+    local = content;
+  }
+
+  public Optional<CatalogView> current() {
+    return Optional.ofNullable(current);
+  }
+
+  /**
+   * Returns the current view, for requests that can't be served without one.
+   *
+   * @throws QuorateException UNAVAILABLE before the first view
+   */
+  public CatalogView require() {
+    CatalogView known = current;
+    if (known == null) {
+      throw ErrorCode.UNAVAILABLE.error(
+          "this node has not loaded the catalog yet; retry in a few seconds");
+    }
+    return known;
+  }
+
+  /**
+   * Accepts a view and notifies the listeners, if it is newer and its content differs. Many writes
+   * to {@code meta}, such as sign-ins, leave the view unchanged.
+   */
+  public synchronized void publish(CatalogView view) {
+    publish(tenants.next(view));
+  }
+
+  /** As {@link #publish(CatalogView)}, for a view that is indexed. */
+  public synchronized void publish(TenantDirectory indexed) {
+    CatalogView view = indexed.view();
+    CatalogView known = current;
+    if (!view.hasCluster() || (known != null && !isUpdate(view, known))) {
+      return;
+    }
+    tenants = indexed;
+    current = view;
+    for (Consumer<CatalogView> listener : listeners) {
+      listener.accept(view);
+    }
+  }
+
+  private static boolean isUpdate(CatalogView view, CatalogView known) {
+    return CatalogOrder.isNewer(view, known)
+        && !view.toBuilder().setRevision(known.getRevision()).build().equals(known);
+  }
+
+  /**
+   * Calls the listener with the current view, if there is one, and with every later one.
+   *
+   * @return an action that unsubscribes
+   */
+  public synchronized Runnable subscribe(Consumer<CatalogView> listener) {
+    listeners.add(listener);
+    CatalogView known = current;
+    if (known != null) {
+      listener.accept(known);
+    }
+    return () -> listeners.remove(listener);
+  }
+}

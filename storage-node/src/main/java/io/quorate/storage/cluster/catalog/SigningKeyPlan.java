@@ -1,0 +1,86 @@
+package io.quorate.storage.cluster.catalog;
+
+import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.proto.auth.TokenClaims;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.SigningPeriods;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.data.command.Command.CatalogUpdate;
+import io.quorate.storage.data.command.Command.Guard;
+import io.quorate.storage.data.command.Command.Mutation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Life cycle of signing keys: a key signs until the next one takes over, then only verifies, and is
+ * deleted when its last token has expired. Private keys are re-encrypted after a rotation of the
+ * master key. Each changed record is guarded by its mod revision.
+ */
+public final class SigningKeyPlan {
+  /** A key is rotated automatically at this age. */
+  private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(90);
+
+  /** How far the clocks of gateways may lag behind this node's. */
+  private static final long CLOCK_SKEW_MS = TimeUnit.MINUTES.toMillis(5);
+
+  private static final long TOKEN_MS =
+      TimeUnit.SECONDS.toMillis(TokenClaims.LONGEST_LIFETIME_SECONDS);
+
+  private SigningKeyPlan() {}
+
+  /** The change that is needed now; empty when there is none. */
+  public static Optional<CatalogUpdate> plan(
+      CatalogContent catalog, Optional<MasterKeys> masterKeys, long nowMs) {
+    List<Guard> guards = new ArrayList<>();
+    List<Mutation> changes = new ArrayList<>();
+    List<SigningKeyRecord> keys = catalog.view().getSigningKeysList();
+    for (SigningKeyRecord key : keys) {
+      String record = CatalogKeys.signingKey(key.getKeyId());
+      byte[] name = CatalogKeys.bytes(record);
+      Optional<SigningKeyRecord> next =
+          isRevoked(key, keys, nowMs)
+              ? Optional.empty()
+              : next(key, SigningPeriods.endMs(key, keys), masterKeys, nowMs);
+      if (!next.equals(Optional.of(key))) {
+        guards.add(new Guard(name, catalog.modRevision(record)));
+        changes.add(
+            new Mutation(
+                name, next.isEmpty(), next.map(SigningKeyRecord::toByteArray).orElse(new byte[0])));
+      }
+    }
+    return changes.isEmpty() ? Optional.empty() : Optional.of(new CatalogUpdate(guards, changes));
+  }
+
+  private static boolean isRevoked(SigningKeyRecord key, List<SigningKeyRecord> keys, long nowMs) {
+    return keys.stream()
+        .filter(SigningKeyRecord::getRevokesOlder)
+        .mapToLong(SigningPeriods::beginMs)
+        .anyMatch(begin -> begin > SigningPeriods.beginMs(key) && begin <= nowMs);
+  }
+
+  /** Whether the newest key is old enough to be rotated. */
+  public static boolean isRotationDue(CatalogContent catalog, long nowMs) {
+    return catalog.view().getSigningKeysList().stream()
+        .max(Comparator.comparingLong(SigningPeriods::beginMs))
+        .filter(newest -> nowMs - newest.getCreatedAtMs() > MAX_AGE_MS)
+        .isPresent();
+  }
+
+  private static Optional<SigningKeyRecord> next(
+      SigningKeyRecord key, long endMs, Optional<MasterKeys> masterKeys, long nowMs) {
+    if (nowMs - CLOCK_SKEW_MS - TOKEN_MS > endMs) {
+      return Optional.empty();
+    }
+    if (nowMs - CLOCK_SKEW_MS > endMs) {
+      return Optional.of(key.toBuilder().clearPrivateKey().clearSealedPrivateKey().build());
+    }
+    boolean isSecret = !key.getPrivateKey().isEmpty() || !key.getSealedPrivateKey().isEmpty();
+    return masterKeys
+        .filter(keys -> isSecret && !keys.isCurrent(key.getSealedPrivateKey().toByteArray()))
+        .map(keys -> SigningKeys.sealed(key, keys))
+        .or(() -> Optional.of(key));
+  }
+}

@@ -1,0 +1,74 @@
+package io.quorate.storage.cluster.client;
+
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.rpc.ServiceRecords;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.NodeIdentity;
+import io.vertx.core.net.SocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds the addresses of other nodes. They come from the catalog once it is known, and until then
+ * from the configuration and from the catalog of the previous run. Thread-safe.
+ */
+public record NodeAddresses(
+    NodeConfig config, CatalogFeed feed, Supplier<NodeIdentity> identity, ServiceRecords services) {
+
+  /**
+   * A node's candidate addresses, from the catalog and the configuration: either may be stale if
+   * nodes moved while the catalog had no leader.
+   */
+  public List<SocketAddress> of(String nodeId) {
+    if (nodeId.equals(config.node().id())) {
+      // The catalog of a copied cluster still has the original's address.
+      return List.of(config.node().advertise().socketAddress());
+    }
+    Stream<HostPort> recorded =
+        feed.current().stream()
+            .flatMap(view -> view.getNodesList().stream())
+            .filter(node -> node.getNodeId().equals(nodeId))
+            .map(node -> HostPort.parse(node.getAddress()));
+    Stream<HostPort> configured = Stream.ofNullable(config.peers().get(nodeId));
+    // Last, since a copied data directory has the original's addresses.
+    Stream<HostPort> remembered =
+        Stream.ofNullable(identity.get().addresses().get(nodeId)).map(HostPort::parse);
+    return Stream.of(recorded, configured, remembered)
+        .flatMap(addresses -> addresses)
+        .distinct()
+        .map(HostPort::socketAddress)
+        .toList();
+  }
+
+  /** Addresses of the other replicas of {@code meta}; of all other nodes if none is known. */
+  public List<SocketAddress> catalogNodes() {
+    List<SocketAddress> members =
+        feed.current().stream()
+            .flatMap(view -> Memberships.group(view, CatalogKeys.GROUP).stream())
+            .flatMap(group -> group.getReplicasList().stream())
+            .filter(nodeId -> !nodeId.equals(config.node().id()))
+            .flatMap(nodeId -> of(nodeId).stream())
+            .toList();
+    return members.isEmpty() ? otherNodes() : members;
+  }
+
+  public List<SocketAddress> otherNodes() {
+    Set<String> nodeIds = new TreeSet<>(config.peers().keySet());
+    nodeIds.addAll(identity.get().addresses().keySet());
+    feed.current().ifPresent(view -> view.getNodesList().forEach(n -> nodeIds.add(n.getNodeId())));
+    nodeIds.remove(config.node().id());
+    List<SocketAddress> known = nodeIds.stream().flatMap(nodeId -> of(nodeId).stream()).toList();
+    return known.isEmpty()
+        ? config.join().stream()
+            .flatMap(join -> services.resolve(join.addresses()).stream())
+            .map(HostPort::socketAddress)
+            .toList()
+        : known;
+  }
+}

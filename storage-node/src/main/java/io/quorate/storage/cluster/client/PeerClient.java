@@ -1,0 +1,85 @@
+package io.quorate.storage.cluster.client;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.grpc.GrpcTrailers;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.storage.cluster.rpc.NotLeaderException;
+import io.quorate.storage.platform.identity.ClusterKey;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientOptions;
+import io.vertx.grpc.client.GrpcClientRequest;
+import io.vertx.grpc.client.GrpcClientResponse;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A gRPC client of other nodes' internal services, authenticated as a process of the cluster. Each
+ * instance has its own connections. Thread-safe.
+ */
+public final class PeerClient {
+  private static final long MAX_MESSAGE_BYTES = 16 << 20;
+
+  private final GrpcClient client;
+  private final String secret;
+
+  /**
+   * @param http has the node's certificate, if the cluster uses TLS
+   */
+  public PeerClient(Vertx vertx, HttpClientOptions http, String secret) {
+    this.client =
+        GrpcClient.client(
+            vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http);
+    this.secret = secret;
+  }
+
+  /** Opens a call; fails after a few seconds if the node does not respond. */
+  <Q, R> Future<GrpcClientRequest<Q, R>> open(SocketAddress node, Method<Q, R> method) {
+    return GrpcRequests.inTime(client.request(node, method.client()))
+        .andThen(
+            opened -> {
+              if (opened.succeeded()) {
+                opened.result().headers().set(ClusterKey.HEADER, secret);
+              }
+            });
+  }
+
+  /** Makes one unary call, which fails with a {@link QuorateException} if the node rejects it. */
+  <Q, R> Future<R> call(SocketAddress node, Method<Q, R> method, Q request, long deadlineMs) {
+    return open(node, method).compose(call -> send(call, request, deadlineMs));
+  }
+
+  /** The node enforces the deadline. The local timeout is for a node that does not respond. */
+  static <Q, R> Future<R> send(GrpcClientRequest<Q, R> call, Q request, long deadlineMs) {
+    call.timeout(deadlineMs, TimeUnit.MILLISECONDS);
+    return call.send(request)
+        .compose(response -> response.last().recover(error -> failure(response, error)))
+        .timeout(2 * deadlineMs, TimeUnit.MILLISECONDS)
+        .onFailure(
+            error -> {
+              if (!(error instanceof QuorateException)) {
+                call.cancel();
+              }
+            });
+  }
+
+  Future<Void> close() {
+    return client.close();
+  }
+
+  /** The error that the node put into the trailers, if it did. */
+  private static <R> Future<R> failure(GrpcClientResponse<?, R> response, Throwable error) {
+    GrpcTrailers trailers = new GrpcTrailers(response.headers(), response.trailers());
+    if (!trailers.hasCode()) {
+      return Future.failedFuture(error);
+    }
+    QuorateException sent = trailers.error(ErrorCode.INTERNAL);
+    String leader = trailers.get(GrpcTrailers.LEADER);
+    boolean isRedirect = sent.code() == ErrorCode.NOT_LEADER && !leader.isEmpty();
+    return Future.failedFuture(isRedirect ? new NotLeaderException(sent.detail(), leader) : sent);
+  }
+}

@@ -1,0 +1,85 @@
+package io.quorate.storage.cluster.health;
+
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.platform.finding.Findings;
+import io.quorate.storage.platform.identity.NodeIdentity;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Health findings of the node as a whole; replicas have their own. Thread-safe. */
+public record NodeFindings(
+    Supplier<NodeIdentity> identity,
+    CatalogFeed feed,
+    DiskSpace disk,
+    Optional<LiveCredentials> tls) {
+
+  /** Adds the findings, and the facts that they are based on, to the node's status. */
+  public void addTo(NodeStatus.Builder status) {
+    status
+        .setClusterId(identity.get().clusterId())
+        .setDiskFreeBytes(disk.freeBytes())
+        .setDiskTotalBytes(disk.totalBytes())
+        .setCertificateExpiresAtMs(
+            tls.map(own -> own.state().expiresAt().toEpochMilli()).orElse(0L))
+        .addAllFindings(current());
+  }
+
+  List<Finding> current() {
+    List<Finding> findings = new ArrayList<>();
+    if (disk.getAsBoolean()) {
+      findings.add(
+          Findings.error(
+              "disk_full",
+              disk.freeBytes() + " bytes are free: writes that add data are rejected.",
+              "Free or add disk space. Deletes are still accepted; other writes resume above %s free bytes."
+                  .formatted(disk.resumeBytes())));
+    }
+    tls.ifPresent(credentials -> checkCertificate(credentials.state(), findings));
+    replacedDirectory().ifPresent(findings::add);
+    return findings;
+  }
+
+  private static void checkCertificate(LiveCredentials.State state, List<Finding> findings) {
+    String refusal = state.refusal();
+    if (refusal != null) {
+      findings.add(
+          Findings.error(
+              "certificate_refused",
+              "The new TLS files can't be used: " + refusal + ".",
+              "Replace them; they are reloaded within seconds. The old certificate is in use"
+                  + " until "
+                  + state.expiresAt()
+                  + "."));
+    } else if (state.endsSoon(Instant.now())) {
+      findings.add(
+          Findings.warning(
+              "certificate_ends_soon",
+              "This node's certificate ends at " + state.expiresAt() + ".",
+              "Replace its files; they are taken within seconds. No other process talks to a node"
+                  + " whose certificate has expired."));
+    }
+  }
+
+  /** Present if the other nodes reject this one's data directory, so none of its replicas votes. */
+  public Optional<Finding> replacedDirectory() {
+    NodeIdentity self = identity.get();
+    return feed.current()
+        .filter(self::isReplacedIn)
+        .map(
+            view ->
+                Findings.error(
+                    "data_directory_replaced",
+                    "This node has another data directory than the one the cluster knows.",
+                    "The other nodes reject it, since it may have lost what it acknowledged. Bring"
+                        + " the old directory back, or replace the node by another one: quorate"
+                        + " cluster replace "
+                        + self.nodeId()
+                        + " NEW"));
+  }
+}

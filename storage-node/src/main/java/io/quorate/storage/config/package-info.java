@@ -1,2 +1,0 @@
-/** The configuration of a storage node: typed, with units; unknown keys are rejected. */
-package io.quorate.storage.config;

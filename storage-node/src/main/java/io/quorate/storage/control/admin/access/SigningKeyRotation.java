@@ -1,0 +1,67 @@
+package io.quorate.storage.control.admin.access;
+
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
+
+import io.quorate.internal.v1.RotateSigningKeyRequest;
+import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.SigningPeriods;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.cluster.catalog.SigningKeys;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Rotates the signing key: adds one that takes over after a delay. Verifiers must know a key before
+ * it signs: gateways and nodes are notified at once, others fetch the published keys every few
+ * minutes.
+ */
+public final class SigningKeyRotation {
+  /** Twice as long as other verifiers may cache the published keys. */
+  private static final long DEFAULT_PUBLISH_MS = TimeUnit.MINUTES.toMillis(10);
+
+  private static final long LEAST_PUBLISH_MS = 1_000;
+  private static final long MOST_PUBLISH_MS = TimeUnit.DAYS.toMillis(7);
+  private static final int MAX_KEYS = 16;
+
+  private SigningKeyRotation() {}
+
+  /** Returns the new key; its private part, if it is not encrypted, is left out. */
+  public static SigningKeyRecord apply(
+      RotateSigningKeyRequest request,
+      CatalogTransaction catalog,
+      Optional<MasterKeys> masterKeys) {
+    catalog.describe("signing_key.rotate", "signing-key");
+    long publishMs = request.getPublishMs() == 0 ? DEFAULT_PUBLISH_MS : request.getPublishMs();
+    if (publishMs < LEAST_PUBLISH_MS || publishMs > MOST_PUBLISH_MS) {
+      throw invalid("publish_for must be from 1 second to 7 days");
+    }
+    List<SigningKeyRecord> present =
+        catalog.list(CatalogKeys.SIGNING_KEYS, MAX_KEYS, SigningKeyRecord.parser());
+    for (SigningKeyRecord key : present) {
+      if (SigningPeriods.beginMs(key) > catalog.nowMs()) {
+        throw conflict(
+            "a key rotation is already in progress; the new key starts signing at "
+                + Instant.ofEpochMilli(SigningPeriods.beginMs(key)));
+      }
+    }
+    if (present.size() == MAX_KEYS) {
+      throw conflict(
+          "the limit of "
+              + MAX_KEYS
+              + " signing keys is reached; retry when the tokens of the oldest have expired");
+    }
+    SigningKeyRecord key =
+        SigningKeys.generate(catalog.nowMs(), masterKeys).toBuilder()
+            .setSignsFromMs(catalog.nowMs() + publishMs)
+            .setRevokesOlder(request.getRevokeOlder())
+            .build();
+    catalog.audit().setTarget("signing-key/" + key.getKeyId());
+    catalog.put(CatalogKeys.signingKey(key.getKeyId()), key);
+    return key.toBuilder().clearPrivateKey().build();
+  }
+}

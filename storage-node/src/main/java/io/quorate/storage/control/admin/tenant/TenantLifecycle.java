@@ -1,0 +1,91 @@
+package io.quorate.storage.control.admin.tenant;
+
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.control.admin.transaction.AdminErrors.checkArgument;
+
+import io.quorate.internal.v1.DeleteTenantRequest;
+import io.quorate.internal.v1.SuspendTenantRequest;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.UndeleteTenantRequest;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Use;
+import io.quorate.storage.control.admin.access.RestoredCopies;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Suspends, resumes, soft-deletes and undeletes tenants. A deleted tenant keeps its name and data
+ * for a grace period; then {@link TenantPurge} begins. Pure.
+ */
+public final class TenantLifecycle {
+  static final long LONGEST_GRACE_MS = TimeUnit.DAYS.toMillis(365);
+
+  private TenantLifecycle() {}
+
+  public static TenantRecord suspend(SuspendTenantRequest request, CatalogTransaction catalog) {
+    String action = request.getSuspended() ? "tenant.suspend" : "tenant.resume";
+    TenantRecord present = present(action, request.getName(), catalog);
+    Claims claims = catalog.claims();
+    // Also applies to the copies that its owners restored from its backups. A running restore
+    // looks at the source when it ends.
+    catalog.tenants().stream()
+        .filter(copy -> copy.getRestoredBy() == present.getTenantId())
+        .filter(copy -> !claims.isHeld(Claim.tenant(Use.RESTORE, copy)))
+        .forEach(copy -> suspend(copy, request.getSuspended(), catalog));
+    return suspend(present, request.getSuspended(), catalog);
+  }
+
+  private static TenantRecord suspend(
+      TenantRecord present, boolean suspended, CatalogTransaction catalog) {
+    return catalog.update(present, present.toBuilder().setSuspended(suspended).build());
+  }
+
+  /** Soft-deletes a tenant. Deleting it again resets the time of its purge. */
+  public static TenantRecord delete(DeleteTenantRequest request, CatalogTransaction catalog) {
+    TenantRecord present = present("tenant.delete", request.getName(), catalog);
+    if (Long.compareUnsigned(request.getGraceMs(), LONGEST_GRACE_MS) > 0) {
+      throw invalid("the grace period must be at most one year");
+    }
+    RestoredCopies.closeAll(present, catalog);
+    long removeAtMs = catalog.nowMs() + request.getGraceMs();
+    return catalog.update(present, present.toBuilder().setRemoveAtMs(removeAtMs).build());
+  }
+
+  public static TenantRecord undelete(UndeleteTenantRequest request, CatalogTransaction catalog) {
+    TenantRecord present = present("tenant.undelete", request.getName(), catalog);
+    return catalog.update(present, present.toBuilder().clearRemoveAtMs().build());
+  }
+
+  private static TenantRecord present(String action, String name, CatalogTransaction catalog) {
+    catalog.describe(action, "tenant/" + name).setTenant(name);
+    TenantRecord present = catalog.tenant(name);
+    checkArgument(
+        present.getShards() > 0,
+        "tenant " + name + " is for the cluster's staff and can't be suspended or deleted");
+    catalog.claims().require(Claim.tenant(Use.TENANT_CHANGE, present));
+    return present;
+  }
+
+  /** Lets a tenant's lost shards serve, with the keys that they have. */
+  public static TenantRecord acceptLoss(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.accept_loss", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    if (!LostShards.isDamaged(tenant)) {
+      throw ErrorCode.CONFLICT.error("tenant " + name + " has no lost shards");
+    }
+    catalog.claims().require(Claim.tenant(Use.TENANT_CHANGE, tenant));
+    catalog.detail("shards", LostShards.text(tenant));
+    return catalog.update(tenant, tenant.toBuilder().clearLostShards().build());
+  }
+
+  /** Lifts a tenant's reservations, so that other tenants can get shards in its groups. */
+  public static TenantRecord shareGroups(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.share_groups", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    catalog.detail("groups", String.join(",", tenant.getAllowedGroupsList()));
+    return catalog.update(tenant, tenant.toBuilder().clearAllowedGroups().build());
+  }
+}

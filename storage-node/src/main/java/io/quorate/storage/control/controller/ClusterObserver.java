@@ -1,0 +1,94 @@
+package io.quorate.storage.control.controller;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.SaveAutopilotRequest;
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer;
+import io.quorate.proto.health.StatusPoll;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.cluster.client.PeerCalls;
+import io.quorate.storage.control.autopilot.NodeReports;
+import io.quorate.storage.control.autopilot.ObservationHistory;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests the status of all nodes while this node leads {@code meta}, and judges it as gateways
+ * do. {@link #current} is thread-safe; the rest is for the reconciler thread.
+ */
+public final class ClusterObserver {
+  private static final long INTERVAL_MS = 2_000;
+  private static final long TIMEOUT_MS = 2_000;
+  private static final long MAX_AGE_MS = 6_000;
+
+  private final StatusPoll poll;
+  private final Map<String, Long> ownSettings;
+  private @Nullable CompletableFuture<Map<String, NodeAnswer>> round;
+  private ObservationHistory history = new ObservationHistory();
+  private long term;
+  private long sentAtMs;
+  private volatile Optional<Timed> latest = Optional.empty();
+
+  private record Timed(ObservedCluster cluster, long sentAtMs) {}
+
+  /**
+   * @param ownSettings the autopilot's settings in this node's configuration
+   */
+  public ClusterObserver(PeerCalls peers, Map<String, Long> ownSettings) {
+    this.ownSettings = ownSettings;
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    this.poll =
+        new StatusPoll(
+            Clock.systemUTC(),
+            TIMEOUT_MS,
+            nodeId -> peers.call(nodeId, Methods.NODE_STATUS, request, TIMEOUT_MS));
+  }
+
+  /** The last observation, unless it is too old to act on. */
+  public Optional<ObservedCluster> current() {
+    return latest.filter(timed -> nowMs() - timed.sentAtMs() < MAX_AGE_MS).map(Timed::cluster);
+  }
+
+  /** Starts or completes a round, and returns whether there is a new observation. */
+  boolean tick(CatalogView view, long leaderTerm) {
+    long nowMs = nowMs();
+    if (leaderTerm != term) {
+      term = leaderTerm;
+      history = new ObservationHistory();
+      latest = Optional.empty();
+      round = null;
+      sentAtMs = nowMs - INTERVAL_MS;
+    }
+    history.noteJobs(view, nowMs);
+    if (round == null && nowMs - sentAtMs >= INTERVAL_MS) {
+      sentAtMs = nowMs;
+      round = poll.round(Memberships.nodeIds(view));
+    }
+    if (round == null || !round.isDone()) {
+      return false;
+    }
+    Map<String, NodeAnswer> answers = round.join();
+    round = null;
+    ObservedCluster seen =
+        NodeReports.observed(new ClusterObservation(Instant.now(), view, answers), ownSettings);
+    latest = Optional.of(new Timed(history.add(view, seen, nowMs), sentAtMs));
+    return true;
+  }
+
+  /** The outages and settings that the next leader would need, and the catalog lacks. */
+  Optional<SaveAutopilotRequest> unsaved(CatalogView view) {
+    return history.unsaved(view);
+  }
+
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+}

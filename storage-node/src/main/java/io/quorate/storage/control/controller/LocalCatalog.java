@@ -1,0 +1,54 @@
+package io.quorate.storage.control.controller;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.cluster.catalog.CatalogContent;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.control.catalog.StoredCatalog;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.replica.Replicas;
+
+/**
+ * Reads the catalog from this node's replica of {@code meta}. Nothing is published until the
+ * replica has caught up, since its state may be older than what this node knew before its restart.
+ * On the reconciler thread.
+ */
+final class LocalCatalog {
+  private final Replicas replicas;
+  private final CatalogFeed feed;
+  private boolean caughtUp;
+  private long publishedRevision = -1;
+
+  LocalCatalog(Replicas replicas, CatalogFeed feed) {
+    this.replicas = replicas;
+    this.feed = feed;
+  }
+
+  /** Publishes the catalog if it has changed. */
+  void refresh() {
+    replicas.serving(CatalogKeys.GROUP).ifPresent(this::refresh);
+  }
+
+  private void refresh(Group meta) {
+    if (!caughtUp) {
+      caughtUp = meta.replica().status().isCaughtUp();
+    }
+    if (caughtUp) {
+      TenantDirectory tenants = read(meta).tenants();
+      CatalogView view = tenants.view();
+      if (view.getRevision() != publishedRevision) {
+        publishedRevision = view.getRevision();
+        feed.publish(tenants);
+      }
+    }
+  }
+
+  /** Reads the local catalog, without users and other bulk records. */
+  CatalogContent read(Group meta) {
+    CatalogContent content =
+        meta.readOwnLocally(keys -> new StoredCatalog(keys, feed.local()).content());
+    feed.setLocal(content);
+    return content;
+  }
+}

@@ -1,0 +1,240 @@
+package io.quorate.storage.control.controller;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.config.HostPort;
+import io.quorate.storage.cluster.catalog.BootstrapPlan;
+import io.quorate.storage.cluster.catalog.CatalogContent;
+import io.quorate.storage.cluster.catalog.NodeRecordPlan;
+import io.quorate.storage.cluster.catalog.SigningKeys;
+import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.control.admin.legacy.DigitMigration;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
+import io.quorate.storage.control.autopilot.Autopilot;
+import io.quorate.storage.control.catalog.CatalogService;
+import io.quorate.storage.control.catalog.StoredCatalog;
+import io.quorate.storage.control.job.JobContext;
+import io.quorate.storage.control.job.JobRunner;
+import io.quorate.storage.control.job.backup.ScheduledBackups;
+import io.quorate.storage.control.job.membership.AutomaticRepair;
+import io.quorate.storage.control.job.membership.MemberAdoption;
+import io.quorate.storage.control.job.move.MoveDrivers;
+import io.quorate.storage.data.command.Command.CatalogUpdate;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.PeerIdentities;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster controller, at the leader of {@code meta}: bootstraps the catalog, records what nodes
+ * report, advances jobs, runs the autopilot, and purges deleted tenants. Every write is guarded in
+ * the log, so a stale leader does no harm. On the reconciler thread.
+ */
+public final class MetaLeader {
+  private static final Logger LOG = LoggerFactory.getLogger(MetaLeader.class);
+
+  private static final long TENANT_CHECK_MS = 1_000;
+
+  private final NodeConfig config;
+  private final PeerIdentities peers;
+  private final Replicas replicas;
+  private final CatalogService catalogService;
+  private final NodeStates states;
+  private final ClusterObserver observer;
+  private final MoveDrivers moves;
+  private final JobRunner jobs;
+  private final MetaRecovery recovery;
+  private final SigningKeyRotator signingKeys;
+  private final PendingStep step = new PendingStep();
+  // The steps of jobs that any writer can start must not delay repairs and backups.
+  private final PendingStep tenantStep = new PendingStep();
+  private long migratedRevision = -1;
+  private long nextTenantCheckMs = Long.MIN_VALUE;
+  private int checkedJobs;
+  private boolean hasNewObservation;
+
+  /**
+   * @param states the reports that nodes send while this one leads
+   */
+  public MetaLeader(
+      NodeConfig config,
+      MetaRecovery recovery,
+      NodeStates states,
+      ClusterObserver observer,
+      MoveDrivers moves,
+      JobRunner jobs,
+      PeerIdentities peers,
+      Replicas replicas,
+      CatalogService catalogService) {
+    this.catalogService = catalogService;
+    this.states = states;
+    this.observer = observer;
+    this.moves = moves;
+    this.jobs = jobs;
+    this.recovery = recovery;
+    this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
+    this.config = config;
+    this.peers = peers;
+    this.replicas = replicas;
+  }
+
+  void tick(LocalCatalog localCatalog) {
+    replicas.serving(CatalogKeys.GROUP).ifPresent(recovery::tick);
+    Optional<Group> led = replicas.led(CatalogKeys.GROUP);
+    if (led.isEmpty()) {
+      jobs.reset();
+    }
+    led.filter(meta -> !meta.hold().isActive() && step.isDone())
+        .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
+  }
+
+  private void lead(Group meta, CatalogContent catalog) {
+    if (catalog.isEmpty()) {
+      BootstrapPlan plan = bootstrapPlan();
+      LOG.info("the catalog is empty: bootstrapping cluster {}", plan.clusterId());
+      step.begin(meta.propose(plan.transaction()), "bootstrap");
+      return;
+    }
+    long nowMs = System.currentTimeMillis();
+    Optional<CatalogUpdate> migration = migration(meta, catalog.checkedRevision(), nowMs);
+    if (migration.isPresent()) {
+      step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
+    } else {
+      states.forgetLost(catalog.view());
+      NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
+          .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
+      hasNewObservation |= observer.tick(catalog.view(), meta.replica().status().term());
+      JobContext context = jobContext(catalog.view(), nowMs);
+      jobs.observe(context);
+      if (step.isDone()) {
+        nextChange(catalog, context).ifPresent(change -> submit(meta, change, step));
+      }
+      if (tenantStep.isDone()) {
+        jobs.next(context, true).ifPresent(change -> submit(meta, change, tenantStep));
+      }
+      signingKeys.tick(meta, catalog, nowMs);
+      moves.tick(meta);
+    }
+  }
+
+  private JobContext jobContext(CatalogView view, long nowMs) {
+    return new JobContext(
+        view,
+        states,
+        observer.current().orElse(ObservedCluster.getDefaultInstance()),
+        moves.readyToHandOver(),
+        () -> moves.isRepairPending(view),
+        config.raft().historyMs(),
+        nowMs,
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+  }
+
+  private Optional<CatalogChange.Builder> nextChange(CatalogContent catalog, JobContext context) {
+    CatalogView view = catalog.view();
+    return FormatLevels.next(view, states.nodes())
+        .or(() -> jobs.next(context, false))
+        .or(() -> MemberAdoption.next(view, states, context.monotonicMs()))
+        .or(new AutomaticRepair(view, states, context.observed(), context.monotonicMs())::next)
+        .or(() -> nextOfAutopilot(view))
+        .or(() -> nextOfTenants(catalog, context));
+  }
+
+  private void submit(Group meta, CatalogChange.Builder change, PendingStep lane) {
+    lane.begin(
+        catalogService.change(meta, change),
+        change.getChangeCase().name().toLowerCase(Locale.ROOT));
+  }
+
+  /** Decides once for each observation. Outages are saved even while the autopilot is off. */
+  private Optional<CatalogChange.Builder> nextOfAutopilot(CatalogView view) {
+    if (!hasNewObservation) {
+      return Optional.empty();
+    }
+    hasNewObservation = false;
+    Optional<Autopilot.Verdict> verdict =
+        observer
+            .current()
+            .filter(any -> view.getCluster().getAutopilot())
+            .map(observed -> Autopilot.of(observed).next(view, observed))
+            .filter(next -> next.change().isPresent());
+    verdict.ifPresent(next -> LOG.info("autopilot acts reason=\"{}\"", next.reason()));
+    return verdict
+        .flatMap(Autopilot.Verdict::change)
+        .map(CatalogChange::toBuilder)
+        .or(() -> observer.unsaved(view).map(CatalogChange.newBuilder()::setSaveAutopilot));
+  }
+
+  /**
+   * The next purge or scheduled backup. This visits all tenants, so it pauses when nothing is due.
+   */
+  private Optional<CatalogChange.Builder> nextOfTenants(
+      CatalogContent catalog, JobContext context) {
+    long monotonicMs = context.monotonicMs();
+    if (monotonicMs < nextTenantCheckMs && catalog.view().getJobsCount() == checkedJobs) {
+      return Optional.empty();
+    }
+    Optional<CatalogChange.Builder> next =
+        TenantPurger.next(catalog.view(), states, context.nowMs())
+            .or(
+                () ->
+                    ScheduledBackups.next(
+                        catalog.tenants(), context, config.controller().parallelBackups()));
+    checkedJobs = catalog.view().getJobsCount();
+    nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
+    return next;
+  }
+
+  /**
+   * Checks after each change of the catalog: the previous leader may have run an earlier version.
+   */
+  private Optional<CatalogUpdate> migration(Group meta, long revision, long nowMs) {
+    byte[] cut = CatalogKeys.bytes(CatalogKeys.CUT);
+    if (migratedRevision >= 0
+        && !meta.readOwnLocally(keys -> keys.mayHaveChangedBesides(cut, migratedRevision))) {
+      migratedRevision = revision;
+      return Optional.empty();
+    }
+    Optional<CatalogUpdate> step =
+        meta.readOwnLocally(keys -> DigitMigration.plan(new StoredCatalog(keys), nowMs));
+    if (step.isEmpty()) {
+      migratedRevision = revision;
+    }
+    return step;
+  }
+
+  private BootstrapPlan bootstrapPlan() {
+    long nowMs = System.currentTimeMillis();
+    Map<String, String> seen = peers.firstSeen();
+    List<NodeRecord> nodes = new ArrayList<>();
+    for (Map.Entry<String, HostPort> peer : config.peers().entrySet()) {
+      boolean self = peer.getKey().equals(config.node().id());
+      nodes.add(
+          NodeRecord.newBuilder()
+              .setNodeId(peer.getKey())
+              .setAddress(peer.getValue().toString())
+              .setIncarnation(seen.getOrDefault(peer.getKey(), ""))
+              .setMetricsAddress(self ? config.node().metricsListen().toString() : "")
+              .build());
+    }
+    return new BootstrapPlan(
+        UUID.randomUUID().toString(),
+        config.cluster().name(),
+        nodes,
+        config.metaMembers(),
+        config.bootstrap(),
+        SigningKeys.generate(nowMs, config.cluster().masterKeys().keys()),
+        nowMs);
+  }
+}

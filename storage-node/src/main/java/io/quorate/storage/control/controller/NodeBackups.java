@@ -1,0 +1,202 @@
+package io.quorate.storage.control.controller;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.background.backup.Archiver;
+import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.cut.Cuts;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.cluster.client.PeerCalls;
+import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.control.catalog.CatalogService;
+import io.quorate.storage.control.job.backup.BackupCopier;
+import io.quorate.storage.control.job.backup.BackupFindings;
+import io.quorate.storage.control.job.backup.BackupHolds;
+import io.quorate.storage.control.job.backup.BackupPreparation;
+import io.quorate.storage.control.job.backup.BackupSteps;
+import io.quorate.storage.control.job.backup.BackupStoreMonitor;
+import io.quorate.storage.control.job.backup.BackupWitness;
+import io.quorate.storage.control.job.backup.OriginGossip;
+import io.quorate.storage.control.job.backup.RestoreStart;
+import io.quorate.storage.control.job.revert.RevertCalls;
+import io.quorate.storage.control.job.revert.RevertHolds;
+import io.quorate.storage.control.job.revert.RevertService;
+import io.quorate.storage.control.job.revert.RevertSteps;
+import io.quorate.storage.control.job.step.JobHistory;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.Groups;
+import io.quorate.storage.data.quota.UsageLedger;
+import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.CopyOrigin;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A node's part in backups and reverts, as the rest of the node uses it: the steps of jobs, the
+ * archiver of changes, and the monitor of the backup store. The tick methods are for one thread
+ * each.
+ */
+public final class NodeBackups {
+  private final BackupStore store;
+  private final BackupSteps steps;
+  private final RevertSteps reverts;
+  private final JobHistory history;
+  private final Archiver archiver;
+  private final BackupStoreMonitor monitor;
+  private final CopyOrigin origin;
+  private final OriginGossip gossip;
+  private final CatalogFeed feed;
+  private final Groups groups;
+
+  /**
+   * Opens the configured store.
+   *
+   * @param recordCutSoon triggers the next periodic cut
+   * @param pageCalls for calls with large responses
+   * @param throttle limits backups and the archive
+   * @param restores limits restores and reverts, which have no rate setting of their own
+   */
+  public NodeBackups(
+      NodeConfig config,
+      CopyOrigin origin,
+      CatalogFeed feed,
+      Groups groups,
+      NodeStates states,
+      CatalogService catalog,
+      Cuts cuts,
+      Runnable recordCutSoon,
+      PeerCalls peers,
+      PeerCalls pageCalls,
+      BackgroundThrottle throttle,
+      BackgroundThrottle restores,
+      UsageLedger usage,
+      BooleanSupplier stopping) {
+    String nodeId = config.node().id();
+    this.origin = origin;
+    this.gossip = new OriginGossip(nodeId, config.node().advertise().toString(), origin, peers);
+    this.feed = feed;
+    this.groups = groups;
+    this.store = new BackupStore(config.backup());
+    this.archiver =
+        new Archiver(
+            store, config.backup().archiveMs(), throttle, stopping, System::currentTimeMillis);
+    this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
+    BackupCopier copier =
+        new BackupCopier(
+            nodeId,
+            store,
+            throttle,
+            restores,
+            new BackupWitness(nodeId, peers),
+            origin::beganAtMs,
+            new RestoreStart(store, catalog, archiver, recordCutSoon));
+    this.steps = new BackupSteps(copier, stopping, System::nanoTime);
+    RevertHolds revertHolds = new RevertHolds(config.raft().historyMs());
+    this.history = new JobHistory(new BackupHolds(), revertHolds);
+    this.reverts =
+        new RevertSteps(
+            restores,
+            (group, tenantId) ->
+                usage.total(group.groupId(), tenantId, group.machine().share(tenantId)),
+            new RevertCalls(nodeId, new RevertService(groups, feed), pageCalls, feed, stopping),
+            revertHolds,
+            stopping);
+    var unused =
+        feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
+    catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor, archiver.intervalMs() > 0));
+  }
+
+  public BackupStore store() {
+    return store;
+  }
+
+  public Archiver archiver() {
+    return archiver;
+  }
+
+  /** Sets the action that reports the result of a step to the leader of {@code meta} at once. */
+  public void onProgress(Runnable reportNow) {
+    steps.onProgress(reportNow);
+    reverts.onProgress(reportNow);
+  }
+
+  /** Runs the steps of jobs for a local replica, and archives its changes. */
+  public void tick(Group group, CatalogView view) {
+    history.tick(group, view);
+    reverts.tick(group, view);
+    steps.tick(group, view);
+    archiver.tick(group, view);
+  }
+
+  public void tickStoreMonitor() {
+    monitor.tick();
+  }
+
+  public void tickGossip() {
+    feed.current().ifPresent(gossip::tick);
+  }
+
+  /** Adds the results of a group's steps to the report for the leader of {@code meta}. */
+  public void addTo(LedGroup.Builder report) {
+    report
+        .addAllBackupSteps(steps.results(report.getGroupId()))
+        .addAllRevertSteps(reverts.results(report.getGroupId()))
+        .setArchiveBehind(archiver.isBehind(report.getGroupId()))
+        .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
+    archiver
+        .archived(report.getGroupId())
+        .ifPresent(
+            end ->
+                report
+                    .setArchivedRevision(end.getRevision())
+                    .setArchivedHistoryId(end.getHistoryId()));
+  }
+
+  /**
+   * Adds findings, the progress of running steps and the origin of this copy to the node's status.
+   */
+  public void addTo(NodeStatus.Builder status, StatusRequest request) {
+    status
+        .addAllFindings(findings())
+        .addAllCopies(steps.progress())
+        .addAllCopies(reverts.progress());
+    // A clone's catalog has the original's addresses, so its nodes may call this one.
+    String caller = request.getCallerAddress();
+    if (caller.isEmpty()
+        || feed.tenants().view().getNodesList().stream()
+            .anyMatch(node -> node.getAddress().equals(caller))) {
+      status.setCopyBeganAtMs(origin.beganAtMs());
+    }
+  }
+
+  private List<Finding> findings() {
+    long nowMs = System.currentTimeMillis();
+    long intervalMs = archiver.intervalMs();
+    List<Finding> findings = new ArrayList<>();
+    monitor.failure().map(BackupFindings::store).ifPresent(findings::add);
+    archiver
+        .largestLag()
+        .flatMap(lag -> BackupFindings.lag(lag, intervalMs))
+        .ifPresent(findings::add);
+    BackupFindings.sharedStore(archiver.rivalAtMs(), intervalMs, nowMs).ifPresent(findings::add);
+    if (groups.led(CatalogKeys.GROUP).isPresent()) {
+      feed.current()
+          .ifPresent(
+              view -> findings.addAll(BackupFindings.ofCatalog(view, intervalMs > 0, nowMs)));
+    }
+    return findings;
+  }
+
+  public void stop() {
+    steps.stop();
+    reverts.stop();
+    archiver.stop();
+    monitor.stop();
+  }
+}

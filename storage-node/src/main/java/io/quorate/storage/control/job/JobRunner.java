@@ -1,0 +1,120 @@
+package io.quorate.storage.control.job;
+
+import io.quorate.internal.v1.CancelJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.time.TimeSpan;
+import io.quorate.storage.platform.finding.Findings;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Advances the jobs of all kinds at the leader of {@code meta}, and enforces their deadlines. The
+ * time without progress is only in memory, so it starts again under a new leader. {@link #findings}
+ * and {@link #stalledSeconds} are thread-safe, and the rest is for the reconciler thread.
+ */
+public final class JobRunner {
+  private static final long STALLED_MS = TimeUnit.MINUTES.toMillis(30);
+  private static final int MAX_FINDINGS = 5;
+
+  private final long deadlineMs;
+  private volatile Map<Long, Progress> progress = Map.of();
+
+  /** The last progress of a job, and the time since then. */
+  private record Progress(JobRecord job, long workDone, long atMs, long stalledMs) {}
+
+  /**
+   * @param deadlineMs how long a job may make no progress
+   */
+  public JobRunner(long deadlineMs) {
+    this.deadlineMs = deadlineMs;
+  }
+
+  /** Notes which jobs have made progress: their record has changed, or nodes work for them. */
+  public void observe(JobContext context) {
+    Map<Long, Progress> next = new TreeMap<>();
+    long nowMs = context.monotonicMs();
+    for (JobRecord job : context.view().getJobsList()) {
+      long workDone = Jobs.kindOf(job).workDone(job, context);
+      Progress last = progress.get(job.getJobId());
+      // A node that falls silent and then reports the same again has made no progress.
+      boolean isStalled =
+          last != null && last.job().equals(job) && (workDone == 0 || workDone == last.workDone());
+      next.put(
+          job.getJobId(),
+          isStalled
+              ? new Progress(job, last.workDone(), last.atMs(), nowMs - last.atMs())
+              : new Progress(job, workDone, nowMs, 0));
+    }
+    progress = next;
+  }
+
+  /** Discards the progress, when this node does not lead {@code meta}. */
+  public void reset() {
+    progress = Map.of();
+  }
+
+  /**
+   * The next event of a job, or the end of one that has missed its deadline.
+   *
+   * @param ofTenants chooses between the kinds that {@link JobKind#isStartedByTenants} and the rest
+   */
+  public Optional<CatalogChange.Builder> next(JobContext context, boolean ofTenants) {
+    return context.view().getJobsList().stream()
+        .filter(job -> Jobs.kindOf(job).isStartedByTenants() == ofTenants)
+        .flatMap(job -> event(job, context).or(() -> expiry(job, context)).stream())
+        .findFirst();
+  }
+
+  private static Optional<CatalogChange.Builder> event(JobRecord job, JobContext context) {
+    return Jobs.kindOf(job)
+        .nextEvent(job, context)
+        .map(event -> CatalogChange.newBuilder().setAdvanceJob(event.setJobId(job.getJobId())));
+  }
+
+  private Optional<CatalogChange.Builder> expiry(JobRecord job, JobContext context) {
+    return Jobs.kindOf(job)
+        .deadline(job)
+        .flatMap(deadline -> missed(deadline, job, context.nowMs()))
+        .map(error -> CancelJobRequest.newBuilder().setJobId(job.getJobId()).setOverdue(error))
+        .map(CatalogChange.newBuilder()::setCancelJob);
+  }
+
+  /** The job's error, if it has missed the deadline. */
+  private Optional<String> missed(Deadline deadline, JobRecord job, long nowMs) {
+    if (deadline instanceof Deadline.At fixed) {
+      return Optional.of(fixed.error()).filter(error -> nowMs > fixed.atMs());
+    }
+    return Optional.ofNullable(progress.get(job.getJobId()))
+        .filter(last -> last.stalledMs() > deadlineMs)
+        .map(last -> "the job has made no progress for " + TimeSpan.words(deadlineMs));
+  }
+
+  /** The longest time for which a running job has made no progress. */
+  public double stalledSeconds() {
+    return progress.values().stream().mapToLong(Progress::stalledMs).max().orElse(0) / 1e3;
+  }
+
+  public List<Finding> findings() {
+    long warningMs = Math.min(STALLED_MS, deadlineMs / 2);
+    return progress.values().stream()
+        .filter(last -> last.stalledMs() > warningMs)
+        .limit(MAX_FINDINGS)
+        .map(
+            last ->
+                Findings.warning(
+                    "job_stalled",
+                    "Job %s (%s) has made no progress for more than %s."
+                        .formatted(
+                            last.job().getJobId(),
+                            Job.of(last.job()).info().description(),
+                            TimeSpan.words(warningMs)),
+                    "See what it waits for: quorate job show " + last.job().getJobId()))
+        .toList();
+  }
+}

@@ -1,0 +1,74 @@
+package io.quorate.storage.control.job.backup;
+
+import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobPriority;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.storage.background.backup.BackupCompletion;
+import io.quorate.storage.background.backup.BackupReader;
+import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.BackupWriter;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Does one group's step of a backup or restore, on the group's leader. Blocks.
+ *
+ * @param throttle limits backups
+ * @param restores limits restores
+ */
+public record BackupCopier(
+    String nodeId,
+    BackupStore store,
+    BackgroundThrottle throttle,
+    BackgroundThrottle restores,
+    BackupCompletion.Witness witness,
+    LongSupplier copyBeganAtMs,
+    RestoreStart restoreStart) {
+
+  /** Whether a restore must wait for the archive to reach the requested time. */
+  boolean awaitsArchive(Group group, JobRecord job, CatalogView view) {
+    return BackupWorks.current(job).getRestore()
+        && group.isMeta()
+        && restoreStart.awaitsArchive(job, view);
+  }
+
+  /**
+   * Runs the step, and adds its outcome to the result.
+   *
+   * @param priority is read again after each piece of work
+   * @param copied counts the keys
+   */
+  void copy(
+      Group group,
+      JobRecord job,
+      Supplier<CatalogView> catalog,
+      Supplier<JobPriority> priority,
+      BooleanSupplier cancelled,
+      LongAdder copied,
+      BackupStep.Builder result) {
+    store.requireIdentity();
+    CatalogView view = catalog.get();
+    BackupWork work = BackupWorks.current(job);
+    BackgroundThrottle paced = (work.getRestore() ? restores : throttle).withPriority(priority);
+    BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
+    if (!work.getRestore() && group.isMeta()) {
+      result.addAllDeletedBackups(
+          new BackupCompletion(writer, witness, copyBeganAtMs.getAsLong())
+              .complete(job, group, catalog));
+    } else if (!work.getRestore()) {
+      result.setPart(writer.write(work, group, view));
+    } else if (group.isMeta()) {
+      restoreStart.run(group, job, view, paced, cancelled, result);
+    } else {
+      long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
+      new BackupReader(store, group, work, paced, cancelled, copied, saved).restore(view);
+    }
+  }
+}

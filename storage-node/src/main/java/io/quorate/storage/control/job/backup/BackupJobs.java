@@ -1,0 +1,196 @@
+package io.quorate.storage.control.job.backup;
+
+import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
+
+import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.job.BackupJob;
+import io.quorate.proto.job.Job;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.TenantLimits;
+import io.quorate.storage.control.job.JobContext;
+import io.quorate.storage.control.job.JobKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Backups and restores, as jobs: the leader of each group copies what it holds of the tenant. A
+ * tenant that is being restored is suspended, and deleted if that fails. Pure.
+ */
+public final class BackupJobs implements JobKind {
+  @Override
+  public boolean owns(JobRecord job) {
+    return Job.of(job) instanceof BackupJob;
+  }
+
+  @Override
+  public boolean apply(
+      CatalogChange change,
+      CatalogChanged.Builder answer,
+      CatalogTransaction catalog,
+      TenantLimits limits) {
+    switch (change.getChangeCase()) {
+      case CREATE_BACKUP -> answer.setJob(Backups.create(change.getCreateBackup(), catalog));
+      case RESTORE_BACKUP ->
+          answer.setJob(Backups.restore(change.getRestoreBackup(), catalog, limits));
+      case RESTORE_IN_PLACE ->
+          answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
+      case RESTORE_CATALOG ->
+          answer.setJob(CatalogRestore.apply(change.getRestoreCatalog(), catalog));
+      case ADOPT_BACKUP_STORE ->
+          answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
+      case RECORD_ARCHIVE_GAP ->
+          answer.setBackupStore(BackupStores.recordGap(change.getRecordArchiveGap(), catalog));
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public boolean hasWork(JobRecord job) {
+    return BackupWorks.current(job).getGroupsCount() > 0;
+  }
+
+  /** A node copies one group at a time, so a step that is queued there shares its progress. */
+  @Override
+  public long workDone(JobRecord job, JobContext context) {
+    return context.observed().getNodesMap().values().stream()
+        .filter(node -> node.containsJobWork(job.getJobId()))
+        .flatMap(node -> node.getJobWorkMap().values().stream())
+        .reduce(0L, Long::sum);
+  }
+
+  @Override
+  public void saved(JobRecord job, CatalogTransaction catalog) {
+    if (job.getEndedAtMs() > 0) {
+      ScheduledBackups.ended(job, catalog);
+      CatalogRestore.ended(job, catalog);
+    }
+  }
+
+  @Override
+  public JobRecord followUp(JobRecord ended, CatalogTransaction catalog, TenantLimits limits) {
+    return ScheduledBackups.beginTrial(ended, catalog, limits);
+  }
+
+  @Override
+  public Optional<AdvanceJobRequest.Builder> nextEvent(JobRecord job, JobContext context) {
+    BackupWork work = BackupWorks.current(job);
+    return work.getGroupsList().stream()
+        .flatMap(groupId -> context.states().lastReport(groupId).getBackupStepsList().stream())
+        .filter(step -> step.getJobId() == job.getJobId() && BackupWorks.isOf(step, work))
+        .findFirst()
+        .map(AdvanceJobRequest.newBuilder()::setBackup);
+  }
+
+  /** Records that a group has completed its step, or has failed. */
+  @Override
+  public void advance(AdvanceJobRequest event, JobRecord.Builder job, CatalogTransaction catalog) {
+    BackupStep step = event.getBackup();
+    BackupWork.Builder work =
+        BackupWorks.groups(job.getBackup()).isEmpty()
+            ? job.getOverwriteBuilder()
+            : job.getBackupBuilder();
+    if (!work.getGroupsList().contains(step.getGroupId()) || !BackupWorks.isOf(step, work)) {
+      throw conflict("the group has done its part");
+    }
+    if (!step.getError().isEmpty()) {
+      job.setResult(step.getError()).setError(step.getGroupId() + ": " + step.getDetail());
+      cancel(job, catalog);
+      return;
+    }
+    List<String> others =
+        work.getGroupsList().stream().filter(id -> !id.equals(step.getGroupId())).toList();
+    boolean isOver = others.equals(List.of(BackupWorks.NEWER)) && !job.hasOverwrite();
+    work.clearGroups().addAllGroups(isOver ? List.of() : others);
+    if (step.hasPart()) {
+      work.addParts(step.getPart());
+    }
+    work.setBytesDone(work.getBytesDone() + step.getBytes());
+    if (step.hasSize()) {
+      work.setSize(step.getSize());
+    }
+    work.putAllRevisions(step.getRevisionsMap());
+    if (step.hasCut()) {
+      work.setCut(step.getCut()).setByClocks(step.getByClocks());
+    }
+    if (!work.getRestore() && step.getGroupId().equals(CatalogKeys.GROUP)) {
+      BackupStores.completed(work, job.getStartedAtMs(), step.getDeletedBackupsList(), catalog);
+    }
+    if (work.getTrial() && others.isEmpty()) {
+      remove(work, catalog);
+    } else if (work.getOverwrite() && work.getPrefix().isEmpty() && others.isEmpty()) {
+      // A later loss would have failed this job.
+      catalog
+          .findTenant(work.getTenant().getTenantId())
+          .filter(LostShards::isDamaged)
+          .ifPresent(whole -> catalog.put(whole.toBuilder().clearLostShards().build()));
+    } else if (work.getRestore() && !work.getOverwrite() && others.isEmpty()) {
+      restored(work, catalog)
+          .filter(tenant -> !work.getSuspendedList().contains(tenant.getName()))
+          .filter(tenant -> !isOfSuspended(tenant, work, catalog))
+          .map(tenant -> tenant.toBuilder().clearSuspended().build())
+          .forEach(catalog::put);
+    }
+  }
+
+  /** Whether the restored copy's source tenant was suspended in the meantime. */
+  private static boolean isOfSuspended(
+      TenantRecord copy, BackupWork.Builder work, CatalogTransaction catalog) {
+    return work.getTenant().getShards() > 0
+        && catalog.tenants().stream()
+            .filter(TenantRecord::getSuspended)
+            .anyMatch(tenant -> tenant.getTenantId() == copy.getRestoredBy());
+  }
+
+  /** The tenants that a restore creates. */
+  private static Stream<TenantRecord> restored(
+      BackupWork.Builder work, CatalogTransaction catalog) {
+    return work.getTenant().getShards() > 0
+        ? Stream.of(catalog.tenant(work.getTenant().getName()))
+        : catalog.tenants().stream().filter(tenant -> tenant.getShards() > 0);
+  }
+
+  /**
+   * Cancels all remaining steps, and deletes a partially restored tenant. After a cluster restore
+   * the tenants stay suspended instead: once deleted, their ids could never be used here again.
+   */
+  @Override
+  public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
+    warnOfReplacedKeys(job);
+    BackupWork.Builder work = job.getBackupBuilder().clearGroups();
+    if (job.hasOverwrite()) {
+      job.getOverwriteBuilder().clearGroups();
+    }
+    if (work.getRestore() && work.getTenant().getShards() > 0) {
+      remove(work, catalog);
+    }
+  }
+
+  private static void warnOfReplacedKeys(JobRecord.Builder job) {
+    if (!job.getError().isEmpty()
+        && job.hasOverwrite()
+        && !job.getOverwrite().getGroupsList().contains(CatalogKeys.GROUP)) {
+      job.setError(
+          "%s; some keys may be replaced already: restore again, or undo it by restoring backup %s in place"
+              .formatted(job.getError(), job.getBackup().getBackupId()));
+    }
+  }
+
+  private static void remove(BackupWork.Builder work, CatalogTransaction catalog) {
+    restored(work, catalog)
+        .map(tenant -> tenant.toBuilder().setRemoveAtMs(catalog.nowMs()).build())
+        .forEach(catalog::put);
+  }
+}

@@ -1,0 +1,95 @@
+package io.quorate.storage.control.job.backup;
+
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.PointInTime;
+import io.quorate.storage.background.cut.Cuts;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.control.catalog.CatalogService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Adds to a catalog change what its decision needs from outside the catalog, at the leader of
+ * {@code meta}: the consistent cut of a backup, or the marker of a backup store. A backup's cut is
+ * taken before its job is accepted, so an in-place restore can tell all later writes from the keys
+ * that it has saved. A restore to a time is rejected here if there is no archive, before it has
+ * created a tenant or made a backup. Thread-safe and non-blocking.
+ *
+ * @param storeThread runs the calls to the store, which block
+ */
+public record BackupPreparation(
+    CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread, boolean isArchiving)
+    implements CatalogService.Preparation {
+
+  @Override
+  public CompletionStage<CatalogChange> prepare(
+      CatalogChange change, Function<CatalogChange, CompletionStage<CatalogChanged>> submit) {
+    if (change.hasAdoptBackupStore()) {
+      return CompletableFuture.supplyAsync(() -> withMarker(change), storeThread);
+    }
+    return checkArchive(change).thenCompose(checked -> cutIfBackup(change, submit));
+  }
+
+  private CompletionStage<Void> checkArchive(CatalogChange change) {
+    String backupId;
+    if (change.getRestoreBackup().getUntilMs() != 0) {
+      backupId = change.getRestoreBackup().getBackupId();
+    } else if (change.getRestoreInPlace().getUntilMs() != 0) {
+      backupId = change.getRestoreInPlace().getBackupId();
+    } else {
+      return CompletableFuture.allOf();
+    }
+    String archiving = isArchiving ? feed.require().getCluster().getClusterId() : "";
+    return CompletableFuture.runAsync(
+        () -> PointInTime.requireArchive(store, backupId, archiving), storeThread);
+  }
+
+  private CompletionStage<CatalogChange> cutIfBackup(
+      CatalogChange change, Function<CatalogChange, CompletionStage<CatalogChanged>> submit) {
+    boolean isBackup = change.hasCreateBackup() || change.hasRestoreInPlace();
+    if (!isBackup || !FormatLevel.RECOVERY.isActiveIn(feed.require())) {
+      return CompletableFuture.completedStage(change);
+    }
+    return submit
+        .apply(CatalogChange.newBuilder().setDryRun(change).build())
+        .handle(
+            (planned, rejection) ->
+                // A rejected change is submitted too, so that it gets its audit line. No job can
+                // begin with the empty cut.
+                rejection == null
+                    ? cut(planned.getJob().getBackup())
+                    : CompletableFuture.completedStage(Cut.getDefaultInstance()))
+        .thenCompose(cut -> cut)
+        .thenApply(cut -> withCut(change, cut));
+  }
+
+  private CompletionStage<Cut> cut(BackupWork work) {
+    TenantRecord tenant = work.getTenant();
+    return cuts.take(BackupWorks.groups(work), tenant.getShards() == 0 ? 0 : tenant.getTenantId());
+  }
+
+  private static CatalogChange withCut(CatalogChange change, Cut cut) {
+    CatalogChange.Builder next = change.toBuilder();
+    if (change.hasCreateBackup()) {
+      next.getCreateBackupBuilder().setCut(cut);
+    } else {
+      next.getRestoreInPlaceBuilder().setCut(cut);
+    }
+    return next.build();
+  }
+
+  private CatalogChange withMarker(CatalogChange change) {
+    CatalogChange.Builder next = change.toBuilder();
+    next.getAdoptBackupStoreBuilder().setStoreId(store.identify()).setLocation(store.location());
+    return next.build();
+  }
+}

@@ -1,0 +1,79 @@
+package io.quorate.storage.control.job.backup;
+
+import io.quorate.internal.v1.AdoptBackupStoreRequest;
+import io.quorate.internal.v1.BackupStoreRecord;
+import io.quorate.internal.v1.BackupWorkOrBuilder;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.RecordArchiveGapRequest;
+import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The catalog's records of the backup store, and of the backups that are in it. Pure. */
+final class BackupStores {
+  private BackupStores() {}
+
+  static ClusterRecord cluster(CatalogTransaction catalog) {
+    return catalog.get(CatalogKeys.CLUSTER, ClusterRecord.parser()).orElseThrow();
+  }
+
+  /** Records the marker that all nodes must find. Another store has no backups of this cluster. */
+  static BackupStoreRecord adopt(AdoptBackupStoreRequest request, CatalogTransaction catalog) {
+    catalog.describe("backup.adopt_store", "backup-store/" + request.getStoreId());
+    catalog.detail("location", request.getLocation());
+    return update(
+        catalog,
+        store -> {
+          if (!store.getStoreId().isEmpty() && !store.getStoreId().equals(request.getStoreId())) {
+            store.setArchiveGapAtMs(catalog.nowMs());
+          }
+          store.setStoreId(request.getStoreId()).setLocation(request.getLocation());
+        });
+  }
+
+  /** Keeps a gap's time, so that the next leaders still know that a backup is needed. */
+  static BackupStoreRecord recordGap(RecordArchiveGapRequest request, CatalogTransaction catalog) {
+    catalog.describe(
+        "backup.archive_gap", "backup-store/" + cluster(catalog).getBackupStore().getStoreId());
+    return update(
+        catalog,
+        store -> store.setArchiveGapAtMs(Math.max(store.getArchiveGapAtMs(), request.getAtMs())));
+  }
+
+  /**
+   * Records a backup whose manifest is written.
+   *
+   * @param deleted the schedule's earlier backups that have left the store
+   */
+  static void completed(
+      BackupWorkOrBuilder work,
+      long startedAtMs,
+      List<String> deleted,
+      CatalogTransaction catalog) {
+    catalog
+        .findTenant(work.getTenant().getName(), work.getTenant().getTenantId())
+        .filter(tenant -> work.getGroup().isEmpty())
+        .ifPresent(
+            tenant -> catalog.put(tenant.toBuilder().setLastBackupAtMs(startedAtMs).build()));
+    String scheduled = CatalogKeys.scheduledBackups(work.getTenant().getTenantId());
+    deleted.forEach(backupId -> catalog.delete(scheduled + backupId));
+    if (work.getKeep() > 0 && work.hasCut()) {
+      catalog.put(
+          scheduled + work.getBackupId(),
+          ScheduledBackup.newBuilder()
+              .setBackupId(work.getBackupId())
+              .setCreatedAtMs(startedAtMs)
+              .build());
+    }
+  }
+
+  private static BackupStoreRecord update(
+      CatalogTransaction catalog, Consumer<BackupStoreRecord.Builder> change) {
+    ClusterRecord.Builder cluster = cluster(catalog).toBuilder();
+    change.accept(cluster.getBackupStoreBuilder());
+    catalog.put(CatalogKeys.CLUSTER, cluster.build());
+    return cluster.getBackupStore();
+  }
+}

@@ -1,0 +1,235 @@
+package io.quorate.storage.control.job.backup;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupSize;
+import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RestoreCatalogRequest;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.Archiver;
+import io.quorate.storage.background.backup.BackupContents;
+import io.quorate.storage.background.backup.BackupCuts;
+import io.quorate.storage.background.backup.BackupReader;
+import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.PointInTime;
+import io.quorate.storage.background.backup.RestoredCatalog;
+import io.quorate.storage.cluster.catalog.BootstrapPlan;
+import io.quorate.storage.control.catalog.CatalogService;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.time.Instant;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/**
+ * The first step of a restore, at the leader of {@code meta}: verifies the whole backup before any
+ * of it is applied, and for a cluster restore adds its tenants and users to the catalog. Blocks.
+ *
+ * @param recordCutSoon triggers the next periodic cut
+ */
+public record RestoreStart(
+    BackupStore store, CatalogService catalog, Archiver archiver, Runnable recordCutSoon) {
+  private static final int BATCH_ROWS = 200;
+
+  /** A time this far in the future is waited for, since the user's clock may be ahead. */
+  private static final long MAX_AHEAD_MS = 2_000;
+
+  /**
+   * Whether this cluster's archive has yet to reach a restore's time, or for the latest state the
+   * start of the job. Meanwhile all groups archive without waiting for their interval.
+   */
+  boolean awaitsArchive(JobRecord job, CatalogView view) {
+    BackupWork work = BackupWorks.current(job);
+    long untilMs =
+        work.getUntilMs() == PointInTime.LATEST ? job.getStartedAtMs() : work.getUntilMs();
+    if (untilMs == 0
+        || untilMs - job.getStartedAtMs() > MAX_AHEAD_MS
+        || archiver.intervalMs() == 0
+        || !FormatLevel.RECOVERY.isActiveIn(view)) {
+      return false;
+    }
+    store.requireIdentity();
+    BackupInfo backup = store.read(work.getBackupId());
+    if (!backup.clusterId().equals(view.getCluster().getClusterId())) {
+      return false;
+    }
+    recordCutSoon.run();
+    return !pointInTime(work, backup, () -> false).isArchived(untilMs, tenantId(work, backup));
+  }
+
+  /**
+   * Runs the step, and adds the state that the restore reaches to the result.
+   *
+   * @param cancelled checked while files are read; true makes it throw {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  void run(
+      Group meta,
+      JobRecord job,
+      CatalogView view,
+      BackgroundThrottle throttle,
+      BooleanSupplier cancelled,
+      BackupStep.Builder result) {
+    BackupWork work = BackupWorks.current(job);
+    BackupInfo backup = store.verify(work.getBackupId(), throttle, cancelled);
+    if (backup.group() != null && !work.getOverwrite()) {
+      // Gateways reject this too, except those of earlier versions.
+      throw QuorateException.invalid("a group's backup can only be restored in place");
+    }
+    requireSameShards(backup, view);
+    requireWhole(backup, work);
+    PointInTime.Target target = target(work, backup, view, cancelled);
+    result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
+    target
+        .cut()
+        .getGroupsMap()
+        .forEach((groupId, point) -> result.putRevisions(groupId, point.getRevision()));
+    if (work.getUntilMs() != 0 && work.getOverwrite()) {
+      BackupWork found =
+          work.toBuilder().setCut(target.cut()).putAllRevisions(result.getRevisionsMap()).build();
+      new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
+          .requireFewChanges(view);
+    }
+    if (work.getTenant().getShards() > 0 || work.getOverwrite()) {
+      return;
+    }
+    if (target.cut().hasCatalog()) {
+      FormatLevel.ACCESS_CONTROL.require(view, "restoring this cluster to a time");
+    }
+    restoreCatalog(meta, job, new BackupContents(store, backup), target, cancelled);
+  }
+
+  private void restoreCatalog(
+      Group meta,
+      JobRecord job,
+      BackupContents backup,
+      PointInTime.Target target,
+      BooleanSupplier cancelled) {
+    Cut cut = target.cut();
+    RestoredCatalog records = new RestoredCatalog(backup, cut, cancelled);
+    RestoreCatalogRequest.Builder batch = RestoreCatalogRequest.newBuilder();
+    batch.setCut(cut).setByClocks(!target.isConsistent());
+    batch.setHighestRevision(
+        LongStream.concat(
+                backup.backup().parts().stream().mapToLong(BackupInfo.Part::revision),
+                cut.getGroupsMap().values().stream().mapToLong(HistoryPoint::getRevision))
+            .max()
+            .orElse(0));
+    if (!records.reachesCut()) {
+      batch.setCatalogAtMs(savedMs(backup.backup()));
+    }
+    batch.addAllAbsentUsers(records.absentUsers());
+    if (!records.hasTenant(BootstrapPlan.DEFAULT_TENANT_ID)) {
+      batch.setAbsentTenantId(BootstrapPlan.DEFAULT_TENANT_ID);
+    }
+    records.forEach(
+        (name, record) -> {
+          batch.addRowsBuilder().setName(name).setRecord(ByteString.copyFrom(record));
+          // An issuer can be as large as the largest value.
+          if (batch.getRowsCount() >= BATCH_ROWS || name.startsWith(CatalogKeys.ISSUERS)) {
+            write(meta, job, batch);
+          }
+        });
+    write(meta, job, batch);
+  }
+
+  private long savedMs(BackupInfo backup) {
+    return BackupCuts.of(backup)
+        .map(Cut::getAtMs)
+        .orElseGet(new BackupContents(store, backup)::earliestMs);
+  }
+
+  /**
+   * The restore of a group would empty the shards that have arrived, and skip those that have left.
+   */
+  private static void requireSameShards(BackupInfo backup, CatalogView view) {
+    for (Handover move :
+        view.getRoutesList().stream()
+            .flatMap(route -> route.getHandoversList().stream())
+            .toList()) {
+      boolean arrived = move.getTarget().equals(backup.group());
+      if ((arrived || move.getSource().equals(backup.group()))
+          && ((arrived ? move.getTargetRevision() : move.getSourceRevision())
+                  > backup.parts().get(0).revision()
+              || move.getAtMs() > Instant.parse(backup.createdAt()).toEpochMilli())) {
+        throw ErrorCode.CONFLICT.error(
+            "shards have moved to or from group %s since this backup of it: restore a later one, or a backup of the cluster or of a tenant"
+                .formatted(backup.group()));
+      }
+    }
+  }
+
+  /** A cluster restore keeps a damaged tenant marked as such, but a tenant's restore would not. */
+  private static void requireWhole(BackupInfo backup, BackupWork work) {
+    if (work.getTenant().getShards() == 0) {
+      return;
+    }
+    BackupInfo.Tenant source = BackupReader.source(backup, work.getSource());
+    if (source.lostShards() != null) {
+      throw ErrorCode.CONFLICT.error(
+          "tenant %s had lost shards %s when this backup was made; restore one from before the recovery"
+              .formatted(source.name(), source.lostShards()));
+    }
+  }
+
+  /** What the groups will read. For one tenant of a cluster backup, that is an upper bound. */
+  private static BackupSize size(BackupWork work, BackupInfo backup) {
+    int shards = work.getTenant().getShards();
+    return BackupSize.newBuilder()
+        .setKeys(backup.keys())
+        .setBytes(backup.sizeBytes())
+        .setReadByEachGroup(
+            shards > 0 && shards != BackupReader.source(backup, work.getSource()).shards())
+        .build();
+  }
+
+  /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */
+  private PointInTime.Target target(
+      BackupWork work, BackupInfo backup, CatalogView view, BooleanSupplier cancelled) {
+    if (work.hasCut()) {
+      // An earlier attempt has written records of this cut, and the archive may have grown since.
+      return new PointInTime.Target(work.getCut(), !work.getByClocks());
+    }
+    if (work.getUntilMs() == 0) {
+      return new PointInTime.Target(
+          Cut.newBuilder().setAtMs(savedMs(backup)).build(),
+          BackupCuts.of(backup).isPresent() || BackupCuts.dataParts(backup).size() == 1);
+    }
+    return pointInTime(work, backup, cancelled)
+        .find(work.getUntilMs(), tenantId(work, backup), FormatLevel.RECOVERY.isActiveIn(view));
+  }
+
+  private PointInTime pointInTime(BackupWork work, BackupInfo backup, BooleanSupplier cancelled) {
+    return new PointInTime(
+        store,
+        BackupCuts.narrowed(backup, tenantId(work, backup)),
+        archiver.ownHistory(),
+        cancelled);
+  }
+
+  /** The restored tenant's id in the backup; 0 if all tenants are restored. */
+  private static int tenantId(BackupWork work, BackupInfo backup) {
+    return work.getTenant().getShards() == 0
+        ? 0
+        : BackupReader.source(backup, work.getSource()).tenantId();
+  }
+
+  private void write(Group meta, JobRecord job, RestoreCatalogRequest.Builder batch) {
+    CatalogChange.Builder change =
+        CatalogChange.newBuilder().setRestoreCatalog(batch.setJobId(job.getJobId()));
+    var unused = catalog.change(meta, change).toCompletableFuture().join();
+    batch.clear();
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.storage.control.job.backup;
+
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RecordArchiveGapRequest;
+import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Use;
+import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.TenantLimits;
+import io.quorate.storage.control.job.JobContext;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Starts the backups of schedules and their test restores, and records their outcomes. Pure. */
+public final class ScheduledBackups {
+  private ScheduledBackups() {}
+
+  /**
+   * The next scheduled backup that is due, by the wall clock, while fewer than {@code parallel}
+   * backups and restores run. A gap in the archive also triggers one, since point-in-time restores
+   * after the gap need a new backup. The gap is recorded first, because only the leader that found
+   * it reports it.
+   */
+  public static Optional<CatalogChange.Builder> next(
+      TenantDirectory tenants, JobContext context, int parallel) {
+    NodeStates states = context.states();
+    CatalogView view = tenants.view();
+    long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
+    if (states.archiveGapAtMs() > gapAtMs) {
+      return Optional.of(
+          CatalogChange.newBuilder()
+              .setRecordArchiveGap(
+                  RecordArchiveGapRequest.newBuilder().setAtMs(states.archiveGapAtMs())));
+    }
+    List<JobRecord> running = view.getJobsList().stream().filter(JobRecord::hasBackup).toList();
+    if (running.size() >= parallel) {
+      return Optional.empty();
+    }
+    return view.getTenantsList().stream()
+        .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
+        .filter(tenant -> !LostShards.isDamaged(tenant))
+        .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, context.nowMs()))
+        .filter(
+            tenant ->
+                context
+                    .handoversBefore(Claim.tenant(Use.SCHEDULED_BACKUP, tenant))
+                    .findAny()
+                    .isEmpty())
+        // A schedule of every minute must not starve the others.
+        .sorted(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
+        .filter(
+            tenant -> running.stream().noneMatch(job -> concerns(BackupWorks.last(job), tenant)))
+        // A tenant with an unavailable group can't be backed up, and must not block the others.
+        .filter(
+            tenant ->
+                groupsOf(tenant, tenants).allMatch(id -> states.isLed(id, context.monotonicMs())))
+        .findFirst()
+        // The cluster's backup runs alone, and keeps its turn while it waits.
+        .filter(tenant -> tenant.getShards() > 0 || running.isEmpty())
+        .map(tenant -> CreateBackupRequest.newBuilder().setTenant(tenant.getName()))
+        .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
+  }
+
+  /** Whether a job copies the tenant's keys, alone or with all others, or restores its backup. */
+  private static boolean concerns(BackupWork work, TenantRecord tenant) {
+    return work.getTenant().getShards() == 0
+        || work.getTenant().getTenantId() == tenant.getTenantId()
+        || work.getSource().equals(tenant.getName());
+  }
+
+  private static Stream<String> groupsOf(TenantRecord tenant, TenantDirectory tenants) {
+    return tenant.getShards() == 0
+        ? tenants.view().getGroupsList().stream().map(GroupRecord::getGroupId)
+        : tenants.groups(tenant.getTenantId()).stream();
+  }
+
+  private static boolean isDue(BackupSchedule schedule, long gapAtMs, long nowMs) {
+    // The gap's time is by another node's clock: wait until it has passed here too, so that it
+    // triggers only one backup.
+    return schedule.getNextAtMs() <= nowMs
+        || (schedule.getLastAtMs() < gapAtMs && gapAtMs <= nowMs);
+  }
+
+  /** Records the outcome of a scheduled backup, for alerts. */
+  static void ended(JobRecord job, CatalogTransaction catalog) {
+    BackupWork work = job.getBackup();
+    if (work.getKeep() > 0) {
+      note(work.getTenant().getName(), !job.getResult().equals("ok"), catalog);
+    } else if (work.getTrial() && !job.getError().isEmpty()) {
+      note(work.getSource(), true, catalog);
+    }
+  }
+
+  private static void note(String name, boolean failed, CatalogTransaction catalog) {
+    catalog
+        .findTenant(name)
+        .filter(tenant -> tenant.hasBackupSchedule())
+        .filter(tenant -> tenant.getBackupSchedule().getFailed() != failed)
+        .map(TenantRecord::toBuilder)
+        .ifPresent(
+            tenant -> {
+              tenant.getBackupScheduleBuilder().setFailed(failed);
+              catalog.put(tenant.build());
+            });
+  }
+
+  /**
+   * Starts a trial restore of a completed backup, if its schedule requests one. If the trial can't
+   * start, the backup still completes, and its job records the reason.
+   */
+  static JobRecord beginTrial(JobRecord ended, CatalogTransaction catalog, TenantLimits limits) {
+    BackupWork work = ended.getBackup();
+    TenantRecord tenant = work.getTenant();
+    if (!ended.getResult().equals("ok")
+        || work.getKeep() == 0
+        || tenant.getShards() == 0
+        || !tenant.getBackupSchedule().getTrial()) {
+      return ended;
+    }
+    RestoreBackupRequest.Builder trial =
+        RestoreBackupRequest.newBuilder()
+            .setBackupId(work.getBackupId())
+            .setSource(tenant.getName())
+            .setPriorityValue(ended.getPriorityValue())
+            .setTrial(true);
+    trial
+        .getTenantBuilder()
+        .setShards(tenant.getShards())
+        .addAllAllowedGroups(tenant.getAllowedGroupsList());
+    Optional<QuorateException> rejected =
+        catalog.attempt(ended.getActor(), () -> Backups.restore(trial.build(), catalog, limits));
+    if (rejected.isEmpty()) {
+      return ended;
+    }
+    note(tenant.getName(), true, catalog);
+    JobRecord untried =
+        ended.toBuilder().setError("the backup was not tried: " + rejected.get().detail()).build();
+    catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);
+    return untried;
+  }
+}

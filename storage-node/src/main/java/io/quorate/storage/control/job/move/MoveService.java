@@ -1,0 +1,99 @@
+package io.quorate.storage.control.job.move;
+
+import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveStatus;
+import io.quorate.proto.catalog.MoveCodec;
+import io.quorate.proto.catalog.MoveOutcome;
+import io.quorate.proto.catalog.MovePhases;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.cluster.rpc.InboundCall;
+import io.quorate.storage.cluster.rpc.Leaders;
+import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.data.apply.handover.ShardExport;
+import io.quorate.storage.data.apply.state.HistoryHold.Holder;
+import io.quorate.storage.data.apply.state.HistoryHold.Kind;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.TimeMark;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.Groups;
+import io.quorate.storage.data.mvcc.RevisionException;
+import io.vertx.grpc.server.GrpcServer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** {@code quorate.internal.v1.Moves}: a data group's side of moves, at its leader. Thread-safe. */
+public record MoveService(Groups groups, CatalogFeed feed) implements Service {
+  private static final int PAGE_ROWS = 2_000;
+
+  @Override
+  public void bind(GrpcServer server) {
+    InboundCall.serveAsync(server, Methods.MOVES_CALL, ErrorCode.DEADLINE_EXCEEDED, this::call);
+  }
+
+  CompletionStage<MoveReply> call(MoveCall call) {
+    if (MoveCodec.outcome(call.getCommand().getResolveTarget()) instanceof MoveOutcome.Forced forced
+        && forced.epoch() > feed.tenants().view().getEpoch()) {
+      // The copy may be incomplete, and only the catalog of that epoch keeps it from serving.
+      return CompletableFuture.failedStage(
+          ErrorCode.UNAVAILABLE.error("this node does not have the current catalog yet"));
+    }
+    return call(new Leaders(feed.require(), groups).led(call.getGroupId()), call, PAGE_ROWS);
+  }
+
+  /** Serves a call. It fails with CONFLICT if the move must be aborted. */
+  public static CompletionStage<MoveReply> call(Group group, MoveCall call, int pageRows) {
+    if (call.getCommand().hasStage() && group.isDiskFull()) {
+      return CompletableFuture.failedStage(
+          ErrorCode.CONFLICT.error(
+              "the disk of the leader of group " + group.groupId() + " is full"));
+    }
+    MoveReply.Builder reply = MoveReply.newBuilder();
+    return switch (call.getCallCase()) {
+      case COMMAND ->
+          group
+              .propose(new Command.Move(call.getCommand()))
+              .thenApply(
+                  result -> {
+                    try (StateView view = group.machine().view()) {
+                      MoveStatus status = ((CommandResult.Moved) result).status();
+                      return reply.setStatus(withHistoryId(view, status)).build();
+                    }
+                  });
+      case EXPORT ->
+          group.readState(
+              view -> {
+                long moveId = call.getExport().getMove().getMoveId();
+                group.historyHolds().requireIntact(new Holder(Kind.MOVE, moveId));
+                return reply
+                    .setDiskFull(group.isDiskFull())
+                    .setPage(ShardExport.read(view, call.getExport(), group.nowMs(), pageRows))
+                    .build();
+              });
+      case INVENTORY ->
+          group.readState(view -> reply.setInventory(view.ownership().inventory()).build());
+      case CALL_NOT_SET ->
+          CompletableFuture.failedStage(
+              QuorateException.invalid("unknown call of a move; upgrade this node"));
+    };
+  }
+
+  /** A restore needs the points at which the groups' archives join. */
+  static MoveStatus withHistoryId(StateView view, MoveStatus status) {
+    if (!MovePhases.isPaused(status.getPhase())) {
+      return status;
+    }
+    try {
+      return status.toBuilder()
+          .setHistoryId(TimeMark.historyIdAt(view, status.getRevision()))
+          .build();
+    } catch (RevisionException e) {
+      return status.toBuilder().setHistoryLost(true).build();
+    }
+  }
+}

@@ -1,0 +1,262 @@
+package io.quorate.storage.control.job.revert;
+
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertRead;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.RevertEffect;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
+import io.quorate.proto.routing.TenantRoute;
+import io.quorate.storage.background.backup.KeyDifference;
+import io.quorate.storage.background.backup.StateMerge;
+import io.quorate.storage.background.backup.WriteBatch;
+import io.quorate.storage.background.backup.WriteBatch.Destination;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group's share of a revert, on its leader: a restore in place whose source is the history.
+ *
+ * <p>The writes are the differences between two fixed revisions, and each applies only to a key
+ * that has not changed since the later one. So another leader can start over, and every write and
+ * deletion of a client is kept. A shard that has moved since one of these revisions is read from
+ * the group that had it then. The job holds the history in all of them. Blocks; not thread-safe.
+ */
+public final class GroupRevert {
+  private final Group group;
+  private final long jobId;
+  private final RevertScope scope;
+  private final TenantRoute tenant;
+  private final ShardLayout current;
+  private final RevertHistory.Remote formerOwners;
+  private final WriteBatch batch;
+
+  /**
+   * @param cancelled true makes the methods throw {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  public GroupRevert(
+      Group group,
+      JobRecord job,
+      CatalogView catalog,
+      RevertHistory.Remote formerOwners,
+      BackgroundThrottle throttle,
+      BooleanSupplier cancelled) {
+    this.group = group;
+    this.jobId = job.getJobId();
+    this.scope = job.getRevert().getScope();
+    TenantRoute found = RoutingTable.of(catalog).find(scope.getTenantId());
+    if (found == null) {
+      throw ErrorCode.NOT_FOUND.error("the tenant was deleted");
+    }
+    this.tenant = found;
+    this.current = found.layout(RevertWorks.start(scope), RevertWorks.end(scope));
+    this.formerOwners = formerOwners;
+    this.batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
+  }
+
+  /** Whether each group of the tenant has a share of this revert. */
+  public boolean coversAllGroups() {
+    return current.groups().size() == tenant.groups().size();
+  }
+
+  /**
+   * Reads all that the revert needs, and counts its writes.
+   *
+   * @throws QuorateException REVISION_COMPACTED if the history is gone
+   */
+  public RevertCounts.Builder plan() {
+    RevertCounts.Builder counts = RevertCounts.newBuilder();
+    forEachDifference(
+        (view, key) -> {
+          count(key.effect(), counts);
+          if (key.effect() != RevertEffect.SKIP) {
+            int addedKeys = (key.wanted() == null ? 0 : 1) - (key.replaced() == null ? 0 : 1);
+            counts.setAddedKeys(counts.getAddedKeys() + addedKeys);
+            counts.setAddedBytes(counts.getAddedBytes() + key.addedBytes());
+          }
+        });
+    return counts;
+  }
+
+  /**
+   * Writes the differences, reads them back, and counts a key as skipped if a client has changed
+   * it.
+   */
+  public RevertCounts.Builder write() {
+    forEachDifference((view, key) -> write(key));
+    batch.flush();
+    RevertCounts.Builder counts = RevertCounts.newBuilder();
+    forEachDifference(
+        (view, key) ->
+            count(
+                key.effect() != RevertEffect.SKIP && isReverted(view, key)
+                    ? key.effect()
+                    : RevertEffect.SKIP,
+                counts));
+    return counts;
+  }
+
+  private void write(KeyDifference key) {
+    if (key.hasChanged()) {
+      return;
+    }
+    if (key.effect() == RevertEffect.DELETE) {
+      long[] unchanged = {Objects.requireNonNull(key.replaced()).visibleRevision()};
+      batch.delete(key.shard(), key.key(), new Condition.Revisions(unchanged));
+    } else if (key.effect() != RevertEffect.SKIP) {
+      batch.putUntouched(
+          key.shard(), key.key(), Objects.requireNonNull(key.wanted()).value(), 0, key.since());
+    }
+  }
+
+  private boolean isReverted(StateView view, KeyDifference key) {
+    byte[] storeKey = key.storeKey();
+    Version latest = view.get(storeKey, view.position().revision());
+    if (RevertEffect.of(entry(key.key(), key.wanted()), entry(key.key(), latest), false)
+        == RevertEffect.NONE) {
+      return true;
+    }
+    boolean hasChanged =
+        key.hasChanged()
+            || (latest == null
+                ? view.isSupersededAfter(storeKey, key.since())
+                : latest.modRevision() > key.since());
+    if (!hasChanged) {
+      throw new IllegalStateException("a key was not reverted, although no client has changed it");
+    }
+    return false;
+  }
+
+  private static void count(RevertEffect effect, RevertCounts.Builder counts) {
+    switch (effect) {
+      case UNDELETE, OVERWRITE -> counts.setRestored(counts.getRestored() + 1);
+      case DELETE -> counts.setDeleted(counts.getDeleted() + 1);
+      case SKIP -> counts.setSkipped(counts.getSkipped() + 1);
+      case NONE -> {}
+    }
+  }
+
+  private void forEachDifference(BiConsumer<StateView, KeyDifference> sink) {
+    ShardLayout earlier = current.at(scope.getTargetMap());
+    ShardLayout requested = current.at(scope.getReplacedMap());
+    Map<Integer, String> earlierOwners = owners(earlier);
+    Map<Integer, String> requestedOwners = owners(requested);
+    try (StateView view = group.confirmedView()) {
+      RevertHistory history = RevertHistory.of(group, view, jobId);
+      for (Map.Entry<Integer, String> shard : owners(current).entrySet()) {
+        if (shard.getValue().equals(group.groupId())) {
+          if (view.ownership().since(scope.getTenantId(), shard.getKey()) == 0) {
+            // Until then, the group's usage does not include the shard either.
+            throw ErrorCode.UNAVAILABLE.error("the group has not adopted the tenant's shards yet");
+          }
+          compare(
+              history,
+              state(shard.getKey(), earlierOwners, scope.getTargetMap()),
+              state(shard.getKey(), requestedOwners, scope.getReplacedMap()),
+              requested.endedBy(),
+              key -> sink.accept(view, key));
+        }
+      }
+    }
+  }
+
+  /**
+   * @param handover the only one since the revert was requested, if any
+   */
+  private void compare(
+      RevertHistory history,
+      RevertRead wanted,
+      RevertRead replaced,
+      Handover handover,
+      Consumer<KeyDifference> sink) {
+    if (isLocal(replaced)) {
+      join(history, wanted, replaced, history.retained(replaced.getRevision()), sink);
+      return;
+    }
+    ChangesBeforeHandover changes =
+        new ChangesBeforeHandover(
+            history.view(), formerOwners, replaced, handover.getSourceRevision(), sink);
+    join(history, wanted, replaced, history.retained(handover.getTargetRevision()), changes::add);
+    changes.flush();
+  }
+
+  private void join(
+      RevertHistory history,
+      RevertRead wantedState,
+      RevertRead replacedState,
+      long since,
+      Consumer<KeyDifference> sink) {
+    Destination shard =
+        new Destination(scope.getTenantId(), wantedState.getShard(), tenant.epoch());
+    StateMerge.join(
+        rows(history, wantedState),
+        rows(history, replacedState),
+        (storeKey, wanted, replaced) -> {
+          batch.keyRead();
+          byte[] key = StoreKeys.keyOf(storeKey);
+          RevertEffect effect =
+              RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
+          if (effect != RevertEffect.NONE) {
+            sink.accept(new KeyDifference(shard, key, effect, wanted, replaced, since, false));
+          }
+        });
+  }
+
+  private StateMerge.SortedRows rows(RevertHistory history, RevertRead state) {
+    return isLocal(state)
+        ? history.rows(state)
+        : new RemoteRows(formerOwners, scope.getTenantId(), state);
+  }
+
+  private boolean isLocal(RevertRead state) {
+    return state.getGroupId().equals(group.groupId());
+  }
+
+  private static Map<Integer, String> owners(ShardLayout layout) {
+    Map<Integer, String> owners = new TreeMap<>();
+    for (TenantRoute.GroupShards part : layout.groups()) {
+      Arrays.stream(part.shards()).forEach(shard -> owners.put(shard, part.groupId()));
+    }
+    return owners;
+  }
+
+  /** The read of a shard's keys at a position. */
+  private RevertRead state(int shard, Map<Integer, String> owners, Map<String, Long> position) {
+    String owner = Objects.requireNonNull(owners.get(shard));
+    return RevertRead.newBuilder()
+        .setJobId(jobId)
+        .setGroupId(owner)
+        .setShard(shard)
+        .setRevision(Objects.requireNonNull(position.get(owner)))
+        .setRange(
+            RevertRead.Range.newBuilder()
+                .setStart(scope.getKeys())
+                .setEnd(ByteString.copyFrom(RevertWorks.end(scope))))
+        .build();
+  }
+
+  private static @Nullable Entry entry(byte[] key, @Nullable Version version) {
+    return version == null ? null : version.entry(key, 0);
+  }
+}

@@ -1,0 +1,40 @@
+package io.quorate.storage.control.job.revert;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.storage.control.job.step.HistoryNeeds;
+import io.quorate.storage.data.apply.state.HistoryHold.Holder;
+import io.quorate.storage.data.apply.state.HistoryHold.Kind;
+import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;
+import io.quorate.storage.data.group.Group;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The history that reverts need.
+ *
+ * @param historyMs how long the cluster keeps history
+ */
+public record RevertHolds(long historyMs) implements HistoryNeeds {
+  /** Compactions lag behind the history window by less than this. */
+  private static final long WINDOW_MARGIN_MS = TimeUnit.MINUTES.toMillis(2);
+
+  @Override
+  public Holder holder(JobRecord job) {
+    return new Holder(Kind.ROLLBACK, job.getJobId());
+  }
+
+  @Override
+  public OptionalLong stored(JobRecord job, String groupId) {
+    return RevertWorks.oldestRead(job.getRevert(), groupId);
+  }
+
+  @Override
+  public HeldRevision hold(JobRecord job, long revision, Group group, CatalogView view) {
+    // Otherwise each revert could take over an earlier one's hold, and keep the history forever.
+    long oldest = group.revisionAt(job.getStartedAtMs() - historyMs - WINDOW_MARGIN_MS);
+    return new HeldRevision(
+        Math.max(revision, oldest), view.getRevision(), job.getRevert().getScope().getTenantId());
+  }
+}

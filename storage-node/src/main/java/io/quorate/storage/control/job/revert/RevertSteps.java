@@ -1,0 +1,131 @@
+package io.quorate.storage.control.job.revert;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertStep;
+import io.quorate.internal.v1.RevertWork;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.control.job.step.StepRunner;
+import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;
+import io.quorate.storage.data.apply.state.Usage;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the phases of reverts. They have threads of their own, so that no revert waits for a backup.
+ */
+public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase> {
+  private static final int THREADS = 4;
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** Returns a tenant's usage in the whole cluster, as the leader of a group knows it. */
+  public interface TenantUsages {
+    Usage of(Group group, int tenantId);
+  }
+
+  private final BackgroundThrottle throttle;
+  private final TenantUsages usages;
+  private final RevertHistory.Remote formerOwners;
+
+  public RevertSteps(
+      BackgroundThrottle throttle,
+      TenantUsages usages,
+      RevertHistory.Remote formerOwners,
+      RevertHolds holds,
+      BooleanSupplier stopping) {
+    super("reverts", THREADS, holds, stopping, System::nanoTime);
+    this.throttle = throttle;
+    this.usages = usages;
+    this.formerOwners = formerOwners;
+  }
+
+  /** A handover starts the first phase again. */
+  @Override
+  protected Optional<String> phase(JobRecord job, String groupId) {
+    RevertWork work = job.getRevert();
+    return RevertWorks.needs(work, groupId)
+        ? Optional.of(
+            (work.getWriting() ? "writing-" : "checking-") + work.getHandover().getEpoch())
+        : Optional.empty();
+  }
+
+  @Override
+  protected Phase begin(Group group, JobRecord job, CatalogView view) {
+    return new Phase(group, job);
+  }
+
+  final class Phase extends StepRunner.Step<RevertStep> {
+    private Phase(Group group, JobRecord job) {
+      super(group, job, nanoTime.getAsLong());
+    }
+
+    /** Each tenant has a queue, so that no tenant takes all threads. */
+    @Override
+    protected OptionalInt queue() {
+      HeldRevision held = group.machine().storedHolds().byJob().get(job.getJobId());
+      return held != null && job.getRevert().getGroupsList().contains(group.groupId())
+          ? OptionalInt.of(held.tenantId())
+          : OptionalInt.empty();
+    }
+
+    /** A group that has checked its history still needs it to write. */
+    @Override
+    protected boolean needsHistory() {
+      return !job.getRevert().getWriting() || super.needsHistory();
+    }
+
+    @Override
+    protected Optional<RevertStep> attempt(BooleanSupplier cancelled) {
+      GroupRevert revert =
+          new GroupRevert(
+              group,
+              job,
+              view,
+              formerOwners,
+              throttle.withPriority(() -> job.getPriority()),
+              cancelled);
+      if (job.getRevert().getWriting()) {
+        return Optional.of(emptyResult().setCounts(revert.write()).build());
+      }
+      RevertCounts.Builder counts = revert.plan();
+      int tenantId = job.getRevert().getScope().getTenantId();
+      // A revert has one shard, or all groups, whose exact usages the job then adds up.
+      Usage used =
+          revert.coversAllGroups() ? group.machine().usage(tenantId) : usages.of(group, tenantId);
+      return Optional.of(
+          emptyResult()
+              .setCounts(counts.setUsedKeys(used.keys()).setUsedBytes(used.bytes()))
+              .build());
+    }
+
+    /** Other failures, such as a full disk, are retried until the job's deadline. */
+    @Override
+    protected Retry retry(QuorateException failure) {
+      if (failure.code() == ErrorCode.REVISION_COMPACTED || failure.code() == ErrorCode.NOT_FOUND) {
+        return Retry.NEVER;
+      }
+      attemptAt(nanoTime.getAsLong() + RETRY_NANOS);
+      return Retry.LATER;
+    }
+
+    @Override
+    protected RevertStep failed(QuorateException failure) {
+      return emptyResult().setError(failure.code().code()).setDetail(failure.detail()).build();
+    }
+
+    private RevertStep.Builder emptyResult() {
+      return RevertStep.newBuilder()
+          .setJobId(job.getJobId())
+          .setGroupId(group.groupId())
+          .setWriting(job.getRevert().getWriting())
+          .setEpoch(job.getRevert().getHandover().getEpoch());
+    }
+  }
+}

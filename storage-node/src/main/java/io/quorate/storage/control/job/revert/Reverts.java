@@ -1,0 +1,341 @@
+package io.quorate.storage.control.job.revert;
+
+import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
+
+import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.internal.v1.RevertStep;
+import io.quorate.internal.v1.RevertWork;
+import io.quorate.internal.v1.StorageQuota;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.job.Claim;
+import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Job;
+import io.quorate.proto.job.RevertJob;
+import io.quorate.proto.job.Use;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.ShardLayout;
+import io.quorate.proto.watch.Positions;
+import io.quorate.storage.control.admin.transaction.AuditLog;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
+import io.quorate.storage.control.admin.transaction.TenantLimits;
+import io.quorate.storage.control.job.Deadline;
+import io.quorate.storage.control.job.JobContext;
+import io.quorate.storage.control.job.JobKind;
+import io.quorate.storage.control.job.Jobs;
+import io.quorate.storage.control.job.raise.LostHistory;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and
+ * any failure ends the job with nothing changed. Then all groups write, and none gives up because
+ * of another.
+ *
+ * <p>During its first phase, a revert lets one move hand the tenant's shards over, and then starts
+ * that phase again with the new owners. Any further move waits for it. So neither overlapping
+ * reverts nor a series of moves can postpone the other for ever. Pure.
+ */
+public final class Reverts implements JobKind {
+  static final int MAX_PER_TENANT = 8;
+
+  /** Running jobs are part of every view of the catalog. */
+  private static final int MAX_RUNNING = 256;
+
+  /** Writes can overshoot a quota, and a tenant must be able to return to such a state. */
+  private static final int QUOTA_MARGIN_PERCENT = 10;
+
+  /** How long the groups hold their history while one of them has not finished the first phase. */
+  static final long MAX_PREPARATION_MS = TimeUnit.HOURS.toMillis(1);
+
+  /** How long a revert waits for a handover, which in turn may wait for earlier reverts. */
+  private static final long MAX_YIELD_MS = 600_000;
+
+  @Override
+  public boolean owns(JobRecord job) {
+    return Job.of(job) instanceof RevertJob;
+  }
+
+  @Override
+  public boolean apply(
+      CatalogChange change,
+      CatalogChanged.Builder answer,
+      CatalogTransaction catalog,
+      TenantLimits limits) {
+    if (change.hasRevert()) {
+      answer.setJob(begin(change.getRevert(), catalog));
+    }
+    return change.hasRevert();
+  }
+
+  private static JobRecord begin(RevertScope scope, CatalogTransaction catalog) {
+    String name = catalog.actor().getTenant();
+    catalog.describe(RevertWorks.KIND, RevertWorks.target(scope)).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    if (tenant.getTenantId() != scope.getTenantId()
+        || tenant.getSuspended()
+        || tenant.getRemoveAtMs() > 0) {
+      throw ErrorCode.TENANT_SUSPENDED.error(
+          "the keys of a suspended or deleted tenant can't be reverted");
+    }
+    Claims claims = catalog.claims();
+    List<JobRecord> own =
+        claims.running().stream()
+            .filter(job -> RevertJob.reverts(job, tenant.getTenantId()))
+            .toList();
+    for (JobRecord job : own) {
+      if (request(job.getRevert().getScope()).equals(request(scope))) {
+        // The client has lost the response, or its connection.
+        catalog.audit().setAction(AuditLog.NO_LINE);
+        return job;
+      }
+    }
+    claims.require(Claim.keys(Use.REVERT, scope));
+    // The quota check of one revert does not see the writes of another.
+    boolean hasQuota =
+        tenant.getStorageQuota().getMaxKeys() != 0 || tenant.getStorageQuota().getMaxBytes() != 0;
+    if (own.size() >= (hasQuota ? 1 : MAX_PER_TENANT) || claims.running().size() >= MAX_RUNNING) {
+      throw ErrorCode.TOO_MANY_REQUESTS.error(
+          "too many reverts are running; retry when one has ended");
+    }
+    RevertWork work = work(scope, tenant, catalog);
+    JobRecord.Builder job = Jobs.create(catalog).setRevert(work);
+    audit(job, "begun", catalog);
+    return Jobs.save(job, catalog);
+  }
+
+  private static RevertWork work(
+      RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
+    ShardLayout current = layout(scope, tenant, catalog);
+    boolean mayCrossMoves = FormatLevels.isActive(FormatLevel.MOVE_CONTINUITY, catalog);
+    RevertWork.Builder work =
+        RevertWork.newBuilder().setScope(scope).addAllGroups(current.groupIds());
+    if (!current.at(scope.getTargetMap()).isCurrent()) {
+      if (!mayCrossMoves) {
+        throw conflict(
+            "the keys moved to group %s at %s, and a revert can't reach back across a move until all nodes are upgraded; finish the upgrade"
+                .formatted(
+                    current.begunBy().getTarget(),
+                    Instant.ofEpochMilli(current.begunBy().getAtMs())));
+      }
+      work.addAllOwners(current.groupIds());
+    }
+    // A move may have been committed since the gateway read the current revisions.
+    ShardLayout requested = current.at(scope.getReplacedMap());
+    if (requested.isCurrent()) {
+      return work.setYields(mayCrossMoves).build();
+    } else if (requested.next().isCurrent()) {
+      return work.setHandover(requested.endedBy()).build();
+    }
+    throw ErrorCode.UNAVAILABLE.error("the keys have moved twice since this request began; retry");
+  }
+
+  private static ShardLayout layout(
+      RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
+    CatalogView.Builder view =
+        CatalogView.newBuilder()
+            .addAllGroups(catalog.groups())
+            .addTenants(tenant)
+            .addAllRoutes(catalog.routes(tenant.getTenantId()));
+    return Objects.requireNonNull(RoutingTable.of(view.build()).find(tenant.getTenantId()))
+        .layout(RevertWorks.start(scope), RevertWorks.end(scope));
+  }
+
+  /** Starts the reverts that have yielded to a handover again, once its routes are written. */
+  public static void handedOver(
+      TenantRecord tenant, Handover handover, CatalogTransaction catalog) {
+    for (JobRecord running : catalog.writtenJobs()) {
+      if (RevertJob.reverts(running, tenant.getTenantId()) && running.getRevert().getYields()) {
+        RevertScope scope = running.getRevert().getScope();
+        List<String> owners = layout(scope, tenant, catalog).groupIds();
+        RevertWork.Builder work =
+            RevertWork.newBuilder()
+                .setScope(scope)
+                .setHandover(handover)
+                .addAllOwners(owners)
+                .addAllGroups(owners);
+        var unused = Jobs.save(running.toBuilder().setRevert(work), catalog);
+      }
+    }
+  }
+
+  private static RevertScope request(RevertScope scope) {
+    return scope.toBuilder().clearReplaced().clearAsOfMs().build();
+  }
+
+  /** A revert that yields makes no progress, because its writes would postpone the handover. */
+  @Override
+  public Optional<AdvanceJobRequest.Builder> nextEvent(JobRecord job, JobContext context) {
+    return RevertWorks.owners(job.getRevert()).stream()
+        .flatMap(groupId -> context.states().lastReport(groupId).getRevertStepsList().stream())
+        .filter(
+            step -> step.getJobId() == job.getJobId() && RevertWorks.awaits(job.getRevert(), step))
+        .findFirst()
+        .filter(step -> !step.getError().isEmpty() || !waitsForHandover(job, context))
+        .map(AdvanceJobRequest.newBuilder()::setRevert);
+  }
+
+  /** A revert is urgent, so it waits for a move only while nothing but reverts hold that up. */
+  private static boolean waitsForHandover(JobRecord job, JobContext context) {
+    // The absolute value ends the wait when the clock is set back.
+    return job.getRevert().getYields()
+        && Math.abs(context.nowMs() - job.getStartedAtMs()) < MAX_YIELD_MS
+        && context
+            .handoversBefore(Claim.keys(Use.YIELDING_REVERT, job.getRevert().getScope()))
+            .map(
+                tenantId ->
+                    Claims.of(context.view()).blockers(Claim.tenant(Use.HANDOVER, tenantId)))
+            .anyMatch(blockers -> blockers.stream().allMatch(JobRecord::hasRevert));
+  }
+
+  /** Records that a group has finished a phase, or has failed. Only the job's end is audited. */
+  @Override
+  public void advance(AdvanceJobRequest event, JobRecord.Builder job, CatalogTransaction catalog) {
+    RevertStep step = event.getRevert();
+    catalog.audit().setAction(AuditLog.NO_LINE);
+    RevertWork.Builder work = job.getRevertBuilder();
+    if (!RevertWorks.awaits(work, step)) {
+      throw conflict("the group has done its part");
+    }
+    List<String> others =
+        work.getGroupsList().stream().filter(id -> !id.equals(step.getGroupId())).toList();
+    work.clearGroups().addAllGroups(others);
+    add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
+    if (!step.getError().isEmpty()) {
+      fail(job, step.getError(), "in group %s, %s".formatted(step.getGroupId(), step.getDetail()));
+      if (!work.getWriting() && catalog.cluster().getRecoveredAtMs() > job.getStartedAtMs()) {
+        job.setError(
+            "the catalog was recovered meanwhile, so it is not known which keys were reverted: "
+                + step.getDetail());
+      }
+    } else if (others.isEmpty() && !work.getWriting()) {
+      beginWriting(job, catalog);
+    }
+    if (work.getGroupsCount() == 0) {
+      auditEnd(job, catalog);
+    }
+  }
+
+  private static void add(RevertCounts more, RevertCounts.Builder sum) {
+    sum.setRestored(sum.getRestored() + more.getRestored())
+        .setDeleted(sum.getDeleted() + more.getDeleted())
+        .setSkipped(sum.getSkipped() + more.getSkipped())
+        .setAddedKeys(sum.getAddedKeys() + more.getAddedKeys())
+        .setAddedBytes(sum.getAddedBytes() + more.getAddedBytes())
+        .setUsedKeys(sum.getUsedKeys() + more.getUsedKeys())
+        .setUsedBytes(sum.getUsedBytes() + more.getUsedBytes());
+  }
+
+  /** The writes bypass admission control, so the quota is checked once, for all of them. */
+  private static void beginWriting(JobRecord.Builder job, CatalogTransaction catalog) {
+    RevertWork.Builder work = job.getRevertBuilder();
+    RevertCounts plan = work.getPlanned();
+    TenantRecord tenant = catalog.tenant(job.getActor().getTenant());
+    long keys = plan.getUsedKeys() + plan.getAddedKeys();
+    long bytes = plan.getUsedBytes() + plan.getAddedBytes();
+    StorageQuota quota = tenant.getStorageQuota();
+    String excess =
+        "the tenant would have %s %s, and its quota is %s; delete other keys or have the quota raised";
+    if (plan.getAddedKeys() > 0 && exceeds(keys, quota.getMaxKeys())) {
+      fail(
+          job,
+          ErrorCode.KEY_QUOTA_EXCEEDED.code(),
+          excess.formatted(keys, "keys", quota.getMaxKeys()));
+    } else if (plan.getAddedBytes() > 0 && exceeds(bytes, quota.getMaxBytes())) {
+      fail(
+          job,
+          ErrorCode.STORAGE_QUOTA_EXCEEDED.code(),
+          excess.formatted(bytes, "bytes", quota.getMaxBytes()));
+    } else {
+      work.setWriting(true).clearYields().addAllGroups(RevertWorks.owners(work));
+      if (plan.getRestored() + plan.getDeleted() > 0) {
+        LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
+      }
+    }
+  }
+
+  private static boolean exceeds(long wanted, long quota) {
+    return quota != 0 && wanted - quota > quota / (100 / QUOTA_MARGIN_PERCENT);
+  }
+
+  private static void fail(JobRecord.Builder job, String code, String reason) {
+    boolean isWriting = job.getRevert().getWriting();
+    job.setResult(code)
+        .setError(
+            (isWriting ? "only some keys were reverted: " : "nothing was changed: ") + reason);
+    if (!isWriting) {
+      job.getRevertBuilder().clearGroups();
+    }
+  }
+
+  @Override
+  public boolean hasWork(JobRecord job) {
+    return job.getRevert().getGroupsCount() > 0;
+  }
+
+  @Override
+  public boolean isStartedByTenants() {
+    return true;
+  }
+
+  @Override
+  public Optional<Deadline> deadline(JobRecord job) {
+    String groupIds = String.join(", ", job.getRevert().getGroupsList());
+    return Optional.of(
+        job.getRevert().getWriting()
+            ? Deadline.WITHOUT_PROGRESS
+            : new Deadline.At(
+                job.getStartedAtMs() + MAX_PREPARATION_MS,
+                "it waited an hour for the groups " + groupIds));
+  }
+
+  /** The other groups continue to write after one has failed, and can still be stopped. */
+  @Override
+  public boolean mayCancel(JobRecord job, long nowMs) {
+    return true;
+  }
+
+  /** A cancellation by staff has an audit line of its own. */
+  @Override
+  public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
+    job.getRevertBuilder().clearGroups();
+    catalog.audit().setTenant(job.getActor().getTenant());
+    if (job.getResult().equals(Jobs.OVERDUE)) {
+      fail(job, Jobs.OVERDUE, job.getError());
+      auditEnd(job, catalog);
+    }
+  }
+
+  private static void auditEnd(JobRecord.Builder job, CatalogTransaction catalog) {
+    catalog
+        .describe(job.getKind(), job.getTarget())
+        .setActor(job.getActor())
+        .setTenant(job.getActor().getTenant());
+    audit(job, job.getResult().isEmpty() ? "ok" : "failed", catalog);
+    catalog.detail("restored", Long.toString(job.getRevert().getDone().getRestored()));
+    catalog.detail("deleted", Long.toString(job.getRevert().getDone().getDeleted()));
+  }
+
+  private static void audit(JobRecord.Builder job, String result, CatalogTransaction catalog) {
+    RevertScope scope = job.getRevert().getScope();
+    catalog.audit().setResult(result);
+    catalog.detail("job", Long.toString(job.getJobId()));
+    if (scope.getAsOfMs() != 0) {
+      catalog.detail("time", Instant.ofEpochMilli(scope.getAsOfMs()).toString());
+    }
+    catalog.detail("position", Positions.of(scope.getTargetMap()).text());
+  }
+}

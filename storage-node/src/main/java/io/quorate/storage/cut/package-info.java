@@ -1,2 +1,0 @@
-/** Consistent cuts: revisions that several groups had at one instant. */
-package io.quorate.storage.cut;

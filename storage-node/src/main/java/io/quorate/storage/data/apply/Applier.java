@@ -1,0 +1,483 @@
+package io.quorate.storage.data.apply;
+
+import io.quorate.internal.v1.MoveStatus;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.apply.handover.LeaseHandover;
+import io.quorate.storage.data.apply.handover.MoveRun;
+import io.quorate.storage.data.apply.state.HistoryHold;
+import io.quorate.storage.data.apply.state.Ownership;
+import io.quorate.storage.data.apply.state.RequestRow.AppliedRequest;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.StoredHolds;
+import io.quorate.storage.data.apply.state.TenantRevision;
+import io.quorate.storage.data.apply.state.TimeMark;
+import io.quorate.storage.data.apply.state.UsageCounts;
+import io.quorate.storage.data.apply.txn.TxnBudget;
+import io.quorate.storage.data.apply.txn.TxnOverlay;
+import io.quorate.storage.data.apply.txn.TxnRun;
+import io.quorate.storage.data.apply.write.DeduplicationTable;
+import io.quorate.storage.data.apply.write.ExpirationIndex;
+import io.quorate.storage.data.apply.write.IngestRun;
+import io.quorate.storage.data.apply.write.KeyRenumbering;
+import io.quorate.storage.data.apply.write.KeyWriter;
+import io.quorate.storage.data.apply.write.LeaseTable;
+import io.quorate.storage.data.apply.write.MoveTable;
+import io.quorate.storage.data.apply.write.OwnershipRecords;
+import io.quorate.storage.data.apply.write.TenantRemoval;
+import io.quorate.storage.data.apply.write.TenantRevisions;
+import io.quorate.storage.data.apply.write.TimeMarkWriter;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.mvcc.CompactRevisions;
+import io.quorate.storage.data.mvcc.Keyspaces;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies commands to a store.
+ *
+ * <p>Deterministic: results and state depend only on the store and the log, never on a clock, a
+ * thread or hash table order. Bad client input causes a rejection, the same on every replica; an
+ * exception means a broken invariant. Every change takes the next revision, shared by all keys that
+ * it changes. Runs on the apply thread; the caller publishes.
+ */
+final class Applier {
+  private final MvccStore store;
+  private final KeyWriter writer;
+  private final DeduplicationTable requests;
+  private final LeaseTable leases;
+  private final MoveTable moves;
+  private final LeaseHandover movedLeases;
+  private final TenantRemoval removal;
+  private final TimeMarkWriter marks;
+  private final TenantRevisions tenants;
+  private final UsageCounts usage;
+  private final Checkpoints checkpoints = new Checkpoints();
+  private volatile StoredHolds holds;
+  private Ownership ownership;
+  private long appliedIndex;
+  private long appliedTerm;
+  private long revision;
+  private long compactRevision;
+  private long stampMs;
+  private int readBudgetBytes;
+  private long insertBlockBytes;
+
+  /**
+   * Resumes from the store's position.
+   *
+   * @param usage the tenants' storage usage in the store
+   * @param changed called for each key of a tenant that is written or deleted
+   */
+  Applier(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
+    this.store = store;
+    this.usage = usage;
+    this.tenants = new TenantRevisions(store);
+    this.writer = new KeyWriter(store, usage, changed.andThen(tenants::changed));
+    this.requests = new DeduplicationTable(store, writer, Limits.MAX_DEDUPLICATION_BYTES);
+    this.leases = new LeaseTable(store, writer, Limits.MAX_LEASES);
+    this.moves = writer.moves();
+    this.movedLeases = new LeaseHandover(store, writer, leases);
+    this.removal = new TenantRemoval(store, writer, leases, requests);
+    this.marks = new TimeMarkWriter(writer);
+    this.holds = StoredHolds.read(store);
+    this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
+    Position position = store.position();
+    this.appliedIndex = position.appliedIndex();
+    this.appliedTerm = position.appliedTerm();
+    this.revision = position.revision();
+    this.compactRevision = position.compactRevision();
+    this.stampMs = position.stampMs();
+  }
+
+  /** The size of the blocks that this applier has applied and that could only create keys. */
+  long insertBlockBytes() {
+    return insertBlockBytes;
+  }
+
+  /** The current position, unpublished writes included. */
+  Position position() {
+    return new Position(
+        appliedIndex,
+        appliedTerm,
+        revision,
+        compactRevision,
+        stampMs,
+        writer.keys(),
+        writer.checksum());
+  }
+
+  long appliedIndex() {
+    return appliedIndex;
+  }
+
+  Ownership ownership() {
+    return ownership;
+  }
+
+  /** The group time of the next expiration, {@link ExpirationIndex#NEVER} when there is none. */
+  long nextExpiryMs() {
+    return Math.min(writer.expirations().firstMs(), leases.firstMs());
+  }
+
+  /** The number of leases that a tenant has. For any thread. */
+  int leases(int tenantId) {
+    return leases.count(tenantId);
+  }
+
+  int leases() {
+    return leases.count();
+  }
+
+  /** For any thread. */
+  StoredHolds storedHolds() {
+    return holds;
+  }
+
+  long lastRaise() {
+    return tenants.lastRaise();
+  }
+
+  /** A tenant's revision record, as of the last applied entry. For any thread. */
+  TenantRevision tenantRevision(int tenantId) {
+    return tenants.of(tenantId);
+  }
+
+  @Nullable Checkpoint lastCheckpoint() {
+    return checkpoints.last();
+  }
+
+  @Nullable TimeMark lastTimeMark() {
+    return marks.last();
+  }
+
+  /** Applies an entry; results are in the order of its commands. */
+  List<CommandResult> apply(LogEntry entry, long index, long term) {
+    long revisionBefore = revision;
+    appliedIndex = index;
+    appliedTerm = term;
+    stampMs = Math.max(stampMs, entry.stampMs());
+    readBudgetBytes = Limits.MAX_ENTRY_READ_BYTES;
+    List<CommandResult> results = new ArrayList<>(entry.commands().size());
+    for (Command command : entry.commands()) {
+      results.add(apply(command));
+      tenants.endCommand(writer, revision);
+      if (moves.endCommand(writer, revision)) {
+        ownership = ownership.withMoves(moves.written());
+      }
+    }
+    if (requests.hasAdded()) {
+      requests.write(index, stampMs, ++revision);
+    }
+    if (entry.wallMs() != 0) {
+      revision = marks.endEntry(entry.wallMs(), term, revisionBefore, revision);
+    }
+    return results;
+  }
+
+  private CommandResult apply(Command command) {
+    return switch (command.kind()) {
+      case DATA -> new CommandResult.Data(apply(((Command.Data) command).operation()));
+      case CATALOG_UPDATE -> updateCatalog((Command.CatalogUpdate) command);
+      case EXPIRE -> expire((Command.Expire) command);
+      case REMOVE_TENANT -> remove((Command.RemoveTenant) command);
+      case ASSIGN_SHARDS -> assign((Command.AssignShards) command);
+      case MOVE -> move((Command.Move) command);
+      case RAISE_REVISION -> raise((Command.RaiseRevision) command);
+      case COMPACT -> {
+        long wanted =
+            HistoryHold.limit(holds.with(ownership), ((Command.Compact) command).revision());
+        compactRevision = Math.max(compactRevision, Math.min(wanted, revision));
+        yield CommandResult.DONE;
+      }
+      case COMPACT_KEYSPACE -> compact((Command.CompactKeyspace) command);
+      case CHECKPOINT -> {
+        long checksum = writer.stateChecksum(position());
+        checkpoints.apply((Command.Checkpoint) command, appliedIndex, revision, checksum);
+        yield CommandResult.DONE;
+      }
+    };
+  }
+
+  private Outcome apply(Operation operation) {
+    ErrorCode invalid = OperationValidation.invalid(operation);
+    if (invalid != null) {
+      return new Outcome.Refused(invalid);
+    }
+    if (!ownership.accepts(operation)) {
+      return new Outcome.Refused(ErrorCode.STALE_EPOCH);
+    }
+    return apply(operation, false);
+  }
+
+  /** Whether the operation is a retry of an applied idempotent write. For any thread. */
+  boolean hasApplied(Operation operation) {
+    return operation instanceof Operation.Idempotent idempotent
+        && requests.has(idempotent.requestId());
+  }
+
+  /** A retry of an applied request returns its first outcome. */
+  private Outcome idempotent(Operation.Idempotent idempotent) {
+    AppliedRequest first = requests.find(idempotent.tenantId(), idempotent.requestId());
+    if (first != null) {
+      return first.fingerprint() == idempotent.fingerprint()
+          ? first.outcome()
+          : new Outcome.Refused(ErrorCode.IDEMPOTENCY_KEY_REUSED);
+    }
+    Outcome outcome = apply(idempotent.operation(), true);
+    if (isFinal(outcome)) {
+      requests.add(
+          idempotent.tenantId(), idempotent.requestId(), idempotent.fingerprint(), outcome);
+    }
+    return outcome;
+  }
+
+  /** Whether retries must get this outcome too; a transient rejection may succeed on retry. */
+  private static boolean isFinal(Outcome outcome) {
+    return !(outcome instanceof Outcome.Refused)
+        && !(outcome instanceof Outcome.StepRefused refused && refused.code().retryable());
+  }
+
+  private Outcome apply(Operation operation, boolean isIdempotent) {
+    return switch (operation.kind()) {
+      case PUT -> put((Operation.Put) operation);
+      case DELETE -> delete((Operation.Delete) operation);
+      case DELETE_RANGE -> deleteRange((Operation.DeleteRange) operation);
+      case TRANSACT -> transact((Operation.Transact) operation, isIdempotent);
+      case INGEST -> ingest((Operation.Ingest) operation);
+      case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> lease((Operation.OfLease) operation);
+      case REVISE -> revise((Operation.Revise) operation);
+      case IDEMPOTENT -> idempotent((Operation.Idempotent) operation);
+    };
+  }
+
+  private Outcome put(Operation.Put put) {
+    byte[] storeKey = StoreKeys.of(put.tenantId(), put.shard(), put.key());
+    Version previous = writer.present(storeKey);
+    if (!Condition.holds(put.condition(), modRevision(previous))) {
+      return new Outcome.ConditionFailed(modRevision(previous));
+    }
+    Lifetime lifetime = put.lifetime();
+    ErrorCode refusal =
+        lifetime.isForever() ? null : leases.refusal(put.tenantId(), put.shard(), lifetime);
+    if (refusal != null) {
+      return new Outcome.Refused(refusal);
+    }
+    long expiresAtMs = lifetime.ttlMs() == 0 ? 0 : stampMs + lifetime.ttlMs();
+    Version next =
+        KeyWriter.next(previous, expiresAtMs, lifetime.leaseId(), put.value(), ++revision);
+    writer.write(storeKey, previous, next);
+    return new Outcome.Written(next.modRevision(), next.createRevision(), next.version());
+  }
+
+  private Outcome delete(Operation.Delete delete) {
+    byte[] storeKey = StoreKeys.of(delete.tenantId(), delete.shard(), delete.key());
+    Version previous = writer.present(storeKey);
+    if (!Condition.holds(delete.condition(), modRevision(previous))) {
+      return new Outcome.ConditionFailed(modRevision(previous));
+    }
+    if (previous == null) {
+      return new Outcome.Deleted(revision, 0, false);
+    }
+    writer.delete(storeKey, previous, ++revision);
+    return new Outcome.Deleted(revision, 1, false);
+  }
+
+  private Outcome deleteRange(Operation.DeleteRange range) {
+    byte[] start = StoreKeys.of(range.tenantId(), range.shard(), range.start());
+    byte[] end = StoreKeys.endOf(range.tenantId(), range.shard(), range.end());
+    if (Arrays.compareUnsigned(start, end) >= 0) {
+      return new Outcome.Deleted(revision, 0, false);
+    }
+    // Fetch one key more than the limit, to detect whether any remain.
+    List<byte[]> keys = store.latestKeys(start, end, range.limit() + 1);
+    int count = Math.min(keys.size(), range.limit());
+    if (count > 0) {
+      revision++;
+      keys.subList(0, count).forEach(storeKey -> writer.delete(storeKey, revision));
+    }
+    return new Outcome.Deleted(revision, count, keys.size() > count);
+  }
+
+  private Outcome transact(Operation.Transact operation, boolean isIdempotent) {
+    int most = isIdempotent ? Limits.MAX_IDEMPOTENT_READ_BYTES : Limits.MAX_TXN_READ_BYTES;
+    TxnBudget budget = new TxnBudget(most, readBudgetBytes);
+    TxnRun run =
+        new TxnRun(new TxnOverlay(store, writer, operation), leases, budget, revision + 1, stampMs);
+    Outcome outcome = run.evaluate(tenants.of(operation.tenantId()).current(revision));
+    readBudgetBytes -= budget.visitedBytes();
+    if (outcome instanceof Outcome.Committed committed) {
+      run.write();
+      if (committed.revision() > revision) {
+        revision = committed.revision();
+        tenants.touched(operation.tenantId());
+      }
+      readBudgetBytes -= budget.readBytes();
+    }
+    return outcome;
+  }
+
+  private Outcome revise(Operation.Revise operation) {
+    boolean isEmpty = usage.of(operation.tenantId()).keys() == 0;
+    TenantRevisions.Applied applied = tenants.apply(writer, operation, isEmpty, revision);
+    revision = applied.revision();
+    return applied.outcome();
+  }
+
+  private Outcome ingest(Operation.Ingest operation) {
+    // Replicas drop compacted history at different times, so no result may depend on it.
+    if (operation.mode() == Operation.Ingest.Mode.IF_UNTOUCHED
+        && operation.unchangedSince() < compactRevision(Keyspaces.ofTenant(operation.tenantId()))) {
+      return new Outcome.Refused(ErrorCode.REVISION_COMPACTED);
+    }
+    Outcome.Ingested outcome = new IngestRun(writer, operation, revision + 1, stampMs).write(store);
+    if (operation.mode() == Operation.Ingest.Mode.IF_ABSENT) {
+      insertBlockBytes += operation.block().encodedBytes();
+    }
+    revision = outcome.revision();
+    return outcome;
+  }
+
+  private Outcome lease(Operation.OfLease operation) {
+    Outcome outcome = leases.apply(operation, stampMs, revision + 1);
+    if (!(outcome instanceof Outcome.Refused)) {
+      revision++;
+    }
+    return outcome;
+  }
+
+  private CommandResult expire(Command.Expire expire) {
+    long upToMs = Math.min(expire.upToMs(), stampMs);
+    long next = revision + 1;
+    List<byte[]> due = writer.expirations().due(upToMs, expire.limit());
+    int deleted = 0;
+    for (byte[] storeKey : due) {
+      if (moves.mayExpire(storeKey)) {
+        writer.delete(storeKey, next);
+        deleted++;
+      } else {
+        writer.expirations().park(storeKey, next);
+      }
+    }
+    LeaseTable.Ended ended = leases.expire(upToMs, expire.limit(), next);
+    if (!due.isEmpty() || ended.leases() > 0) {
+      revision = next;
+    }
+    return new CommandResult.Expired(deleted + ended.keys(), ended.leases());
+  }
+
+  private CommandResult updateCatalog(Command.CatalogUpdate update) {
+    for (Command.Guard guard : update.guards()) {
+      long present = modRevision(writer.present(StoreKeys.ownKey(guard.key())));
+      if (present != guard.modRevision()) {
+        return new CommandResult.GuardFailed(guard.key(), present);
+      }
+    }
+    long next = revision + 1;
+    for (Command.Mutation mutation : update.mutations()) {
+      byte[] storeKey = StoreKeys.ownKey(mutation.key());
+      Version previous = writer.present(storeKey);
+      if (!mutation.delete()) {
+        writer.write(storeKey, previous, KeyWriter.next(previous, 0, 0, mutation.value(), next));
+        revision = next;
+      } else if (previous != null) {
+        writer.delete(storeKey, previous, next);
+        revision = next;
+      }
+    }
+    if (update.mutations().stream().anyMatch(StoredHolds::isChangedBy)) {
+      holds = StoredHolds.read(store);
+    }
+    return new CommandResult.Committed(revision);
+  }
+
+  private CommandResult remove(Command.RemoveTenant remove) {
+    if (ownership.removal(remove.tenantId()) != Ownership.Removal.DONE) {
+      revision++;
+      tenants.remove(writer, remove.tenantId(), revision);
+      removeMove(remove.tenantId());
+      ownership = removal.step(remove.tenantId(), remove.limit(), ownership, revision);
+    }
+    return new CommandResult.Removed(
+        ownership.removal(remove.tenantId()) == Ownership.Removal.DONE);
+  }
+
+  private CommandResult compact(Command.CompactKeyspace compact) {
+    byte[] storeKey = CompactRevisions.recordKey(compact.keyspace());
+    long wanted =
+        HistoryHold.limit(
+            holds.with(ownership), compact.keyspace(), Math.min(compact.revision(), revision));
+    if (wanted > compactRevision(compact.keyspace())) {
+      writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
+    }
+    return CommandResult.DONE;
+  }
+
+  private long compactRevision(long keyspace) {
+    Version record = writer.present(CompactRevisions.recordKey(keyspace));
+    return Math.max(compactRevision, record == null ? 0 : CompactRevisions.revisionOf(record));
+  }
+
+  private CommandResult raise(Command.RaiseRevision raise) {
+    if (raise.floor() > revision) {
+      boolean hasLeases = leases.count() > 0;
+      boolean isDoubtful = raise.certainUpTo() < revision;
+      revision =
+          hasLeases || isDoubtful ? new KeyRenumbering(store, writer).apply(raise) : raise.floor();
+      if (isDoubtful) {
+        requests.forgetOutcomesAfter(raise.certainUpTo(), revision);
+      }
+      tenants.raised(writer, revision);
+      compactRevision = revision;
+    }
+    return CommandResult.DONE;
+  }
+
+  private CommandResult assign(Command.AssignShards assign) {
+    // Only the decision of their move assigns shards that are hidden.
+    if (IntStream.rangeClosed(assign.firstShard(), assign.lastShard())
+        .noneMatch(shard -> ownership.hides(assign.tenantId(), shard))) {
+      OwnershipRecords.write(writer, ownership, assign, revision + 1)
+          .ifPresent(
+              changed -> {
+                ownership = changed;
+                revision++;
+              });
+    }
+    return CommandResult.DONE;
+  }
+
+  private CommandResult move(Command.Move move) {
+    MoveRun run = new MoveRun(movedLeases, requests, tenants, ownership, position());
+    MoveStatus status = run.apply(move.step());
+    ownership = run.ownership();
+    revision = run.revision();
+    return new CommandResult.Moved(status);
+  }
+
+  private void removeMove(int tenantId) {
+    boolean isUndecided = moves.of(tenantId).isUndecided();
+    moves.remove(writer, tenantId, revision);
+    ownership = ownership.withMoves(moves.written());
+    if (isUndecided) {
+      leases.resume(tenantId, movedLeases.unchanged(tenantId, revision), revision);
+    }
+  }
+
+  private static long modRevision(@Nullable Version version) {
+    return version == null ? 0 : version.visibleRevision();
+  }
+}

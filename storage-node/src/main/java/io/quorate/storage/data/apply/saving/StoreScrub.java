@@ -1,0 +1,31 @@
+package io.quorate.storage.data.apply.saving;
+
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.util.function.IntConsumer;
+
+/**
+ * Reads a whole store while it is in use. The store checks each record; this class also compares
+ * the sum of the keys' hashes with the position's checksum. That finds intact records with outdated
+ * content, which a disk leaves when it loses a write.
+ */
+final class StoreScrub {
+  private StoreScrub() {}
+
+  /**
+   * @param pace is called with the bytes that were read, and may throw to end the scrub
+   * @throws StoreFailedException if the store is damaged
+   */
+  static void run(MvccStore store, IntConsumer pace) {
+    store.verifyFiles(pace);
+    try (PinnedView view = store.pin()) {
+      RowSum.verify(
+          view,
+          (key, versions) -> {
+            pace.accept(key.length + versions.get(0).value().length);
+            return true;
+          });
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.storage.data.apply.saving;
+
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.StoreHandle;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures, checks and defragments the store of a {@link GroupStateMachine}. A store that turns out
+ * to have failed stops the replica. Thread-safe.
+ */
+public final class StoreUpkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
+
+  private final String groupId;
+  private final StoreOwner owner;
+  private final Executor background;
+
+  public StoreUpkeep(String groupId, StoreOwner owner, Executor background) {
+    this.groupId = groupId;
+    this.owner = owner;
+    this.background = background;
+  }
+
+  /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
+  public long highestCompactRevision() {
+    return measure(store -> store.compactRevisions().highest());
+  }
+
+  /** The store's size in bytes; 0 when it is not open. A failed store stops the replica. */
+  public long sizeBytes() {
+    return measure(MvccStore::sizeBytes);
+  }
+
+  private long measure(ToLongFunction<MvccStore> measurement) {
+    AtomicLong result = new AtomicLong();
+    useStore(handle -> result.set(measurement.applyAsLong(handle.store())));
+    return result.get();
+  }
+
+  /** Stops the replica if a reader in the background, such as a backup, has failed its store. */
+  public void checkStore() {
+    useStore(handle -> handle.store().position());
+  }
+
+  /**
+   * Runs a {@link StoreScrub} on the caller's thread. Damage stops the replica.
+   *
+   * @throws CancellationException if the store is closed or replaced meanwhile
+   */
+  public void scrubStore(IntConsumer pace) {
+    useStore(
+        handle ->
+            StoreScrub.run(
+                handle.store(),
+                bytes -> {
+                  if (owner.isClosed() || owner.handle() != handle) {
+                    throw new CancellationException("the store was closed");
+                  }
+                  pace.accept(bytes);
+                }));
+  }
+
+  private void useStore(Consumer<StoreHandle> use) {
+    StoreHandle handle = owner.handle();
+    if (owner.hasFailed() || !handle.acquire()) {
+      return;
+    }
+    try {
+      use.accept(handle);
+    } catch (StoreFailedException e) {
+      owner.fail(e);
+    } finally {
+      handle.release();
+    }
+  }
+
+  /**
+   * Reclaims the store's unused disk space in the background; closing the store cancels the work.
+   * For any thread.
+   */
+  public void reclaimSpace() {
+    try {
+      useStore(handle -> handle.store().reclaim().ifPresent(background::execute));
+    } catch (RejectedExecutionException e) {
+      LOG.debug("group {}: the node stops, so no space is reclaimed", groupId, e);
+    }
+  }
+}

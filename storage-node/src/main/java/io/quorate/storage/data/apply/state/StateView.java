@@ -1,0 +1,94 @@
+package io.quorate.storage.data.apply.state;
+
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadRoutes;
+import io.quorate.storage.data.mvcc.CompactRevisions;
+import io.quorate.storage.data.mvcc.HistoryUsage;
+import io.quorate.storage.data.mvcc.Keyspaces;
+import io.quorate.storage.data.mvcc.MvccStore.ChangeBudget;
+import io.quorate.storage.data.mvcc.MvccStore.ChangePage;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read view of the state and shard ownership at one published position. It keeps its store open
+ * until it is closed, so hold it for one request only.
+ *
+ * @param handle acquired for this view, which releases it
+ */
+public record StateView(StoreHandle handle, Position position, Ownership ownership)
+    implements AutoCloseable {
+  /** As {@link io.quorate.storage.data.mvcc.MvccStore#get}. */
+  public @Nullable Version get(byte[] storeKey, long revision) {
+    return handle.store().get(storeKey, revision);
+  }
+
+  /** As {@link io.quorate.storage.data.mvcc.MvccStore#scan}. */
+  public List<KeyVersion> scan(byte[] start, byte[] end, long revision, ScanBudget budget) {
+    return handle.store().scan(start, end, revision, budget);
+  }
+
+  /** As {@link io.quorate.storage.data.mvcc.MvccStore#changes}. */
+  public ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget) {
+    return handle.store().changes(ranges, after, budget);
+  }
+
+  /**
+   * Whether a key in some ranges has changed after a revision; also true if the history no longer
+   * shows it. Changes that were published after this view was opened may count.
+   */
+  public boolean mayHaveChanged(List<KeyRange> ranges, long after) {
+    try {
+      return after != position.revision()
+          && !changes(ranges, after, new ChangeBudget(1, 1, 0)).changes().isEmpty();
+    } catch (RevisionException e) {
+      return true;
+    }
+  }
+
+  /** As {@link io.quorate.storage.data.mvcc.MvccStore#supersededAfter}, for one key. */
+  public boolean isSupersededAfter(byte[] storeKey, long revision) {
+    return !handle.store().supersededAfter(List.of(storeKey), revision).isEmpty();
+  }
+
+  /** As {@link io.quorate.storage.data.mvcc.MvccStore#lastSuperseded}. */
+  public long lastSuperseded(byte[] storeKey, long after, long upTo) {
+    return handle.store().lastSuperseded(storeKey, after, upTo);
+  }
+
+  /** As {@link io.quorate.storage.data.mvcc.MvccStore#historyUsage}. */
+  public SortedMap<Long, HistoryUsage> historyUsage() {
+    return handle.store().historyUsage();
+  }
+
+  /** The store's compact revisions, which may be newer than this view. */
+  public CompactRevisions compactRevisions() {
+    return handle.store().compactRevisions();
+  }
+
+  /** The oldest revision at which the store has a tenant's keys; it may be newer than this view. */
+  public long compactRevision(int tenantId) {
+    return compactRevisions().of(Keyspaces.ofTenant(tenantId));
+  }
+
+  /** As {@link #compactRevision}, but not before a move brought one of a read's shards here. */
+  public long oldestRevision(ReadOperation read) {
+    long adoptedAt =
+        read.epoch() == ReadOperation.FORMER_OWNER
+            ? 0
+            : ownership.adoptedAt(read.tenantId(), ReadRoutes.shards(read));
+    return Math.max(adoptedAt, compactRevision(read.tenantId()));
+  }
+
+  @Override
+  public void close() {
+    handle.release();
+  }
+}

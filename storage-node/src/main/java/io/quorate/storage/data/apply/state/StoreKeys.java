@@ -1,0 +1,166 @@
+package io.quorate.storage.data.apply.state;
+
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/**
+ * The layout of a group's keys: {@code tenant:u32 shard:u16 key}, big-endian, so that a shard is a
+ * prefix and a tenant's shards are adjacent.
+ *
+ * <p>Tenant 0 holds the group's internal ("own") records. Its shard 0 has the keys of internal
+ * transactions (the catalog, in group {@code meta}), shard 1 one record per shard that the group
+ * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases,
+ * shard 5 the keys that are attached to leases, shard 6 the time mark, shard 7 the {@link
+ * io.quorate.storage.data.mvcc.CompactRevisions} of tenants, shard 8 their {@link TenantRevision},
+ * shard 9 their {@link MoveState}, and shard 10 the leases that a move has staged.
+ */
+public final class StoreKeys {
+  public static final int PREFIX_BYTES = 6;
+
+  public static final int OWN_TENANT = 0;
+  static final int OWN_KEYS = 0;
+  public static final int OWNERSHIP = 1;
+  public static final int REQUESTS = 2;
+  public static final int EXPIRATIONS = 3;
+  public static final int LEASES = 4;
+  public static final int LEASE_KEYS = 5;
+  static final int TIME_MARK = 6;
+  public static final int TENANT_REVISIONS = 8;
+  public static final int MOVES = 9;
+  public static final int STAGED_LEASES = 10;
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle SHORT =
+      MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+  private static final byte[] NO_END = new byte[0];
+
+  /** Deduplication records have up to 256 KiB each. */
+  private static final int READ_STEP = 64;
+
+  private StoreKeys() {}
+
+  /** The store key of a tenant's key; with an empty key, the start of the shard. */
+  public static byte[] of(int tenantId, int shard, byte[] key) {
+    byte[] storeKey = new byte[PREFIX_BYTES + key.length];
+    System.arraycopy(key, 0, storeKey, PREFIX_BYTES, key.length);
+    return withPrefix(tenantId, shard, storeKey);
+  }
+
+  /** Fills in the first {@link #PREFIX_BYTES} of an array, and returns the array. */
+  public static byte[] withPrefix(int tenantId, int shard, byte[] storeKey) {
+    INT.set(storeKey, 0, tenantId);
+    SHORT.set(storeKey, 4, (short) shard);
+    return storeKey;
+  }
+
+  /** The prefix of all store keys of a tenant. */
+  public static byte[] of(int tenantId) {
+    byte[] prefix = new byte[Integer.BYTES];
+    INT.set(prefix, 0, tenantId);
+    return prefix;
+  }
+
+  /** The range of all store keys of a tenant. */
+  public static MvccStore.KeyRange rangeOf(int tenantId) {
+    return new MvccStore.KeyRange(of(tenantId), KeyPrefix.end(of(tenantId)));
+  }
+
+  /**
+   * The exclusive end of a key range in a shard; the end of the shard when {@code end} is empty.
+   */
+  public static byte[] endOf(int tenantId, int shard, byte[] end) {
+    return end.length == 0 ? KeyPrefix.end(of(tenantId, shard, NO_END)) : of(tenantId, shard, end);
+  }
+
+  public static byte[] ownKey(byte[] key) {
+    return of(OWN_TENANT, OWN_KEYS, key);
+  }
+
+  /** Visits the internal records of one kind in ascending order; on the apply thread. */
+  public static void forEachOwn(MvccStore store, int kind, Consumer<KeyVersion> sink) {
+    forEach(store, of(OWN_TENANT, kind, NO_END), endOf(OWN_TENANT, kind, NO_END), sink);
+  }
+
+  /** Visits the live keys of a range in ascending order; on the apply thread. */
+  public static void forEach(MvccStore store, byte[] first, byte[] end, Consumer<KeyVersion> sink) {
+    byte[] start = first;
+    List<KeyVersion> step;
+    do {
+      step = store.latest(start, end, READ_STEP);
+      for (KeyVersion record : step) {
+        sink.accept(record);
+        start = Arrays.copyOf(record.key(), record.key().length + 1);
+      }
+    } while (step.size() == READ_STEP);
+  }
+
+  /** Whether a key is internal to the group rather than a tenant's. */
+  public static boolean isOwn(byte[] storeKey) {
+    return tenantOf(storeKey) == OWN_TENANT;
+  }
+
+  public static int tenantOf(byte[] storeKey) {
+    return (int) INT.get(storeKey, 0);
+  }
+
+  public static int shardOf(byte[] storeKey) {
+    return Short.toUnsignedInt((short) SHORT.get(storeKey, Integer.BYTES));
+  }
+
+  /** The key, or the prefix of the keys, of a tenant's internal records of one kind. */
+  public static byte[] ownOfTenant(int kind, int tenantId) {
+    return of(OWN_TENANT, kind, of(tenantId));
+  }
+
+  /** The store key without its tenant: shard and key. */
+  public static byte[] withoutTenant(byte[] storeKey) {
+    return Arrays.copyOfRange(storeKey, Integer.BYTES, storeKey.length);
+  }
+
+  /** The start of the key range of all tenants. */
+  public static byte[] startOfTenants() {
+    return of(OWN_TENANT + 1);
+  }
+
+  /** The exclusive end of the key range of all tenants. */
+  public static byte[] endOfTenants() {
+    return of(-1);
+  }
+
+  /** The records of the shards that the group owns, and of the tenants that it has removed. */
+  public static KeyRange ownershipRecords() {
+    return new KeyRange(of(OWN_TENANT, OWNERSHIP, NO_END), endOf(OWN_TENANT, OWNERSHIP, NO_END));
+  }
+
+  /** The key of the record that marks a tenant's removal from the group. */
+  public static byte[] removalKey(int tenantId) {
+    return of(OWN_TENANT, OWNERSHIP, new ByteWriter(4).i32(tenantId).toByteArray());
+  }
+
+  /** The tenant whose removal from the group a record marks; empty for any other store key. */
+  public static OptionalInt removedTenantOf(byte[] storeKey) {
+    if (storeKey.length != PREFIX_BYTES + Integer.BYTES) {
+      return OptionalInt.empty();
+    }
+    int tenantId = (int) INT.get(storeKey, PREFIX_BYTES);
+    return Arrays.equals(storeKey, removalKey(tenantId))
+        ? OptionalInt.of(tenantId)
+        : OptionalInt.empty();
+  }
+
+  /** The key without the prefix. */
+  public static byte[] keyOf(byte[] storeKey) {
+    return Arrays.copyOfRange(storeKey, PREFIX_BYTES, storeKey.length);
+  }
+}

@@ -1,0 +1,24 @@
+package io.quorate.storage.data.apply.state;
+
+/**
+ * A tenant's storage usage in a group.
+ *
+ * @param keys the number of live keys
+ * @param bytes the size of these keys and their current values; older versions are not counted
+ */
+public record Usage(long keys, long bytes) {
+  public static final Usage NONE = new Usage(0, 0);
+
+  public Usage plus(Usage more) {
+    return plus(more.keys, more.bytes);
+  }
+
+  public Usage plus(long moreKeys, long moreBytes) {
+    return new Usage(keys + moreKeys, bytes + moreBytes);
+  }
+
+  /** What is left without a part; never negative. */
+  public Usage beyond(Usage part) {
+    return new Usage(Math.max(0, keys - part.keys), Math.max(0, bytes - part.bytes));
+  }
+}

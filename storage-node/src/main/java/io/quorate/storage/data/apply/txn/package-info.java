@@ -1,0 +1,2 @@
+/** Transactions within one group. */
+package io.quorate.storage.data.apply.txn;

@@ -1,0 +1,164 @@
+package io.quorate.storage.data.apply.write;
+
+import io.quorate.storage.data.apply.state.StateChecksum;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.UsageCounts;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes keys to a store and maintains all derived state: versions, key count, checksum, tenants'
+ * usage and the expiration index. On the apply thread.
+ */
+public final class KeyWriter {
+  private final MvccStore store;
+  private final UsageCounts usage;
+  private final Consumer<byte[]> changed;
+  private final StateChecksum hash = new StateChecksum();
+  private final ExpirationIndex expirations;
+  private final MoveTable moves;
+  private long keys;
+  private long checksum;
+
+  /**
+   * Writes to a store.
+   *
+   * @param usage the tenants' storage usage in the store
+   * @param changed called for each key of an owned shard that is written or deleted
+   */
+  public KeyWriter(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
+    this.store = store;
+    this.usage = usage;
+    this.changed = changed;
+    this.moves = new MoveTable(store);
+    this.expirations = new ExpirationIndex(store, this);
+    this.keys = store.position().keys();
+    this.checksum = store.position().checksum();
+  }
+
+  public long keys() {
+    return keys;
+  }
+
+  public long checksum() {
+    return checksum;
+  }
+
+  public long stateChecksum(Position position) {
+    return hash.ofState(position);
+  }
+
+  /** The current version, unpublished writes included; null when the key is absent. */
+  public @Nullable Version present(byte[] storeKey) {
+    Version latest = store.latest(storeKey);
+    return latest == null || latest.isDeleted() ? null : latest;
+  }
+
+  public MoveTable moves() {
+    return moves;
+  }
+
+  public ExpirationIndex expirations() {
+    return expirations;
+  }
+
+  /** Writes a key without TTL or lease; the key must not have been written at this revision. */
+  public void put(byte[] storeKey, byte[] value, long revision) {
+    Version previous = present(storeKey);
+    write(storeKey, previous, next(previous, 0, 0, value, revision));
+  }
+
+  /** The version that follows {@code previous}, which is null when the key is absent. */
+  public static Version next(
+      @Nullable Version previous, long expiresAtMs, long leaseId, byte[] value, long revision) {
+    return previous == null
+        ? new Version(revision, revision, 1, expiresAtMs, leaseId, value)
+        : new Version(
+            revision,
+            previous.createRevision(),
+            previous.version() + 1,
+            expiresAtMs,
+            leaseId,
+            value);
+  }
+
+  /** Writes the next version of a key; {@code previous} is what {@link #present} returned. */
+  public void write(byte[] storeKey, @Nullable Version previous, Version next) {
+    store.put(storeKey, previous, next);
+    count(storeKey, previous, next);
+    if (expires(previous, next)) {
+      expirations.changed(storeKey, previous, next, next.modRevision());
+    }
+  }
+
+  /** Writes keys in ascending order, as {@link MvccStore#putSorted} does. */
+  public void writeSorted(List<byte[]> storeKeys, MvccStore.NextVersion versions) {
+    // The expiration index is in the store too, so it can only be written afterwards.
+    List<Runnable> indexUpdates = new ArrayList<>();
+    store.putSorted(
+        storeKeys,
+        (storeKey, previous) -> {
+          Version next = versions.of(storeKey, previous);
+          if (next != null) {
+            count(storeKey, previous, next);
+            if (expires(previous, next)) {
+              // The previous values of one block may together be larger than the heap.
+              Version before = previous == null ? null : previous.withoutValue();
+              indexUpdates.add(
+                  () -> expirations.changed(storeKey, before, next, next.modRevision()));
+            }
+          }
+          return next;
+        });
+    indexUpdates.forEach(Runnable::run);
+  }
+
+  private static boolean expires(@Nullable Version previous, Version next) {
+    return next.expires() || (previous != null && previous.expires());
+  }
+
+  /** Updates the derived state that is kept in memory. */
+  private void count(byte[] storeKey, @Nullable Version previous, Version next) {
+    if (previous == null) {
+      keys += StoreKeys.isOwn(storeKey) ? 0 : 1;
+    } else {
+      checksum -= hash.ofKey(storeKey, previous);
+    }
+    checksum += hash.ofKey(storeKey, next);
+    notifyListener(storeKey, previous, next);
+  }
+
+  /** Deletes a key, which must exist. */
+  public void delete(byte[] storeKey, long revision) {
+    Version previous = present(storeKey);
+    if (previous == null) {
+      throw new IllegalStateException("a key to be deleted is absent");
+    }
+    delete(storeKey, previous, revision);
+  }
+
+  public void delete(byte[] storeKey, Version previous, long revision) {
+    store.put(storeKey, previous, Version.tombstone(revision));
+    keys -= StoreKeys.isOwn(storeKey) ? 0 : 1;
+    checksum -= hash.ofKey(storeKey, previous);
+    if (previous.expires()) {
+      expirations.changed(storeKey, previous, null, revision);
+    }
+    notifyListener(storeKey, previous, null);
+  }
+
+  private void notifyListener(byte[] storeKey, @Nullable Version previous, @Nullable Version next) {
+    if (!StoreKeys.isOwn(storeKey)) {
+      usage.changed(storeKey, previous, next);
+      moves.changed(storeKey, previous, next);
+      if (!moves.hides(storeKey)) {
+        changed.accept(storeKey);
+      }
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.quorate.storage.data.command;
+
+import java.util.List;
+
+/**
+ * A decoded log entry.
+ *
+ * @param stampMs the proposing leader's timestamp, in milliseconds of group time; replicas use the
+ *     larger of this and their last applied timestamp
+ * @param wallMs the proposing leader's Unix time; 0 in an entry of format 1
+ * @param commands to be applied in this order
+ */
+public record LogEntry(long stampMs, long wallMs, List<Command> commands) {}

@@ -1,0 +1,87 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.data.apply.AppliedProposal;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.raft.RaftReplica.Rejection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * A log entry in flight, with the requests that wait for it. Raft calls back once, and a replica's
+ * failure may add a second call: the first one counts. Thread-safe.
+ */
+final class EntryInFlight implements AppliedProposal {
+  private final List<QueuedCommands> waiting;
+  private final LogEntry entry;
+  private final Consumer<EntryInFlight> answered;
+  private final GroupClock clock;
+  private final long proposedNanos;
+  private long committedNanos;
+  private final AtomicBoolean isAnswered = new AtomicBoolean();
+
+  /**
+   * @param answered called once, before the requests are completed, so that the next entry is
+   *     already in flight while their replies are sent
+   */
+  EntryInFlight(
+      List<QueuedCommands> waiting,
+      LogEntry entry,
+      GroupClock clock,
+      Consumer<EntryInFlight> answered) {
+    this.waiting = waiting;
+    this.entry = entry;
+    this.answered = answered;
+    this.clock = clock;
+    this.proposedNanos = clock.nanoTime();
+  }
+
+  List<QueuedCommands> requests() {
+    return waiting;
+  }
+
+  /** Records the commit time: the apply thread calls this just before it applies the entry. */
+  @Override
+  public LogEntry entry() {
+    if (committedNanos == 0) {
+      committedNanos = clock.nanoTime();
+    }
+    return entry;
+  }
+
+  @Override
+  public void applied(List<CommandResult> results) {
+    if (isAnswered.compareAndSet(false, true)) {
+      QueuedCommands.EntryTimes times =
+          new QueuedCommands.EntryTimes(proposedNanos, committedNanos, clock.nanoTime());
+      answered.accept(this);
+      int from = 0;
+      for (QueuedCommands pending : waiting) {
+        int to = from + pending.operations();
+        pending.applied(results.subList(from, to), times);
+        from = to;
+      }
+    }
+  }
+
+  @Override
+  public void rejected(Rejection reason, String detail) {
+    fail(reason.code(), detail);
+  }
+
+  @Override
+  public void lost(String detail) {
+    fail(ErrorCode.OUTCOME_UNKNOWN, detail);
+  }
+
+  private void fail(ErrorCode code, String detail) {
+    if (isAnswered.compareAndSet(false, true)) {
+      answered.accept(this);
+      for (QueuedCommands pending : waiting) {
+        pending.failed(code, detail);
+      }
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.op.Limits;
+import io.quorate.storage.data.command.Command;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Expires keys and leases at the end of their TTL, while this replica leads the group.
+ *
+ * <p>Many keys may expire at once, and other writes must not wait for them. So it proposes steps of
+ * a bounded size, one at a time, which interleave with other writes. One timer is set for the next
+ * expiration. While an expiration is pending in an idle group, one entry a minute advances the
+ * group time, because a new leader resumes the time from the last entry.
+ *
+ * <p>Thread-safe; never blocks, also on the apply thread.
+ */
+public final class Expirer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
+
+  /** The most group time that a leader change can lose, besides the time without a leader. */
+  static final long KEEP_TIME_MS = 60_000;
+
+  private static final long RETRY_MS = 500;
+
+  /** Schedules delayed tasks. */
+  public interface Timer {
+
+    /** Runs the task once after the delay; the returned action cancels it. */
+    Runnable after(long delayMs, Runnable task);
+
+    static Timer of(ScheduledExecutorService scheduler) {
+      return (delayMs, task) -> {
+        try {
+          ScheduledFuture<?> future = scheduler.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+          return () -> future.cancel(false);
+        } catch (RejectedExecutionException e) {
+          if (!scheduler.isShutdown()) {
+            throw e;
+          }
+          // The node is stopping, and the next leader continues.
+          return () -> {};
+        }
+      };
+    }
+  }
+
+  private final Group group;
+  private final GroupClock clock;
+  private final Timer timer;
+
+  /**
+   * The next expiration time at the last check; a batch that leaves it unchanged needs no check.
+   */
+  private volatile long seenMs = Long.MAX_VALUE;
+
+  // Guarded by this.
+  private @Nullable Runnable disarm;
+  private boolean isInFlight;
+  private boolean isClosed;
+
+  public Expirer(Group group, Timer timer) {
+    this.group = group;
+    this.clock = group.clock();
+    this.timer = timer;
+  }
+
+  public void start() {
+    group.onPublished(
+        position -> {
+          if (group.machine().nextExpiryMs() != seenMs) {
+            look();
+          }
+        });
+    group.onLeadership(this::look);
+    look();
+  }
+
+  private void look() {
+    try {
+      if (isDue()) {
+        propose();
+      }
+    } catch (RuntimeException e) {
+      LOG.error("group {}: expiry of keys and leases failed, will retry", group.groupId(), e);
+      retry();
+    }
+  }
+
+  /** Whether to propose a step now; sets the timer if one is due later. */
+  private synchronized boolean isDue() {
+    if (isInFlight || isClosed) {
+      return false;
+    }
+    stopTimer();
+    long expiryMs = group.machine().nextExpiryMs();
+    seenMs = expiryMs;
+    if (expiryMs == Long.MAX_VALUE || !clock.isLeading() || group.machine().failure() != null) {
+      return false;
+    }
+    long keepTimeMs = group.machine().position().stampMs() + KEEP_TIME_MS;
+    long lookMs = Math.min(expiryMs + 1, keepTimeMs);
+    long delayMs = clock.delayMsUntil(lookMs);
+    if (delayMs > 0) {
+      disarm = timer.after(delayMs, this::look);
+      return false;
+    }
+    isInFlight = true;
+    return true;
+  }
+
+  private void propose() {
+    // Timestamps are truncated to milliseconds, so only earlier ones have certainly passed.
+    long upToMs = Math.max(0, clock.now().ms() - 1);
+    Command step = new Command.Expire(upToMs, Limits.MAX_EXPIRE_STEP);
+    group
+        .propose(step)
+        .whenComplete(
+            (result, error) -> {
+              synchronized (this) {
+                isInFlight = false;
+              }
+              if (error == null) {
+                look();
+              } else {
+                LOG.debug("group {}: {} was not applied", group.groupId(), step, error);
+                retry();
+              }
+            });
+  }
+
+  private synchronized void retry() {
+    stopTimer();
+    if (!isClosed && clock.isLeading()) {
+      disarm = timer.after(RETRY_MS, this::look);
+    }
+  }
+
+  private void stopTimer() {
+    if (disarm != null) {
+      disarm.run();
+      disarm = null;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    stopTimer();
+  }
+}

@@ -1,0 +1,436 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.Refusals;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.StateListener;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.TimeMark;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.data.watch.ChangePages;
+import io.quorate.storage.data.watch.HistoryWindows;
+import io.quorate.storage.data.watch.Watches;
+import io.quorate.storage.platform.memory.MemoryAccount;
+import io.quorate.storage.platform.memory.MemoryBudget;
+import io.quorate.storage.platform.memory.MemoryUse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves one group on one replica: writes through the Raft log, reads from the state machine.
+ *
+ * <p>Thread-safe and non-blocking, except {@code readOwnLocally}, which reads the store, {@link
+ * #confirmedView} and {@link #close}. Each request gets exactly one reply: on the caller's thread
+ * when it is available at once, else on a thread of the Raft engine (which must not be blocked) or
+ * of the read executor. There are no timeouts here: callers enforce their own, and may still get a
+ * reply afterwards.
+ */
+public final class Group implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+
+  private final RaftReplica replica;
+  private final GroupStateMachine machine;
+  private final GroupClock clock;
+  private final Proposer proposer;
+  private final ReadExecutor reader;
+  private final ReadService reads;
+  private final WriteService writes;
+  private final Watches watches;
+  private final ChangeReads changeReads;
+  private final RevisionHold hold;
+  private final HistoryHolds historyHolds;
+  private final TenantOperations load;
+  private volatile Admission admission = Admission.FREE;
+  private volatile boolean marksTime;
+  private final AtomicBoolean isMarking = new AtomicBoolean();
+  private final List<Consumer<Position>> publishedListeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> leadershipListeners = new CopyOnWriteArrayList<>();
+
+  /**
+   * @param replica drives {@code machine}; the group closes both
+   * @param readExecutor runs scans and large batches of reads; bounded: reads that it rejects fail
+   *     as overloaded
+   * @param clock provides the timestamps of entries; the group takes ownership of it
+   * @param diskFull while true, writes that add data are rejected
+   */
+  public Group(
+      RaftReplica replica,
+      GroupStateMachine machine,
+      GroupLimits limits,
+      MemoryBudget memory,
+      Executor readExecutor,
+      GroupClock clock,
+      BooleanSupplier diskFull) {
+    this.replica = replica;
+    this.machine = machine;
+    this.clock = clock;
+    this.load = new TenantOperations(clock::nanoTime);
+    this.proposer =
+        new Proposer(
+            replica,
+            limits,
+            memory.account(MemoryUse.WRITES, replica.groupId()),
+            clock,
+            () -> marksTime || machine.lastTimeMark() != null);
+    this.reader = new ReadExecutor(machine, limits, clock);
+    this.hold = new RevisionHold(machine);
+    this.historyHolds = new HistoryHolds(machine);
+    this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold);
+    MemoryAccount leases = memory.account(MemoryUse.LEASES, replica.groupId());
+    this.writes =
+        new WriteService(
+            replica.groupId(), machine, proposer, reads, clock, load, leases, diskFull);
+    this.watches =
+        new Watches(
+            machine,
+            memory.account(MemoryUse.WATCHES, replica.groupId()),
+            readExecutor,
+            reader::windows,
+            clock::nowMs,
+            clock::nanoTime,
+            reads::codeOf);
+    this.changeReads = new ChangeReads(replica, machine, reads, watches);
+    machine.listen(new Events());
+    writes.countLeases();
+  }
+
+  public String groupId() {
+    return replica.groupId();
+  }
+
+  public boolean isMeta() {
+    return groupId().equals(CatalogKeys.GROUP);
+  }
+
+  public RaftReplica replica() {
+    return replica;
+  }
+
+  public GroupStateMachine machine() {
+    return machine;
+  }
+
+  /** The group time, by which keys expire. It falls behind Unix time with each election. */
+  public long nowMs() {
+    return clock.nowMs(machine.position());
+  }
+
+  GroupClock clock() {
+    return clock;
+  }
+
+  /**
+   * Writes operations in one log entry, in order; each succeeds or fails independently.
+   *
+   * @param operations encoded by OperationCodec; the group takes ownership of the arrays
+   */
+  public void write(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
+    writes.write(operations, admission, admission, replies(done));
+  }
+
+  /**
+   * As {@link #write}, but bypasses admission control: the tenant may be suspended or over quota.
+   */
+  public void restore(List<Operation> operations, Consumer<Reply<Outcome>> done) {
+    List<byte[]> encoded =
+        operations.stream()
+            .map(operation -> OperationCodec.write(operation, new ByteWriter(512)).toByteArray())
+            .toList();
+    writes.write(encoded, Admission.FREE, admission, replies(done));
+  }
+
+  /**
+   * Wraps a callback: adds the leader hint to failures, and catches exceptions so that other
+   * requests of the same entry or round still get their replies.
+   */
+  private <T> Consumer<Reply<T>> replies(Consumer<Reply<T>> callback) {
+    return reply -> {
+      try {
+        callback.accept(
+            reply instanceof Reply.Failed<T> failed
+                ? new Reply.Failed<>(failed.code(), failed.detail(), replica.leaderHint())
+                : reply);
+      } catch (RuntimeException e) {
+        LOG.error("group {}: a reply was not delivered", groupId(), e);
+      }
+    };
+  }
+
+  /** Serves linearizable reads at the leader, and stale reads at any replica. */
+  public void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> callback) {
+    Consumer<Reply<ReadResult>> done = replies(callback);
+    if (request.operations().size() == 1
+        && request.operations().get(0) instanceof ReadOperation.Changes asked) {
+      ErrorCode refused = admission.refusalOfRead(asked);
+      if (refused == null) {
+        changeReads.ask(asked, done);
+      } else {
+        done.accept(Reply.of(new ReadResult.Refused(refused, "")));
+      }
+    } else if (request.operations().size() == 1
+        && request.operations().get(0) instanceof ReadOperation.EndPolls polls) {
+      changeReads.endPolls(polls, done);
+    } else {
+      for (ReadOperation operation : request.operations()) {
+        load.count(operation.tenantId());
+      }
+      reads.read(request, done);
+    }
+  }
+
+  /** Times out long polls for changes; to be called periodically. */
+  public void endLongWaits() {
+    watches.expirePolls();
+  }
+
+  /** Pending long polls for changes. */
+  public int waitingWatches() {
+    return watches.pending();
+  }
+
+  /** Proposes an internal command of the node; fails with a {@link QuorateException}. */
+  public CompletionStage<CommandResult> propose(Command command) {
+    ErrorCode refused = reads.refusal();
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused.error(refused.title()));
+    }
+    return proposeDespiteHold(command);
+  }
+
+  /** As {@link #propose}, for the steps of a recovery, which the {@link #hold} waits for. */
+  public CompletionStage<CommandResult> proposeDespiteHold(Command command) {
+    PendingCommand pending = new PendingCommand(command, new CompletableFuture<>());
+    proposer.submit(pending);
+    return pending.result();
+  }
+
+  public RevisionHold hold() {
+    return hold;
+  }
+
+  /**
+   * Raises the revision, at the leader. Pending long polls fail first: they would time out at the
+   * new revision, whereas their retries learn that the history is gone.
+   */
+  public CompletionStage<CommandResult> raiseRevision(Command.RaiseRevision raise) {
+    watches.failAll(ErrorCode.UNAVAILABLE, ReadService.HELD);
+    return proposeDespiteHold(raise);
+  }
+
+  /**
+   * Lets this replica write wall-clock times into entries; a group that has a time mark does so
+   * anyway. To be called periodically once all nodes can read such entries: a leader then proposes
+   * an empty entry if the group has no mark yet, or if the clock has gone back.
+   */
+  public void markTime() {
+    marksTime = true;
+    TimeMark last = machine.lastTimeMark();
+    boolean isDue =
+        last == null ? machine.position().revision() > 0 : last.isAheadOf(clock.wallMs());
+    if (isDue && clock.isLeading() && isMarking.compareAndSet(false, true)) {
+      propose(new Command.CatalogUpdate(List.of(), List.of()))
+          .whenComplete(
+              (result, error) -> {
+                isMarking.set(false);
+                if (error != null) {
+                  LOG.debug("time mark not written, retrying group={}", groupId(), error);
+                }
+              });
+    }
+  }
+
+  /** Holds back this replica's new log entries until the caller releases the hold. */
+  public Hold holdProposals() {
+    return proposer.hold();
+  }
+
+  /**
+   * Compacts the history below a revision, at the leader; fails with a {@link QuorateException},
+   * such as REVISION_IN_FUTURE.
+   *
+   * @param revision 0 for the current revision
+   * @return the position after the compaction
+   */
+  public CompletionStage<Position> compact(long revision) {
+    return reads
+        .linearizable(StateView::position)
+        .thenCompose(
+            present -> {
+              // Revisions are unsigned in frames: a negative one is in the future.
+              if (Long.compareUnsigned(revision, present.revision()) > 0) {
+                throw Refusals.of(ChangePages.inFuture(revision, present));
+              }
+              long wanted = revision == 0 ? present.revision() : revision;
+              return propose(new Command.Compact(wanted)).thenApply(done -> compactedTo(wanted));
+            });
+  }
+
+  private Position compactedTo(long wanted) {
+    Position position = machine.position();
+    if (position.compactRevision() < wanted) {
+      throw ErrorCode.CHANGE_IN_PROGRESS.error(
+          "the group was compacted only to revision %s, because a revert, a move or a restore in place holds its later history; retry when that job has ended"
+              .formatted(position.compactRevision()));
+    }
+    return position;
+  }
+
+  /**
+   * Runs a linearizable read of the group's internal keys on the read executor. Fails with a {@link
+   * QuorateException} from the group or from the function.
+   */
+  public <T> CompletionStage<T> readOwn(Function<OwnKeys, T> read) {
+    return reads.linearizable(view -> read.apply(new OwnKeys(view)));
+  }
+
+  /** As {@link #readOwn}, but reads the whole state. */
+  public <T> CompletionStage<T> readState(Function<StateView, T> read) {
+    return reads.linearizable(read);
+  }
+
+  /**
+   * Opens a view with all acknowledged writes, which a new leader may not have applied yet. Blocks,
+   * and fails as {@link #readOwn} does unless this replica leads.
+   */
+  public StateView confirmedView() {
+    var unused = reads.linearizable(StateView::position).toCompletableFuture().join();
+    return machine.view();
+  }
+
+  public TenantOperations load() {
+    return load;
+  }
+
+  public boolean isDiskFull() {
+    return writes.diskFull().getAsBoolean();
+  }
+
+  /** As {@link #readOwn}, but reads this replica's applied state, on the caller's thread. */
+  public <T> T readOwnLocally(Function<OwnKeys, T> read) {
+    try (StateView view = machine.view()) {
+      return read.apply(new OwnKeys(view));
+    }
+  }
+
+  /** Sets the tenants' limits on historical reads. */
+  void limitHistory(HistoryWindows windows) {
+    reader.limitHistory(windows);
+  }
+
+  /** Sets the admission rules for all further operations. */
+  public void admitBy(Admission rules) {
+    admission = rules;
+    reader.admitBy(rules);
+  }
+
+  public HistoryHolds historyHolds() {
+    return historyHolds;
+  }
+
+  /**
+   * The revision at a time, by this replica's time marks; 0 if they don't reach back that far.
+   *
+   * @throws io.quorate.storage.data.mvcc.RevisionException if a compaction overtakes the search
+   */
+  public long revisionAt(long timeMs) {
+    try (StateView view = machine.view()) {
+      return new Timeline(view).at(timeMs, clock.wallMs()).map(Timeline.Point::revision).orElse(0L);
+    }
+  }
+
+  /** Calls the listener after each publication, on the apply thread: it must not block. */
+  public void onPublished(Consumer<Position> listener) {
+    publishedListeners.add(listener);
+  }
+
+  /** Calls the listener when this replica gains or loses leadership; it must not block. */
+  void onLeadership(Runnable listener) {
+    leadershipListeners.add(listener);
+  }
+
+  /** Operations that wait for a log entry, for metrics. */
+  public int queuedOperations() {
+    return proposer.queuedOperations();
+  }
+
+  /** Fails all pending requests, stops the replica, and closes the state cleanly; blocks. */
+  @Override
+  public void close() {
+    end(ErrorCode.UNAVAILABLE, "the node is shutting down");
+    replica.close();
+    machine.close();
+    writes.leaseMemory().close();
+  }
+
+  private void end(ErrorCode code, String detail) {
+    proposer.end(code, detail);
+    reads.end(code, detail);
+    watches.failAll(code, detail);
+  }
+
+  private final class Events implements StateListener {
+    @Override
+    public void changed(byte[] storeKey) {
+      watches.changed(storeKey);
+    }
+
+    @Override
+    public void rerouted(int tenantId) {
+      watches.rerouted(tenantId);
+      load.reset(tenantId);
+    }
+
+    @Override
+    public void published(Position position) {
+      watches.published(position);
+      writes.countLeases();
+      for (Consumer<Position> listener : publishedListeners) {
+        try {
+          listener.accept(position);
+        } catch (RuntimeException e) {
+          LOG.error("group {}: a listener failed", groupId(), e);
+        }
+      }
+    }
+
+    @Override
+    public void leaderStarted(long term, long stampMs) {
+      clock.started(term, stampMs);
+      leadershipListeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public void leaderStopped() {
+      clock.stopped();
+      changeReads.end();
+      leadershipListeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public void failed(Throwable error) {
+      end(ErrorCode.REPLICA_FAILED, "the replica failed");
+    }
+  }
+}

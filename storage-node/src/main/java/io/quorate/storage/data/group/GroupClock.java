@@ -1,0 +1,101 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.storage.data.mvcc.Position;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The group time: the clock by which a group's keys and leases expire.
+ *
+ * <p>Nothing may expire early, and wall clocks jump. So the leader's wall clock counts only for a
+ * group without entries. After that, each leader resumes from the timestamp of the last applied
+ * entry and advances it by its monotonic clock. The time is paused while there is no leader, and
+ * for the first election timeout of each leader. Lease holders cannot reach a leader then, so their
+ * leases last that much longer.
+ *
+ * <p>Thread-safe. Only a leader can issue timestamps.
+ */
+public final class GroupClock {
+  private final long electionTimeoutMs;
+  private final LongSupplier wallClockMs;
+  private final LongSupplier nanoTime;
+  private volatile @Nullable Leadership leadership;
+
+  /** The group time and the monotonic time at the start of a leadership term. */
+  private record Leadership(long term, long baseMs, long startedNanos) {}
+
+  /**
+   * A timestamp in group time.
+   *
+   * @param term the term in which this replica leads; the timestamp is valid in that term only
+   */
+  record Stamp(long term, long ms) {}
+
+  private static final Stamp NONE = new Stamp(0, 0);
+
+  /**
+   * Creates a clock that is stopped until this replica first becomes leader.
+   *
+   * @param wallClockMs Unix time
+   * @param nanoTime monotonic time
+   */
+  public GroupClock(long electionTimeoutMs, LongSupplier wallClockMs, LongSupplier nanoTime) {
+    this.electionTimeoutMs = electionTimeoutMs;
+    this.wallClockMs = wallClockMs;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Starts the clock when this replica becomes leader.
+   *
+   * @param lastStampMs the timestamp of the last applied entry, 0 when there is none
+   */
+  void started(long term, long lastStampMs) {
+    long baseMs = lastStampMs == 0 ? wallClockMs.getAsLong() : lastStampMs;
+    leadership = new Leadership(term, baseMs, nanoTime.getAsLong());
+  }
+
+  void stopped() {
+    leadership = null;
+  }
+
+  /** Monotonic time; also for measurements outside the replicated state, such as latencies. */
+  long nanoTime() {
+    return nanoTime.getAsLong();
+  }
+
+  /** Unix time, for time marks; positive. Nothing expires by it. */
+  long wallMs() {
+    return Math.max(1, wallClockMs.getAsLong());
+  }
+
+  boolean isLeading() {
+    return leadership != null;
+  }
+
+  /** The timestamp for an entry proposed now; term 0 when this replica is not the leader. */
+  Stamp now() {
+    Leadership present = leadership;
+    return present == null
+        ? NONE
+        : new Stamp(present.term(), present.baseMs() + Math.max(0, runningMs(present)));
+  }
+
+  /** This replica's best estimate of the group time, for the remaining TTLs in read results. */
+  long nowMs(Position position) {
+    return Math.max(position.stampMs(), now().ms());
+  }
+
+  /** The delay until that group time, 0 when it has passed. */
+  long delayMsUntil(long ms) {
+    Leadership present = leadership;
+    return present == null ? 0 : Math.max(0, ms - present.baseMs() - runningMs(present));
+  }
+
+  /** Negative while the clock is paused. */
+  private long runningMs(Leadership present) {
+    long elapsedNanos = nanoTime.getAsLong() - present.startedNanos();
+    return TimeUnit.NANOSECONDS.toMillis(elapsedNanos) - electionTimeoutMs;
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.EntryBuilder;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A queued internal command of the node. */
+record PendingCommand(Command command, CompletableFuture<CommandResult> result)
+    implements QueuedCommands {
+  // A rough estimate: internal commands are rare, except for catalog writes.
+  private static final long OVERHEAD_BYTES = 32;
+
+  @Override
+  public int operations() {
+    return 1;
+  }
+
+  @Override
+  public long bytes() {
+    long bytes = OVERHEAD_BYTES;
+    if (command instanceof Command.CatalogUpdate update) {
+      for (Command.Mutation mutation : update.mutations()) {
+        bytes += OVERHEAD_BYTES + mutation.key().length + mutation.value().length;
+      }
+    } else if (command instanceof Command.Move move) {
+      bytes += move.step().getSerializedSize();
+    }
+    return bytes;
+  }
+
+  @Override
+  public void costs(Bill bill) {
+    // Internal commands are charged to no tenant.
+  }
+
+  @Override
+  public void addTo(EntryBuilder entry) {
+    entry.add(command);
+  }
+
+  @Override
+  public void applied(List<CommandResult> results, EntryTimes times) {
+    result.complete(results.get(0));
+  }
+
+  @Override
+  public void failed(ErrorCode code, String detail) {
+    result.completeExceptionally(code.error(detail));
+  }
+}

@@ -1,0 +1,189 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.data.command.EntryBuilder;
+import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.platform.memory.MemoryAccount;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Group commit: batches pending writes into log entries and proposes them.
+ *
+ * <p>Each entry passes through several threads on every replica, a fixed cost of about a dozen
+ * operations, while queueing adds latency. So one entry is in flight and new writes are batched for
+ * the next; more are pipelined only when the batch is large enough. Each completed entry triggers
+ * the next: an idle group adds no delay and a busy one fills its entries, without a timer. A
+ * request is never split, so its operations keep their order; {@link WriteQueue} orders the
+ * requests.
+ *
+ * <p>Thread-safe. Entries are built and proposed outside the lock, by the submitting thread or by
+ * the one that completes an entry, which is the apply thread.
+ */
+final class Proposer {
+  private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
+
+  /** An entry is pipelined only when it is at least 1/WORTHWHILE_PART full. */
+  private static final int WORTHWHILE_PART = 8;
+
+  private final RaftReplica replica;
+  private final GroupLimits limits;
+  private final GroupClock clock;
+  private final BooleanSupplier writesWallTime;
+
+  // Guarded by this.
+  private final WriteQueue queue;
+  private final Set<EntryInFlight> inFlight = new LinkedHashSet<>();
+  private int entries; // dequeued and not yet completed; inFlight lags behind it
+  private final Set<Hold> holds = new LinkedHashSet<>();
+  private @Nullable ErrorCode ended;
+
+  /**
+   * @param clock timestamps entries; the only clock that affects the replicated state
+   * @param writesWallTime whether all replicas can read entries with a wall-clock time
+   */
+  Proposer(
+      RaftReplica replica,
+      GroupLimits limits,
+      MemoryAccount memory,
+      GroupClock clock,
+      BooleanSupplier writesWallTime) {
+    this.writesWallTime = writesWallTime;
+    this.replica = replica;
+    this.limits = limits;
+    this.clock = clock;
+    this.queue = new WriteQueue(limits, memory);
+  }
+
+  void submit(QueuedCommands pending) {
+    ErrorCode reason;
+    List<QueuedCommands> refused = List.of();
+    List<QueuedCommands> next = List.of();
+    synchronized (this) {
+      reason = ended;
+      if (reason == null) {
+        refused = queue.add(pending);
+        next = takeNext();
+      }
+    }
+    if (reason != null) {
+      pending.failed(reason, "the group is closed");
+    }
+    for (QueuedCommands each : refused) {
+      each.failed(ErrorCode.OVERLOADED, "the write queue is full; retry later");
+    }
+    send(next);
+  }
+
+  /** Rejects queued and future writes; entries in flight get an unknown outcome. */
+  void end(ErrorCode code, String detail) {
+    List<QueuedCommands> refused;
+    List<EntryInFlight> lost;
+    synchronized (this) {
+      if (ended != null) {
+        return;
+      }
+      ended = code;
+      refused = queue.clear();
+      lost = List.copyOf(inFlight);
+    }
+    refused.forEach(pending -> pending.failed(code, detail));
+    lost.forEach(entry -> entry.lost(detail));
+  }
+
+  /** Holds back new entries until the hold is released; writes are queued meanwhile. */
+  Hold hold() {
+    Hold hold = new Hold(this::release);
+    boolean isDrained;
+    synchronized (this) {
+      holds.add(hold);
+      isDrained = entries == 0;
+    }
+    if (isDrained) {
+      hold.markDrained();
+    }
+    return hold;
+  }
+
+  private void release(Hold hold) {
+    List<QueuedCommands> next;
+    synchronized (this) {
+      holds.remove(hold);
+      next = takeNext();
+    }
+    send(next);
+  }
+
+  synchronized int queuedOperations() {
+    return queue.operations();
+  }
+
+  /** Dequeues the batch for the next entry, empty when none may be sent; under the lock. */
+  private List<QueuedCommands> takeNext() {
+    if (queue.isEmpty() || !holds.isEmpty() || !mayPropose()) {
+      return List.of();
+    }
+    entries++;
+    return queue.take();
+  }
+
+  private boolean mayPropose() {
+    return entries == 0
+        || (entries < limits.entriesInFlight()
+            && (queue.operations() >= limits.entryOperations() / WORTHWHILE_PART
+                || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART));
+  }
+
+  private void send(List<QueuedCommands> batch) {
+    if (batch.isEmpty()) {
+      return;
+    }
+    GroupClock.Stamp stamp = clock.now();
+    EntryBuilder.Built built = build(batch, stamp.ms());
+    EntryInFlight entry = new EntryInFlight(batch, built.entry(), clock, this::answered);
+    boolean refused;
+    synchronized (this) {
+      refused = ended != null;
+      if (!refused) {
+        inFlight.add(entry);
+      }
+    }
+    if (refused) {
+      entry.rejected(RaftReplica.Rejection.SHUTTING_DOWN, "the group is closed");
+      return;
+    }
+    try {
+      replica.propose(built.bytes(), stamp.term(), entry);
+    } catch (RuntimeException e) {
+      LOG.error("group {}: a proposal failed", replica.groupId(), e);
+      entry.lost("the proposal failed");
+    }
+  }
+
+  private EntryBuilder.Built build(List<QueuedCommands> batch, long stampMs) {
+    EntryBuilder builder = new EntryBuilder();
+    for (QueuedCommands pending : batch) {
+      pending.addTo(builder);
+    }
+    return builder.build(stampMs, writesWallTime.getAsBoolean() ? clock.wallMs() : 0);
+  }
+
+  private void answered(EntryInFlight entry) {
+    queue.completed(entry.requests());
+    List<QueuedCommands> next;
+    List<Hold> drained;
+    synchronized (this) {
+      inFlight.remove(entry);
+      entries--;
+      drained = entries == 0 && !holds.isEmpty() ? List.copyOf(holds) : List.of();
+      next = takeNext();
+    }
+    send(next);
+    drained.forEach(Hold::markDrained);
+  }
+}

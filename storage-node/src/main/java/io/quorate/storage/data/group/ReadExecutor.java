@@ -1,0 +1,266 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.ReadRoutes;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.RevisionHistory;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.TenantRevision;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.data.watch.ChangePages;
+import io.quorate.storage.data.watch.HistoryWindows;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Executes reads on the published state. Thread-safe; the caller ensures that the state is fresh.
+ */
+final class ReadExecutor {
+  private static final int ATTEMPTS = 3;
+  private static final ScanBudget COUNT_STEP = new ScanBudget(1_024, 1 << 20, true, false);
+
+  private final GroupStateMachine machine;
+  private final GroupLimits limits;
+  private final GroupClock clock;
+
+  private volatile HistoryWindows windows = (view, tenantId, revision) -> 0;
+
+  private volatile Admission admission = Admission.FREE;
+
+  ReadExecutor(GroupStateMachine machine, GroupLimits limits, GroupClock clock) {
+    this.machine = machine;
+    this.limits = limits;
+    this.clock = clock;
+  }
+
+  void limitHistory(HistoryWindows newWindows) {
+    windows = newWindows;
+  }
+
+  HistoryWindows windows() {
+    return windows;
+  }
+
+  void admitBy(Admission rules) {
+    admission = rules;
+  }
+
+  /**
+   * Returns results in the order of the operations. When the reply is full, the rest are rejected
+   * as overloaded and can be retried; the first operation always runs.
+   */
+  List<ReadResult> read(List<ReadOperation> operations) {
+    List<ReadResult> results = new ArrayList<>(operations.size());
+    long bytes = 0;
+    for (ReadOperation operation : operations) {
+      long left = limits.replyBytes() - bytes;
+      ReadResult result =
+          left > 0
+              ? read(operation, (int) left)
+              : refused(ErrorCode.OVERLOADED, "the reply is full");
+      results.add(result);
+      bytes += ResultSizes.of(result);
+    }
+    return results;
+  }
+
+  private ReadResult read(ReadOperation operation, int maxBytes) {
+    ErrorCode refused = admission.refusalOfRead(operation);
+    if (refused != null) {
+      return refused(refused, "");
+    }
+    for (int attempt = 1; ; attempt++) {
+      try (StateView view = machine.view()) {
+        ReadResult result = read(view, operation, maxBytes, false);
+        // A later revision with the same keys may have served the page.
+        return operation.revision() > 0 && result instanceof ReadResult.Page page
+            ? new ReadResult.Page(operation.revision(), page.more(), page.entries())
+            : result;
+      } catch (RevisionException e) {
+        // A concurrent compaction can remove the revision of a read of the latest state, or
+        // the time marks that a search was reading.
+        if (attempt == ATTEMPTS) {
+          return e.isCompacted()
+              ? compacted(operation.revision(), e.position().compactRevision())
+              : ChangePages.inFuture(operation.revision(), e.position());
+        }
+      }
+    }
+  }
+
+  private ReadResult read(
+      StateView view, ReadOperation operation, int maxBytes, boolean isContinued) {
+    if (operation instanceof ReadOperation.WithRevision wrapped) {
+      ReadResult result = read(view, wrapped.read(), maxBytes, wrapped.isContinued());
+      return result instanceof ReadResult.Refused
+          ? result
+          : new ReadResult.AtRevision(
+              RevisionHistory.of(view, operation.tenantId()).current(), result);
+    }
+    // This comes first, because a revision of another group means nothing here.
+    for (int shard : ReadRoutes.shards(operation)) {
+      if (!view.ownership().serves(operation, shard)) {
+        return refused(ErrorCode.STALE_EPOCH, "shard " + shard);
+      }
+    }
+    Position position = view.position();
+    long wanted = operation.revision();
+    if (operation instanceof ReadOperation.RevisionAt at) {
+      return revisionAt(view, at.timeMs());
+    }
+    if (operation instanceof ReadOperation.Scan && ReadOperation.Scan.isAge(wanted)) {
+      ReadResult found = revisionAt(view, clock.wallMs() + wanted);
+      if (!(found instanceof ReadResult.PastRevision past)) {
+        return found;
+      }
+      wanted = past.revision();
+    }
+    // Revisions are unsigned in frames: a negative one is in the future.
+    if (Long.compareUnsigned(wanted, position.revision()) > 0) {
+      return ChangePages.inFuture(wanted, position);
+    }
+    long revision = position.revision();
+    if (wanted != 0) {
+      // Checked once, before the page starts, so that the moving window cannot cut it off.
+      RevisionHistory history = RevisionHistory.of(view, operation.tenantId());
+      long compact = view.oldestRevision(operation);
+      long oldest =
+          Math.max(
+              compact,
+              windows.oldestReadable(view, operation.tenantId(), Math.max(wanted, compact)));
+      revision = history.retained(wanted, oldest);
+      long ownCompact = isContinued ? 0 : history.record().compactRevision();
+      if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
+        boolean isAtFormerOwner =
+            wanted >= ownCompact
+                && oldest
+                    == view.ownership()
+                        .adoptedAt(operation.tenantId(), ReadRoutes.shards(operation));
+        return isAtFormerOwner
+            ? new ReadResult.Compacted(wanted, oldest)
+            : compacted(wanted, Math.max(oldest, ownCompact));
+      }
+    }
+    if (operation instanceof ReadOperation.Get get) {
+      return get(view, get, revision);
+    } else if (operation instanceof ReadOperation.Versions versions) {
+      return new VersionReader(
+              view,
+              versions,
+              Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId())),
+              clock)
+          .page(revision, limits.scanTimeMs());
+    } else if (operation instanceof ReadOperation.Count count) {
+      return count(view, count, revision);
+    } else if (operation instanceof ReadOperation.TenantState state) {
+      return state(view, state);
+    } else if (operation instanceof ReadOperation.Changes
+        || operation instanceof ReadOperation.EndPolls) {
+      return refused(ErrorCode.INVALID_ARGUMENT, "changes are asked for one at a time");
+    } else if (operation instanceof ReadOperation.OfLeases leases) {
+      return new LeaseReader(view, clock.nowMs(position), maxBytes, isContinued).read(leases);
+    }
+    return scan(view, (ReadOperation.Scan) operation, revision, maxBytes);
+  }
+
+  /** The highest of the limits that the group, the tenant's window and its own compaction set. */
+  private long oldestReadable(StateView view, int tenantId) {
+    long compact = view.compactRevision(tenantId);
+    long ownCompact = RevisionHistory.of(view, tenantId).record().compactRevision();
+    return Math.max(Math.max(compact, ownCompact), windows.oldestReadable(view, tenantId, compact));
+  }
+
+  private ReadResult revisionAt(StateView view, long timeMs) {
+    long nowMs = clock.wallMs();
+    return new Timeline(view)
+        .at(timeMs, nowMs)
+        .<ReadResult>map(
+            point -> new ReadResult.PastRevision(point.revision(), point.reachedMs(), nowMs))
+        .orElseGet(
+            () ->
+                refused(
+                    ErrorCode.REVISION_COMPACTED,
+                    "can't read at that time: the history was compacted, the group did not record"
+                        + " times yet (it was new, or not all nodes were upgraded), or its leader's"
+                        + " clock has gone back since; use a shorter"
+                        + " 'before'"));
+  }
+
+  private ReadResult get(StateView view, ReadOperation.Get get, long revision) {
+    Version version = view.get(StoreKeys.of(get.tenantId(), get.shard(), get.key()), revision);
+    if (version == null) {
+      return new ReadResult.Absent(revision);
+    }
+    Version shown = get.withoutValue() ? version.withoutValue() : version;
+    return new ReadResult.Found(shown.entry(get.key(), clock.nowMs(view.position())));
+  }
+
+  private ReadResult scan(StateView view, ReadOperation.Scan scan, long revision, int maxBytes) {
+    Set<Integer> shards = new HashSet<>();
+    for (int shard : scan.shards()) {
+      shards.add(shard);
+    }
+    if (scan.limit() < 1 || scan.maxBytes() < 0 || shards.size() != scan.shards().length) {
+      return refused(ErrorCode.INVALID_ARGUMENT, "limit, bytes or shards of the scan");
+    }
+    long nowMs = clock.nowMs(view.position());
+    return new ScanMerge(view, scan, revision, nowMs, maxBytes, limits.scanTimeMs(), clock).page();
+  }
+
+  private ReadResult count(StateView view, ReadOperation.Count count, long revision) {
+    long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.scanTimeMs());
+    byte[] start = StoreKeys.of(count.tenantId(), count.shard(), count.start());
+    byte[] end = StoreKeys.endOf(count.tenantId(), count.shard(), count.end());
+    ShardCursor rows = new ShardCursor(view, revision, start, end, COUNT_STEP);
+    long keys = 0;
+    for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
+      if (keys > 0 && keys % COUNT_STEP.rows() == 0 && clock.nanoTime() - endNanos > 0) {
+        return new ReadResult.Counted(revision, keys, StoreKeys.keyOf(row.key()));
+      }
+      keys++;
+      rows.advance();
+    }
+    return new ReadResult.Counted(revision, keys, new byte[0]);
+  }
+
+  private ReadResult state(StateView view, ReadOperation.TenantState state) {
+    RevisionHistory history = RevisionHistory.of(view, state.tenantId());
+    TenantRevision record = history.record();
+    TenantRevision oldest = TenantRevision.NONE;
+    if (state.withOldest()) {
+      long compact = view.oldestRevision(state);
+      long windowStart = windows.oldestReadable(view, state.tenantId(), compact);
+      oldest = history.beforeHistory(Math.max(compact, windowStart)).orElse(oldest);
+    }
+    List<byte[]> oldestKeys = oldest.keys();
+    return new ReadResult.TenantState(
+        record.isTracked(),
+        history.current(),
+        record.compactRevision(),
+        record.emptyAt(),
+        machine.usage(state.tenantId()).bytes(),
+        oldestKeys == null ? 0 : oldest.lastChange(),
+        oldestKeys == null ? List.of() : oldestKeys);
+  }
+
+  private static ReadResult compacted(long revision, long keptSince) {
+    return refused(
+        ErrorCode.REVISION_COMPACTED,
+        "revision %s has been compacted; the oldest readable revision is %s"
+            .formatted(revision, keptSince));
+  }
+
+  private static ReadResult refused(ErrorCode code, String detail) {
+    return new ReadResult.Refused(code, detail);
+  }
+}

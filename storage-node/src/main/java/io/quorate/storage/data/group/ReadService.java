@@ -1,0 +1,275 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.group.ReadRounds.Waiting;
+import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.StoreFailedException;
+import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.data.reads.ReadTask;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queues reads for a read-index round and chooses their thread. A few point reads run inline on the
+ * thread that ends the round, since a hand-over costs more than they do; all others run on the read
+ * executor. Thread-safe.
+ */
+final class ReadService {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
+
+  /** Scanned rows that cost as much as one get. */
+  private static final int ROWS_PER_GET = 16;
+
+  /** A version's time takes a binary search. */
+  private static final int GETS_PER_VERSION = 20;
+
+  static final String HELD = "the group is raising its revision; retry in a few seconds";
+
+  private final RaftReplica replica;
+  private final GroupStateMachine machine;
+  private final GroupLimits limits;
+  private final Executor executor;
+  private final ReadExecutor reader;
+  private final ReadRounds rounds;
+  private final RevisionHold hold;
+  private volatile boolean caughtUpOnce;
+
+  ReadService(
+      RaftReplica replica,
+      GroupStateMachine machine,
+      GroupLimits limits,
+      Executor executor,
+      GroupClock clock,
+      ReadExecutor reader,
+      RevisionHold hold) {
+    this.hold = hold;
+    this.replica = replica;
+    this.machine = machine;
+    this.limits = limits;
+    this.executor = executor;
+    this.reader = reader;
+    this.rounds = new ReadRounds(replica, limits, clock, this::runAll);
+  }
+
+  void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> done) {
+    Frame frame = new Frame(request.operations(), done);
+    if (!request.stale()) {
+      submit(frame);
+    } else if (hold.isActive() && replica.isLeader()) {
+      frame.failed(ErrorCode.UNAVAILABLE, HELD);
+    } else if (hasCaughtUpOnce()) {
+      runAll(List.of(frame));
+    } else {
+      frame.failed(ErrorCode.UNAVAILABLE, "this replica has not caught up since it was started");
+    }
+  }
+
+  <T> CompletionStage<T> linearizable(Function<StateView, T> read) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    submit(new Call<>(read, result));
+    return result;
+  }
+
+  /** Rejects reads that wait for a round, and future linearizable reads. */
+  void end(ErrorCode code, String detail) {
+    rounds.end(code, detail);
+  }
+
+  /** Why this replica cannot serve requests that need the leader; null when it can. */
+  @Nullable ErrorCode refusal() {
+    if (machine.failure() != null) {
+      return ErrorCode.REPLICA_FAILED;
+    }
+    if (!replica.isLeader()) {
+      return ErrorCode.NOT_LEADER;
+    }
+    // Read after the leadership: a survivor is held before it makes itself the leader.
+    return hold.isActive() ? ErrorCode.UNAVAILABLE : null;
+  }
+
+  private void submit(Waiting waiting) {
+    ErrorCode refused = refusal();
+    if (refused != null) {
+      waiting.failed(refused, refused.title());
+    } else {
+      rounds.submit(waiting);
+    }
+  }
+
+  /**
+   * Whether this replica has caught up with its known commit index at least once since it started.
+   * Until then, stale reads could return arbitrarily old state.
+   */
+  private boolean hasCaughtUpOnce() {
+    if (!caughtUpOnce) {
+      caughtUpOnce = replica.status().isCaughtUp();
+    }
+    return caughtUpOnce;
+  }
+
+  private void runAll(List<Waiting> ready) {
+    int pointReads = 0;
+    List<Waiting> cheap = new ArrayList<>(ready.size());
+    for (Waiting waiting : ready) {
+      if (waiting instanceof Frame frame && frame.hasPointReadsOnly()) {
+        pointReads += frame.reads();
+        cheap.add(waiting);
+      } else {
+        execute(List.of(waiting));
+      }
+    }
+    if (pointReads <= limits.inlineReads()) {
+      cheap.forEach(Waiting::run);
+    } else {
+      execute(cheap);
+    }
+  }
+
+  private void execute(List<Waiting> ready) {
+    int tenantId = ready.get(0).tenantId();
+    long cost = 0;
+    for (Waiting waiting : ready) {
+      tenantId = waiting.tenantId() == tenantId ? tenantId : 0;
+      cost += waiting.cost();
+    }
+    try {
+      executor.execute(
+          new ReadTask(tenantId, cost, () -> ready.forEach(Waiting::run), () -> refuse(ready)));
+    } catch (RejectedExecutionException e) {
+      refuse(ready);
+    }
+  }
+
+  private static void refuse(List<Waiting> ready) {
+    ready.forEach(
+        waiting -> waiting.failed(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
+  }
+
+  /** Maps a read failure to an error code; a store failure also stops the replica. */
+  ErrorCode codeOf(Throwable error) {
+    if (error instanceof QuorateException known) {
+      return known.code();
+    } else if (error instanceof StoreFailedException) {
+      machine.fail(error);
+      return ErrorCode.REPLICA_FAILED;
+    } else if (error instanceof RevisionException) {
+      // A raise or a compaction has overtaken a read of the current state, so a retry succeeds.
+      return ErrorCode.UNAVAILABLE;
+    }
+    LOG.error("group {}: a read failed", replica.groupId(), error);
+    return ErrorCode.INTERNAL;
+  }
+
+  /** A frame of reads. */
+  private final class Frame implements Waiting {
+    private final List<ReadOperation> operations;
+    private final Consumer<Reply<ReadResult>> done;
+
+    Frame(List<ReadOperation> operations, Consumer<Reply<ReadResult>> done) {
+      this.operations = operations;
+      this.done = done;
+    }
+
+    boolean hasPointReadsOnly() {
+      for (ReadOperation operation : operations) {
+        if (!(operation.plain() instanceof ReadOperation.Get
+            || operation instanceof ReadOperation.TenantState)) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public int reads() {
+      return operations.size();
+    }
+
+    @Override
+    public int tenantId() {
+      int tenantId = operations.isEmpty() ? 0 : operations.get(0).tenantId();
+      for (ReadOperation operation : operations) {
+        if (operation.tenantId() != tenantId) {
+          return 0;
+        }
+      }
+      return tenantId;
+    }
+
+    @Override
+    public long cost() {
+      long cost = operations.size();
+      for (ReadOperation operation : operations) {
+        if (operation.plain() instanceof ReadOperation.Scan scan) {
+          cost += Math.max(0, scan.limit()) / ROWS_PER_GET;
+        } else if (operation.plain() instanceof ReadOperation.Count) {
+          cost += Limits.MAX_SCAN_ROWS / ROWS_PER_GET;
+        } else if (operation instanceof ReadOperation.Versions versions) {
+          cost += (long) versions.limit() * GETS_PER_VERSION;
+        }
+      }
+      return cost;
+    }
+
+    @Override
+    public void run() {
+      Reply<ReadResult> reply;
+      try {
+        reply = new Reply.Results<>(reader.read(operations));
+      } catch (Throwable e) {
+        ErrorCode code = codeOf(e);
+        reply = new Reply.Failed<>(code, code.title());
+      }
+      done.accept(reply);
+    }
+
+    @Override
+    public void failed(ErrorCode code, String detail) {
+      done.accept(new Reply.Failed<>(code, detail));
+    }
+  }
+
+  /** An internal read of the node. */
+  private final class Call<T> implements Waiting {
+    private final Function<StateView, T> read;
+    private final CompletableFuture<T> result;
+
+    Call(Function<StateView, T> read, CompletableFuture<T> result) {
+      this.read = read;
+      this.result = result;
+    }
+
+    @Override
+    public void run() {
+      try (StateView view = machine.view()) {
+        result.complete(read.apply(view));
+      } catch (Throwable e) {
+        ErrorCode code = codeOf(e);
+        result.completeExceptionally(
+            e instanceof QuorateException ? e : code.error(code.title(), e));
+      }
+    }
+
+    @Override
+    public void failed(ErrorCode code, String detail) {
+      result.completeExceptionally(code.error(detail));
+    }
+  }
+}

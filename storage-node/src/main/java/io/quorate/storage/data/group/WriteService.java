@@ -1,0 +1,97 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.platform.memory.MemoryAccount;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes a frame's writes, and passes those that are admitted to the proposer. Thread-safe. */
+record WriteService(
+    String groupId,
+    GroupStateMachine machine,
+    Proposer proposer,
+    ReadService reads,
+    GroupClock clock,
+    TenantOperations load,
+    MemoryAccount leaseMemory,
+    BooleanSupplier diskFull) {
+  private static final String NO_MEMORY_FOR_LEASES =
+      "the node has no memory for more leases; retry after some have ended";
+
+  /** The heap that a lease takes in the lease table. */
+  private static final int LEASE_BYTES = 160;
+
+  /** Charges the group's current leases to the node's memory. */
+  void countLeases() {
+    leaseMemory.resize((long) LEASE_BYTES * machine.leases());
+  }
+
+  /**
+   * Submits a frame.
+   *
+   * @param formats checks the format level, also of writes that bypass the tenants' rules
+   */
+  void write(
+      List<byte[]> operations, Admission rules, Admission formats, Consumer<Reply<Outcome>> done) {
+    if (operations.isEmpty()) {
+      done.accept(new Reply.Results<>(List.of()));
+      return;
+    }
+    ErrorCode refused = reads.refusal();
+    if (refused == null && operations.size() > Limits.MAX_FRAME_OPERATIONS) {
+      refused = ErrorCode.INVALID_ARGUMENT;
+    }
+    if (refused != null) {
+      done.accept(new Reply.Failed<>(refused, refused.title()));
+      return;
+    }
+    PendingWrite write;
+    try {
+      write = new PendingWrite(operations, refusals(rules, formats), clock.nanoTime(), done);
+    } catch (MalformedException e) {
+      String detail = "malformed operation: " + e.getMessage();
+      done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, detail));
+      return;
+    }
+    if (write.operations() == 0) {
+      write.allRefused(diskFull.getAsBoolean() ? "disk full" : NO_MEMORY_FOR_LEASES);
+    } else {
+      proposer.submit(write);
+    }
+  }
+
+  /** The admission check for the operations of one frame; it samples the disk state once. */
+  private Function<Operation, @Nullable ErrorCode> refusals(Admission rules, Admission formats) {
+    boolean isDiskFull = diskFull.getAsBoolean();
+    return operation -> {
+      load.count(operation.tenantId());
+      ErrorCode ofFormat = formats.refusalOfFormat(operation);
+      if (ofFormat != null) {
+        return ofFormat;
+      }
+      if (machine.hasApplied(operation)) {
+        // A retry only gets its first outcome, even if the first attempt used up a quota.
+        return rules.refusalOfRead(operation.tenantId());
+      }
+      return (isDiskFull && operation.adds())
+              || (grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false))
+          ? ErrorCode.OVERLOADED
+          : rules.refusalOfWrite(groupId, operation, machine);
+    };
+  }
+
+  private static boolean grantsLease(Operation operation) {
+    return operation instanceof Operation.Idempotent idempotent
+        ? grantsLease(idempotent.operation())
+        : operation instanceof Operation.GrantLease;
+  }
+}

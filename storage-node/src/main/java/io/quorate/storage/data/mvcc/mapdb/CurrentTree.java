@@ -1,0 +1,318 @@
+package io.quorate.storage.data.mvcc.mapdb;
+
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.MvccStores.Row;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.StoreDamagedException;
+import io.quorate.storage.data.mvcc.StoreFailedException;
+import io.quorate.storage.data.mvcc.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.BTreeMap;
+import org.mapdb.DB;
+import org.mapdb.Serializer;
+
+/**
+ * The newest version of each live key, in a MapDB B-tree in one mapped file. One thread writes, any
+ * number read; a read sees each key as it was at some moment during the read.
+ *
+ * <p>Readers hold a reference ({@link #tryRetain}); the file is unmapped after the last release.
+ * {@link TreeFiles} creates and opens trees.
+ */
+final class CurrentTree {
+  /** Chosen for values of 256 bytes: see DESIGN.md. */
+  static final int NODE_SIZE = 12;
+
+  /** Smaller files are not worth a rebuild. */
+  private static final long WASTE_FLOOR_BYTES = 64L << 20;
+
+  /** Placeholder for a large value that was not read; compared by identity. */
+  static final byte[] LATER = new byte[0];
+
+  /** Which values a scan reads; SMALL puts {@link #LATER} in the place of large ones. */
+  enum Values {
+    NONE,
+    SMALL,
+    ALL
+  }
+
+  final Path file;
+  final TreeVolume volume;
+  private final DB db;
+  private final CheckedStore store;
+  private final BTreeMap<byte[], byte[]> tree;
+  private final LargeValues large;
+  private final LeafBounds bounds;
+
+  /** The writer's last lookup; null once the tree was changed other than through it. */
+  private @Nullable Lookup found;
+
+  /** Whether that lookup can still be used to write its key. */
+  private boolean isUnwritten;
+
+  private final ReferenceCount refs = new ReferenceCount(this::unmap);
+
+  CurrentTree(Path file, TreeVolume volume, DB db, BTreeMap<byte[], byte[]> tree) {
+    this.file = file;
+    this.volume = volume;
+    this.db = db;
+    this.store = (CheckedStore) db.getStore();
+    this.tree = tree;
+    this.large = new LargeValues(store);
+    this.bounds = new LeafBounds(store, tree.getRootRecidRecid());
+  }
+
+  boolean tryRetain() {
+    return refs.tryRetain();
+  }
+
+  void release() {
+    refs.release();
+  }
+
+  /**
+   * As {@link #get}, for the writer thread: it makes the next {@link #put} of this key cheaper.
+   * Keys in ascending order, as restores and imports write them, mostly need no descent.
+   */
+  @Nullable Version find(byte[] key) {
+    long start = found != null && found.covers(key) ? found.leaf() : root();
+    Lookup leaf = new Lookup(store, key, true).from(start);
+    found = leaf;
+    isUnwritten = true;
+    byte @Nullable [] record = leaf.record();
+    return record == null ? null : resolveForWriter(key, record);
+  }
+
+  private Version resolveForWriter(byte[] key, byte[] record) {
+    @Nullable Version version = resolve(key, record);
+    if (version == null) {
+      throw lostValue();
+    }
+    return version;
+  }
+
+  @Nullable Version get(byte[] key) {
+    byte @Nullable [] unresolved = null;
+    while (true) {
+      byte @Nullable [] record = new Lookup(store, key, false).from(root()).record();
+      if (record == null) {
+        return null;
+      }
+      @Nullable Version version = resolve(key, record);
+      if (version != null) {
+        return version;
+      }
+      // The writer changes the leaf before it frees the value.
+      if (Arrays.equals(record, unresolved)) {
+        throw lostValue();
+      }
+      unresolved = record;
+    }
+  }
+
+  private static StoreDamagedException lostValue() {
+    return new StoreDamagedException("a leaf of the tree refers to a value that is not there");
+  }
+
+  private long root() {
+    @Nullable Long root = store.get(tree.getRootRecidRecid(), Serializer.RECID);
+    if (root == null) {
+      throw new StoreDamagedException("the tree has no root");
+    }
+    return root;
+  }
+
+  /** Null when the version's large value was freed, because the key changed concurrently. */
+  private @Nullable Version resolve(byte[] key, byte[] record) {
+    Version version = VersionCodec.decode(record, false);
+    return VersionCodec.isExternal(record) ? withLargeValue(key, version) : version;
+  }
+
+  private @Nullable Version withLargeValue(byte[] key, Version version) {
+    byte @Nullable [] value = large.get(version.value(), key, version.modRevision());
+    return value == null ? null : version.withValue(value);
+  }
+
+  /**
+   * Writes or, for a tombstone, removes a key.
+   *
+   * @param previous the key's current version, null for none
+   */
+  void put(byte[] key, @Nullable Version previous, Version next) {
+    byte @Nullable [] old = exchange(key, next);
+    long replaced = old == null ? 0 : VersionCodec.modRevision(old);
+    long expected = previous == null ? 0 : previous.modRevision();
+    if (replaced != expected) {
+      throw new IllegalStateException("the key is at " + replaced + ", its writer saw " + expected);
+    }
+    if (old != null && VersionCodec.isExternal(old)) {
+      large.delete(VersionCodec.decode(old, false).value());
+    }
+  }
+
+  /** Provides the versions of a sorted write; see {@link SortedInserter.Records}. */
+  interface SortedWrites {
+    @Nullable Version next(byte[] key, @Nullable Version previous, boolean isAdjacent);
+  }
+
+  /** Writes keys in ascending order; see {@link SortedInserter}. */
+  void putSorted(List<byte[]> keys, SortedWrites versions) {
+    found = null;
+    List<byte[]> replacedValues = new ArrayList<>();
+    SortedInserter.insert(
+        store,
+        tree.getRootRecidRecid(),
+        keys,
+        (key, old, isAdjacent) -> {
+          Version next =
+              versions.next(key, old == null ? null : resolveForWriter(key, old), isAdjacent);
+          if (next == null) {
+            return null;
+          } else if (next.isDeleted()) {
+            throw new IllegalArgumentException("a sorted write can't delete");
+          }
+          if (old != null && VersionCodec.isExternal(old)) {
+            replacedValues.add(VersionCodec.decode(old, false).value());
+          }
+          return encode(large, key, next);
+        });
+    // A value is freed only when no leaf refers to it any more.
+    replacedValues.forEach(large::delete);
+  }
+
+  /** Returns the replaced record. */
+  private byte @Nullable [] exchange(byte[] key, Version next) {
+    Lookup leaf = isUnwritten ? found : null;
+    isUnwritten = false;
+    byte @Nullable [] record = next.isDeleted() ? null : encode(large, key, next);
+    if (record != null && leaf != null && leaf.isOf(key) && leaf.put(record)) {
+      return leaf.record();
+    }
+    found = null;
+    return record == null ? tree.remove(key) : tree.put(key, record);
+  }
+
+  /** Returns a version's record for a leaf, after storing its value separately if it is large. */
+  static byte[] encode(LargeValues large, byte[] key, Version version) {
+    if (version.value().length <= LargeValues.THRESHOLD_BYTES) {
+      return VersionCodec.encode(version, false);
+    }
+    byte[] ids = large.put(key, version.modRevision(), version.value());
+    return VersionCodec.encode(version.withValue(ids), true);
+  }
+
+  /**
+   * Live keys from {@code start} on, ascending, until {@code rows} rows or {@code bytes} bytes are
+   * reached. A chunk below both limits ends the range.
+   */
+  Chunk ascending(byte[] start, byte[] end, int rows, long bytes, Values values) {
+    List<KeyVersion> found = new ArrayList<>(Math.min(rows, 128));
+    long leaf = new Lookup(store, start, false).from(root()).leaf();
+    LeafScan entries = new LeafScan(store, leaf, start, end, values == Values.NONE);
+    long taken = 0;
+    byte @Nullable [] last = null;
+    while (entries.next()) {
+      if (found.size() >= rows || taken >= bytes) {
+        return new Chunk(found, last);
+      }
+      last = entries.key();
+      @Nullable Version version = entries.version();
+      if (entries.isExternal() && values == Values.SMALL) {
+        version = version.withValue(LATER);
+      } else if (entries.isExternal() && values == Values.ALL) {
+        version = withLargeValue(last, version);
+        version = version != null ? version : get(last);
+      }
+      if (version != null) {
+        found.add(new KeyVersion(last, version));
+        taken += last.length + version.value().length;
+      }
+    }
+    return new Chunk(found, null);
+  }
+
+  /**
+   * Rows in order.
+   *
+   * @param last the last key examined when more may follow, else null
+   */
+  record Chunk(List<KeyVersion> rows, byte @Nullable [] last) {}
+
+  /** A key in the range that is about {@code rows} keys before {@code end}. */
+  byte[] someWayBefore(byte[] end, byte[] start, int rows) {
+    return bounds.before(end, start, rows / (NODE_SIZE / 2) + 1);
+  }
+
+  /** See {@link DirectoryWalk}. */
+  void verifyDirectories(IntConsumer pace) {
+    DirectoryWalk.run(store, root(), pace);
+  }
+
+  /** The writer's last call before a clean close. */
+  void markClosed(Position position) {
+    ClosingRecord.write(db, position, store.unchecked().getFreeSize());
+  }
+
+  long fileBytes() {
+    return store.unchecked().getTotalSize();
+  }
+
+  boolean awaitClosed(long timeoutMs) {
+    return refs.awaitClosed(timeoutMs);
+  }
+
+  /** The bytes of the file that are in use. */
+  long usedBytes() {
+    return store.unchecked().getTotalSize() - store.unchecked().getFreeSize();
+  }
+
+  /** Whether more than half of the file is free, and it is large enough to be worth a rebuild. */
+  boolean isWasteful() {
+    long total = store.unchecked().getTotalSize();
+    return total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2;
+  }
+
+  /** Iterates over the newest version of every key, each as of some moment during the iteration. */
+  Iterator<Row> rows() {
+    return Stream.iterate(
+            chunkFrom(new byte[0]),
+            chunk -> !chunk.rows().isEmpty() || chunk.last() != null,
+            this::chunkAfter)
+        .flatMap(chunk -> chunk.rows().stream())
+        .map(row -> new Row(row.key(), List.of(row.version())))
+        .iterator();
+  }
+
+  private Chunk chunkFrom(byte[] start) {
+    return ascending(start, RevisionReader.NO_END, 256, 1 << 20, Values.ALL);
+  }
+
+  private Chunk chunkAfter(Chunk chunk) {
+    byte @Nullable [] last = chunk.last();
+    return last == null ? new Chunk(List.of(), null) : chunkFrom(RevisionReader.successor(last));
+  }
+
+  private void unmap() {
+    // MapDB writes the checksum of its header, on this thread. A rollback ignores that checksum.
+    volume.keepOverwritten(null, 0);
+    db.close();
+  }
+
+  /** Deletes the file; it is unmapped when its last reader releases it. */
+  void discard() {
+    release();
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw new StoreFailedException("can't delete " + file.getFileName(), e);
+    }
+  }
+}

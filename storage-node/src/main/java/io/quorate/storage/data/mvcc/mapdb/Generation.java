@@ -1,0 +1,144 @@
+package io.quorate.storage.data.mvcc.mapdb;
+
+import io.quorate.storage.data.mvcc.Version;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One file of the history with its index: an {@link ActiveIndex} while the file is written, and a
+ * {@link SealedIndex} afterwards. One thread adds, then one seals; any number read, each holding a
+ * reference.
+ */
+final class Generation {
+  /** The room for records in a new file; a larger record gets a larger file. */
+  private static final int MAX_RECORD_BYTES = 16 << 20;
+
+  /** Sealing sorts a file's keys on the heap. */
+  private static final int MAX_KEY_BYTES = 2 << 20;
+
+  private final HistoryLog log;
+  private final ReferenceCount refs = new ReferenceCount(this::closeFile);
+  private volatile HistoryIndex index;
+  private int keyBytes;
+  private int recordBytes;
+
+  /** Set before the last release when the file must not be deleted. */
+  private volatile boolean keepFile;
+
+  Generation(HistoryLog log, HistoryIndex index) {
+    this.log = log;
+    this.index = index;
+  }
+
+  static Generation create(Path file, int firstRecordBytes) throws IOException {
+    int indexBytes = IndexWriter.maxBytes(ActiveIndex.MAX_RECORDS, ActiveIndex.MAX_RECORDS);
+    int capacity = Math.max(MAX_RECORD_BYTES, firstRecordBytes) + indexBytes;
+    HistoryLog log = HistoryLog.create(file, capacity);
+    return new Generation(log, new ActiveIndex(log));
+  }
+
+  /** Opens a sealed file, and reads only its footer. */
+  static Generation open(Path file) throws IOException {
+    HistoryLog log = HistoryLog.open(file);
+    try {
+      return new Generation(log, new SealedIndex(log, SealedIndex.Footer.read(log)));
+    } catch (Throwable e) {
+      log.close(false);
+      throw e;
+    }
+  }
+
+  boolean fits(int bytes) {
+    return index.records() < ActiveIndex.MAX_RECORDS
+        && keyBytes < MAX_KEY_BYTES
+        && bytes <= MAX_RECORD_BYTES - log.usedBytes();
+  }
+
+  /** Adds a record: see {@link HistoryLog#append}. */
+  void add(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
+    added(log.append(key, supersededBy, version), key, supersededBy);
+  }
+
+  /** Adds the record of a {@link CreationRun}. */
+  void addRun(byte[] firstKey, long revision, byte[] otherKeys) throws IOException {
+    added(log.appendCreation(firstKey, revision, otherKeys), firstKey, revision);
+  }
+
+  private void added(int offset, byte[] key, long supersededBy) {
+    ((ActiveIndex) index).add(offset, HistoryRecord.hash(key), supersededBy);
+    keyBytes += key.length;
+    recordBytes = log.usedBytes();
+  }
+
+  /** Sorts the records and writes the index into the file, after the last record was added. */
+  void seal() throws IOException {
+    ActiveIndex active = (ActiveIndex) index;
+    IndexWriter writer = new IndexWriter(active.records());
+    for (HistoryRecord record : active.sorted(0, active.records())) {
+      writer.add(record, record.offset());
+    }
+    index = writer.finish(log);
+  }
+
+  boolean isSealed() {
+    return index instanceof SealedIndex;
+  }
+
+  /** For the holder of the history's lock. */
+  HistoryFileList.Entry listing() {
+    return new HistoryFileList.Entry(file().getFileName().toString(), isSealed(), recordBytes);
+  }
+
+  HistoryIndex index() {
+    return index;
+  }
+
+  boolean tryRetain() {
+    return refs.tryRetain();
+  }
+
+  /** The last release deletes the file, unless {@link #keepFile} was called. */
+  void release() {
+    refs.release();
+  }
+
+  long minSupersededBy() {
+    return index.minSupersededBy();
+  }
+
+  long maxSupersededBy() {
+    return index.maxSupersededBy();
+  }
+
+  int usedBytes() {
+    return log.usedBytes();
+  }
+
+  Path file() {
+    return log.file;
+  }
+
+  /** Makes the last release sync the file instead of deleting it. */
+  void keepFile() {
+    keepFile = true;
+  }
+
+  /** False when a reader holds the file past the timeout. */
+  boolean awaitClosed(long timeoutMs) {
+    return refs.awaitClosed(timeoutMs);
+  }
+
+  private void closeFile() {
+    try {
+      log.close(keepFile);
+      if (!keepFile) {
+        Files.deleteIfExists(log.file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

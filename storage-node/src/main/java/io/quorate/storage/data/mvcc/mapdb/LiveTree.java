@@ -1,0 +1,195 @@
+package io.quorate.storage.data.mvcc.mapdb;
+
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds a store's {@link CurrentTree}, which a background rebuild (online defragmentation) replaces
+ * with an equal tree in a smaller file.
+ *
+ * <p>The apply thread writes under a lock that only a rebuild contends for, briefly. Readers take
+ * no lock: a reader of the old tree sees it as of the swap, which is equivalent to a slightly
+ * earlier read. The old file is freed after its last reader.
+ */
+final class LiveTree {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveTree.class);
+
+  private final Path directory;
+  private final RebuildPolicy policy;
+  private final BooleanSupplier closed;
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /** Allows one rebuild at a time; a close takes the permit permanently. */
+  private final Semaphore rebuilding = new Semaphore(1);
+
+  private final AtomicBoolean isPlanned = new AtomicBoolean();
+
+  /** Replaced under the write lock. */
+  private volatile CurrentTree tree;
+
+  /** Guarded by the write lock; notified of every written key. */
+  private @Nullable TreeRebuild rebuild;
+
+  private volatile long notBeforeNanos = System.nanoTime();
+
+  /**
+   * @param closed whether the store is closed or failed, so that a rebuild must end
+   */
+  LiveTree(Path directory, CurrentTree tree, RebuildPolicy policy, BooleanSupplier closed) {
+    this.directory = directory;
+    this.tree = tree;
+    this.policy = policy;
+    this.closed = closed;
+  }
+
+  /** Retains the current tree, which the caller must release; null when it is closed. */
+  @Nullable CurrentTree tryRetain() {
+    while (true) {
+      CurrentTree now = tree;
+      if (now.tryRetain()) {
+        return now;
+      }
+      if (now == tree) {
+        return null;
+      }
+      // A rebuild swapped the tree between the two reads.
+    }
+  }
+
+  /** As {@link CurrentTree#put}. */
+  void put(byte[] key, @Nullable Version previous, Version next) {
+    writing.lock();
+    try {
+      tree.put(key, previous, next);
+      if (rebuild != null) {
+        rebuild.changed(key);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** As {@link CurrentTree#putSorted}. */
+  void putSorted(List<byte[]> keys, CurrentTree.SortedWrites versions) {
+    writing.lock();
+    try {
+      tree.putSorted(keys, versions);
+      if (rebuild != null) {
+        keys.forEach(rebuild::changed);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** The file of the current tree. */
+  Path file() {
+    return tree.file;
+  }
+
+  /** Closes the tree cleanly; false when a reader holds the file past the timeout. */
+  boolean close(Position position, long timeoutMs) {
+    CurrentTree last = tree;
+    try {
+      last.markClosed(position);
+    } finally {
+      last.release();
+    }
+    return last.awaitClosed(timeoutMs);
+  }
+
+  void release() {
+    tree.release();
+  }
+
+  /** See {@link io.quorate.storage.data.mvcc.MvccStore#reclaim}. */
+  Optional<Runnable> reclaim(CurrentTree now) {
+    boolean isTime = System.nanoTime() - notBeforeNanos >= 0;
+    return isTime && isWorthIt(now) && isPlanned.compareAndSet(false, true)
+        ? Optional.of(this::rebuildQuietly)
+        : Optional.empty();
+  }
+
+  private boolean isWorthIt(CurrentTree now) {
+    try {
+      // Require twice the space of the copy: writes have priority on the disk.
+      return policy.isWasteful().test(now)
+          && Files.getFileStore(directory).getUsableSpace() > 2 * now.usedBytes();
+    } catch (IOException e) {
+      LOG.warn("{}: the room on its disk is not known, so it is not rebuilt", directory, e);
+      return false;
+    }
+  }
+
+  private void rebuildQuietly() {
+    if (!rebuilding.tryAcquire()) {
+      return; // The store is closed, or being closed.
+    }
+    try {
+      @Nullable CurrentTree old = tryRetain();
+      if (old != null) {
+        try {
+          rebuild(old);
+        } finally {
+          old.release();
+        }
+      }
+    } catch (CancellationException e) {
+      LOG.info("{}: not rebuilt now: {}", directory, e.getMessage());
+    } catch (RuntimeException | AssertionError | InternalError e) {
+      // For example a full disk. The old file is still correct, only larger.
+      LOG.warn("{}: can't be rebuilt, going on with the old file", directory, e);
+    } finally {
+      notBeforeNanos = System.nanoTime() + policy.pauseNanos();
+      isPlanned.set(false);
+      rebuilding.release();
+    }
+  }
+
+  private void rebuild(CurrentTree old) {
+    TreeRebuild copy =
+        new TreeRebuild(
+            old, MapDbStores.successor(old), writing, policy.limits(), policy.pace(), closed);
+    mirrorWritesTo(copy);
+    try {
+      copy.run(fresh -> tree = fresh);
+    } finally {
+      mirrorWritesTo(null);
+    }
+    LOG.info("{}: rebuilt {} bytes as {}", directory, old.fileBytes(), tree.fileBytes());
+    old.discard();
+  }
+
+  private void mirrorWritesTo(@Nullable TreeRebuild next) {
+    writing.lock();
+    try {
+      rebuild = next;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Waits for a running rebuild, which stops at its next row, and prevents new ones. */
+  boolean endRebuilds(long timeoutMs) {
+    try {
+      return rebuilding.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

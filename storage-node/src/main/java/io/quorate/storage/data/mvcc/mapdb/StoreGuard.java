@@ -1,0 +1,89 @@
+package io.quorate.storage.data.mvcc.mapdb;
+
+import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the reads and writes of a {@link MapDbStore} until one of them fails or the store is closed.
+ * From then on, each throws a {@link StoreFailedException} with the first cause. Thread-safe.
+ */
+final class StoreGuard {
+  private final Path directory;
+  private volatile @Nullable Throwable failure;
+
+  StoreGuard(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Whether the store has failed or is closed. */
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  <T extends @Nullable Object> T read(LiveTree current, Function<CurrentTree, T> read) {
+    CurrentTree tree = retain(current);
+    try {
+      T result = read.apply(tree);
+      // A concurrent close may have hidden history that the read needed.
+      requireUsable();
+      return result;
+    } catch (StoreFailedException e) {
+      throw e;
+    } catch (RuntimeException | AssertionError | InternalError e) {
+      // InternalError: a full disk cannot back a page of a mapped file.
+      throw poison(e);
+    } finally {
+      tree.release();
+    }
+  }
+
+  /** Retains the current tree, which the caller must release. */
+  CurrentTree retain(LiveTree current) {
+    requireUsable();
+    @Nullable CurrentTree tree = current.tryRetain();
+    if (tree == null) {
+      throw failed();
+    }
+    return tree;
+  }
+
+  interface Mutation {
+    void run() throws IOException;
+  }
+
+  void mutate(Mutation mutation) {
+    requireUsable();
+    try {
+      mutation.run();
+    } catch (Throwable e) {
+      // Any error, even a lack of memory, may have left the tree half changed.
+      throw poison(e);
+    }
+  }
+
+  /** Marks the store as failed, keeping the first cause. */
+  StoreFailedException poison(Throwable cause) {
+    synchronized (this) {
+      if (failure == null) {
+        failure = cause;
+      }
+    }
+    return failed();
+  }
+
+  void requireUsable() {
+    if (failure != null) {
+      throw failed();
+    }
+  }
+
+  private StoreFailedException failed() {
+    Throwable cause = failure;
+    return new StoreFailedException(
+        "the store in " + directory.getFileName() + " is not usable",
+        cause == null ? new IllegalStateException("closed") : cause);
+  }
+}

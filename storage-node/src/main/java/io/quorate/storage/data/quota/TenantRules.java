@@ -1,0 +1,201 @@
+package io.quorate.storage.data.quota;
+
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.StorageQuota;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationLevel;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadRoutes;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.Usage;
+import io.quorate.storage.data.apply.state.UsageShare;
+import io.quorate.storage.data.group.Admission;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.Arrays;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admission control for the groups of one node: rejects requests of suspended tenants and for lost
+ * shards, and enforces storage quotas and lease limits.
+ *
+ * <p>A tenant's usage in the group at hand is exact; for other groups, the {@link UsageLedger} has
+ * a recent value. So a quota is exceeded by at most the writes of about two seconds. A tenant
+ * without rules costs one map lookup. One thread calls {@link #learn}, any thread the rest.
+ */
+public final class TenantRules implements Admission {
+  /**
+   * How far existing keys of a tracked tenant may grow beyond its byte quota, in percent.
+   * Kubernetes makes an object larger before it deletes it.
+   */
+  private static final int GROWTH_PERCENT = 5;
+
+  private final UsageLedger ledger;
+  private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
+  private volatile boolean hasEtcdApi;
+
+  public TenantRules(UsageLedger ledger) {
+    this.ledger = ledger;
+  }
+
+  public void learn(TenantDirectory learned) {
+    tenants = learned;
+    hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(learned.view());
+  }
+
+  private TenantRecord tenant(int tenantId) {
+    return tenants.find(tenantId).orElse(TenantRecord.getDefaultInstance());
+  }
+
+  /** How far back a tenant may read; 0: as far as the cluster keeps history. */
+  public long historyWindowMs(int tenantId) {
+    return tenant(tenantId).getHistoryWindowMs();
+  }
+
+  @Override
+  public @Nullable ErrorCode refusalOfRead(int tenantId) {
+    return suspension(tenant(tenantId));
+  }
+
+  private static @Nullable ErrorCode suspension(TenantRecord tenant) {
+    return tenant.getSuspended() || tenant.getRemoveAtMs() > 0 ? ErrorCode.TENANT_SUSPENDED : null;
+  }
+
+  @Override
+  public @Nullable ErrorCode refusalOfRead(ReadOperation read) {
+    TenantRecord tenant = tenant(read.tenantId());
+    ErrorCode suspended = suspension(tenant);
+    if (suspended != null
+        || !LostShards.isDamaged(tenant)
+        || read.plain() instanceof ReadOperation.OfLeases) {
+      return suspended;
+    }
+    return Arrays.stream(ReadRoutes.shards(read))
+            .anyMatch(shard -> LostShards.contains(tenant, shard))
+        ? ErrorCode.SHARD_LOST
+        : null;
+  }
+
+  @Override
+  public @Nullable ErrorCode refusalOfFormat(Operation operation) {
+    return hasEtcdApi ? null : OperationLevel.refusalBelowEtcdApi(operation);
+  }
+
+  @Override
+  public @Nullable ErrorCode refusalOfWrite(
+      String groupId, Operation operation, GroupStateMachine machine) {
+    int tenantId = operation.tenantId();
+    TenantRecord tenant = tenant(tenantId);
+    ErrorCode suspended = suspension(tenant);
+    if (suspended != null) {
+      return suspended;
+    } else if (LostShards.contains(tenant, operation.shard()) && !isOfWholeGroup(operation)) {
+      return ErrorCode.SHARD_LOST;
+    }
+    int maxLeases = tenant.getRates().getLeases();
+    if (maxLeases > 0
+        && plain(operation) instanceof Operation.GrantLease
+        && machine.leases(tenantId) >= maxLeases) {
+      return ErrorCode.TOO_MANY_LEASES;
+    }
+    if (!tenant.hasStorageQuota()) {
+      return null;
+    }
+    StorageQuota quota = tenant.getStorageQuota();
+    UsageShare here = machine.share(tenantId);
+    Usage usage =
+        hasAllShards(groupId, tenantId, here)
+            ? here.usage()
+            : ledger.total(groupId, tenantId, here);
+    if (plain(operation) instanceof Operation.Ingest ingest) {
+      return refusalOfBlock(ingest, quota, usage, machine);
+    }
+    boolean hasAllBytes = isReached(quota.getMaxBytes(), usage.bytes());
+    boolean hasAllKeys = isReached(quota.getMaxKeys(), usage.keys());
+    if ((!hasAllBytes && !hasAllKeys) || !operation.adds()) {
+      return null;
+    }
+    UsageGrowth growth = evaluate(operation, machine, UsageGrowth::of);
+    boolean mayGrow =
+        growth == UsageGrowth.BYTES
+            && machine.tenantRevision(tenantId).isTracked()
+            && usage.bytes() - quota.getMaxBytes() < quota.getMaxBytes() / 100 * GROWTH_PERCENT;
+    if (hasAllBytes && growth != UsageGrowth.NONE && !mayGrow) {
+      return ErrorCode.STORAGE_QUOTA_EXCEEDED;
+    }
+    return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
+  }
+
+  /** A lease of all shards only names one to address the group, and holds keys of intact ones. */
+  private static boolean isOfWholeGroup(Operation operation) {
+    return plain(operation) instanceof Operation.OfLease lease
+        && !LeaseIds.isOfShard(lease.leaseId());
+  }
+
+  /** Whether routes that know the group's last handover have all shards of a tenant in it. */
+  private boolean hasAllShards(String groupId, int tenantId, UsageShare here) {
+    long newest = -1;
+    for (ShardRangeRecord route : tenants.routes(tenantId)) {
+      if (!route.getGroupId().equals(groupId)) {
+        return false;
+      }
+      newest = Math.max(newest, route.getEpoch());
+    }
+    return newest >= here.handoverEpoch();
+  }
+
+  /** A block may be far larger than what is left of a quota, so it must fit as a whole. */
+  private static @Nullable ErrorCode refusalOfBlock(
+      Operation.Ingest ingest, StorageQuota quota, Usage usage, GroupStateMachine machine) {
+    Usage most = new Usage(ingest.block().keys(), ingest.block().dataBytes());
+    // Only a block that may not fit is compared with the current keys.
+    return excess(quota, usage, most) == null
+        ? null
+        : excess(quota, usage, evaluate(ingest, machine, UsageGrowth::addedBy));
+  }
+
+  private static @Nullable ErrorCode excess(StorageQuota quota, Usage usage, Usage added) {
+    if (added.bytes() > 0 && isExceeded(quota.getMaxBytes(), usage.bytes() + added.bytes())) {
+      return ErrorCode.STORAGE_QUOTA_EXCEEDED;
+    }
+    return added.keys() > 0 && isExceeded(quota.getMaxKeys(), usage.keys() + added.keys())
+        ? ErrorCode.KEY_QUOTA_EXCEEDED
+        : null;
+  }
+
+  private static Operation plain(Operation operation) {
+    return operation instanceof Operation.Idempotent idempotent
+        ? idempotent.operation()
+        : operation;
+  }
+
+  private static boolean isExceeded(long most, long wanted) {
+    return most != 0 && wanted > most;
+  }
+
+  private static boolean isReached(long most, long present) {
+    return most != 0 && present >= most;
+  }
+
+  /** Applies a function to an operation and to the current versions of its shard's keys. */
+  private static <O extends Operation, R> R evaluate(
+      O operation,
+      GroupStateMachine machine,
+      BiFunction<O, Function<byte[], @Nullable Version>, R> function) {
+    try (StateView view = machine.view()) {
+      long revision = view.position().revision();
+      return function.apply(
+          operation,
+          key -> view.get(StoreKeys.of(operation.tenantId(), operation.shard(), key), revision));
+    }
+  }
+}

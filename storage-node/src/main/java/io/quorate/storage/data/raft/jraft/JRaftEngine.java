@@ -1,0 +1,358 @@
+package io.quorate.storage.data.raft.jraft;
+
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.ApplyTaskMode;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import com.alipay.sofa.jraft.util.NamedThreadFactory;
+import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
+import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.data.raft.CopyPace;
+import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.data.raft.RaftReplica.Member;
+import io.quorate.storage.data.raft.StateMachine;
+import io.quorate.storage.data.raft.log.GroupLog;
+import io.quorate.storage.data.raft.log.LogDamage;
+import io.quorate.storage.data.raft.log.LogDamageException;
+import io.quorate.storage.data.raft.log.SharedLog;
+import io.quorate.storage.data.raft.transport.RaftTransport;
+import io.quorate.storage.data.raft.transport.RaftTransportOptions;
+import io.quorate.storage.platform.memory.MemoryBudget;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/**
+ * A node's multi-Raft engine: the replicas of all its groups, and the transport and log they share.
+ *
+ * <p>Two engines in one process must have different node ids: JRaft keeps its nodes in a static
+ * registry by group and peer. Thread-safe; opening and closing block.
+ */
+public final class JRaftEngine implements AutoCloseable {
+  static {
+    JRaftProcess.prepare();
+  }
+
+  private static final int SENDER_THREADS = 4;
+  private static final long SNAPSHOT_CHECK_SECS = 5;
+  private static final long STALL_CHECK_SECS = 1;
+
+  /** Capacity of each of a replica's four queues; when full, proposals are rejected as busy. */
+  private static final int QUEUE_SLOTS = 1_024;
+
+  /** Limit on one replica's unapplied or unstored entries, however large the memory budget. */
+  private static final int MAX_LOG_BYTES_IN_MEMORY = 64 << 20;
+
+  /**
+   * Limit on the entries in one message; a single entry may exceed it. An event loop encodes and
+   * writes a message in one go while its other requests wait: at half a megabyte, they are
+   * noticeably delayed while a new replica catches up.
+   */
+  private static final int MAX_APPEND_BYTES = 128 << 10;
+
+  /**
+   * Messages in flight from a leader to one follower of a group. Each may be as large as the
+   * largest entry, and a follower of an older version closes the connection when more than 8
+   * replies wait for an earlier one.
+   */
+  private static final int MAX_MESSAGES_IN_FLIGHT = 8;
+
+  /** A leader whose applied index lags by more entries than this rejects reads. */
+  private static final int MAX_READ_INDEX_LAG = 100_000;
+
+  /** Heartbeats are sent per group and follower, so they are the cost of an idle group. */
+  private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
+
+  /** Poll interval for the rare read rounds that wait for an entry without data. */
+  private static final long APPLIED_CHECK_MS = 5;
+
+  private final String selfId;
+  private final PeerId self;
+  private final RequestProcessors processors;
+  private final RaftTransport transport;
+  private final SharedLog sharedLog;
+  private final ReplicaOptions options;
+  private final ReplicaMemory memory;
+  private final FixedThreadsExecutorGroup senders;
+  private final ScheduledExecutorService scheduler;
+  private final CopyPace pace;
+  private final ExecutorService copier =
+      Executors.newSingleThreadExecutor(new NamedThreadFactory("raft-copier-", true));
+  private final ConcurrentMap<String, JRaftReplica> replicas = new ConcurrentHashMap<>();
+  // Threads that open a replica hold the read lock.
+  private final ReadWriteLock opening = new ReentrantReadWriteLock();
+  private volatile boolean stopping;
+
+  /**
+   * Takes ownership of the log and closes it with the engine.
+   *
+   * @param pace throttles what is sent to new replicas
+   */
+  public JRaftEngine(
+      RaftTransportOptions transportOptions,
+      SharedLog sharedLog,
+      ReplicaOptions options,
+      MemoryBudget budget,
+      CopyPace pace) {
+    this.memory = new ReplicaMemory(budget);
+    this.pace = pace;
+    this.selfId = transportOptions.self().get().getNodeId();
+    this.self = PeerIds.of(selfId);
+    this.sharedLog = sharedLog;
+    this.options = options;
+    this.senders =
+        DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
+            SENDER_THREADS, "raft-replies-" + selfId + "-", 32_768, true);
+    this.scheduler =
+        Executors.newScheduledThreadPool(
+            2, new NamedThreadFactory("raft-engine-" + selfId + "-", true));
+    NodeManager.getInstance().addAddress(self.getEndpoint());
+    sharedLog.onFailure(e -> scheduler.execute(() -> replicas.values().forEach(r -> r.fail(e))));
+    this.processors =
+        new RequestProcessors(
+            nodeId -> scheduler.execute(() -> replicas.values().forEach(r -> r.peerGone(nodeId))),
+            pace,
+            this::copy);
+    this.transport = new RaftTransport(transportOptions, processors);
+    forEachReplica("upkeep of a replica", SNAPSHOT_CHECK_SECS, JRaftReplica::tick);
+    forEachReplica("evicting stalled entries", STALL_CHECK_SECS, JRaftReplica::evictIfStalled);
+  }
+
+  private void forEachReplica(String what, long everySeconds, Consumer<JRaftReplica> task) {
+    var unused =
+        scheduler.scheduleWithFixedDelay(
+            () ->
+                replicas
+                    .values()
+                    .forEach(replica -> new RepeatedTask(what, () -> task.accept(replica)).run()),
+            everySeconds,
+            everySeconds,
+            TimeUnit.SECONDS);
+  }
+
+  /** The streams to the other nodes, to be bound to this node's server. */
+  public RaftTransport transport() {
+    return transport;
+  }
+
+  /**
+   * Starts a replica whose log was created by {@link SharedLog#create}.
+   *
+   * @param initialMembers the members of a new group; empty for a replica that joins a group;
+   *     ignored once the log has a configuration
+   * @param directory holds the replica's snapshots
+   * @throws LogDamageException when the replica must not take part in its group
+   * @throws CancellationException when the engine is stopping
+   */
+  public RaftReplica open(
+      String groupId, List<Member> initialMembers, StateMachine machine, Path directory) {
+    opening.readLock().lock();
+    try {
+      if (stopping) {
+        throw new CancellationException("the node stops");
+      }
+      return start(groupId, initialMembers, machine, directory);
+    } finally {
+      opening.readLock().unlock();
+    }
+  }
+
+  private RaftReplica start(
+      String groupId, List<Member> initialMembers, StateMachine machine, Path directory) {
+    Configuration initial = configuration(initialMembers);
+    GroupLog log = sharedLog.openGroup(groupId);
+    JRaftLogStorage logStorage = new JRaftLogStorage(log);
+    SnapshotBase snapshots = new SnapshotBase(groupId, directory);
+    machine.recover((index, term) -> logStorage.term(index) == term);
+    snapshots.prepare(log.firstIndex(), machine);
+    checkSnapshot(groupId, log.firstIndex(), snapshots.snapshots());
+    FollowerProgress progress = new FollowerProgress();
+    ReplicaSnapshotStorage snapshotStorage =
+        new ReplicaSnapshotStorage(
+            snapshots.snapshots(), self.getEndpoint(), options, raftOptions());
+    ReplicationExecutor.serve(groupId);
+    AtomicBoolean closed = new AtomicBoolean();
+    ReplicaNode node = new ReplicaNode(groupId, self.copy(), closed::get);
+    AppliedWaiters waiters =
+        new AppliedWaiters(node::getLastAppliedLogIndex, MAX_READ_INDEX_LAG, this::lookLater);
+    ReplayLimit replay = memory.replayLimit(groupId, log.lastIndex());
+    ReplicaStateMachine adapter =
+        new ReplicaStateMachine(
+            groupId, selfId, machine, logStorage, snapshots, waiters, replay, closed::get);
+    logStorage.serve(
+        adapter::snapshotIndex, damage -> scheduler.execute(() -> machine.failed(damage)));
+    TransportNodeOptions nodeOptions =
+        new TransportNodeOptions(
+            () ->
+                new TransportRpcClient(
+                    transport,
+                    processors,
+                    progress,
+                    snapshotStorage.uploads(),
+                    logStorage::hasLearner,
+                    this::copy,
+                    nodeId -> memory.follower(groupId, nodeId)));
+    configure(nodeOptions);
+    nodeOptions.setInitialConf(initial);
+    nodeOptions.setFsm(adapter);
+    nodeOptions.setServiceFactory(
+        new GroupServices(logStorage, new JRaftVoteStorage(log), snapshotStorage));
+    nodeOptions.setSnapshotUri(snapshots.snapshots().toString());
+    initialMembers.stream()
+        .map(Member::nodeId)
+        .filter(nodeId -> !nodeId.equals(selfId))
+        .forEach(transport::connect);
+    if (!node.init(nodeOptions)) {
+      closed.set(true);
+      JRaftReplica.end(node);
+      throw new IllegalStateException("JRaft did not start group " + groupId + "; see its log");
+    }
+    node.limitMemory(logStorage, memory.log(groupId), replay);
+    JRaftReplica replica =
+        new JRaftReplica(
+            selfId,
+            node,
+            adapter,
+            waiters,
+            log,
+            logStorage,
+            snapshotStorage,
+            progress,
+            initial,
+            options,
+            scheduler,
+            closed,
+            () -> replicas.remove(groupId));
+    replicas.put(groupId, replica);
+    return replica;
+  }
+
+  /** Runs an {@link EntryScrub} of a replica, and returns whether it found damage. */
+  public boolean scrubEntries(String groupId, IntConsumer pace) {
+    JRaftReplica replica = replicas.get(groupId);
+    return replica != null && replica.entryScrub().run(pace);
+  }
+
+  private void lookLater(Runnable look) {
+    var unused = scheduler.schedule(look, APPLIED_CHECK_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void checkSnapshot(String groupId, long firstLogIndex, Path snapshots) {
+    long needed = firstLogIndex - 1;
+    long newest = SnapshotDirectories.newestIndex(snapshots);
+    if (newest < needed) {
+      throw sharedLog.note(
+          new LogDamage(
+              groupId,
+              LogDamage.Kind.SNAPSHOT_MISSING,
+              "the log begins after " + needed + " and the newest snapshot is at " + newest));
+    }
+  }
+
+  private static Configuration configuration(List<Member> members) {
+    Configuration configuration = new Configuration();
+    for (Member member : members) {
+      PeerId peer = PeerIds.of(member.nodeId());
+      if (member.learner()) {
+        configuration.addLearner(peer);
+      } else {
+        configuration.addPeer(peer);
+      }
+    }
+    return configuration;
+  }
+
+  private void configure(TransportNodeOptions node) {
+    node.setElectionTimeoutMs(options.electionTimeoutMs());
+    node.setLogUri("shared");
+    node.setRaftMetaUri("shared");
+    node.setDisableCli(true);
+    node.setEnableMetrics(false);
+    // Snapshots are triggered by log size; JRaft's timer only counts entries.
+    node.setSnapshotIntervalSecs(0);
+    node.setSharedElectionTimer(true);
+    node.setSharedVoteTimer(true);
+    node.setSharedStepDownTimer(true);
+    node.setSharedSnapshotTimer(true);
+    node.setSharedTimerPool(true);
+    node.setRpcProcessorThreadPoolSize(2);
+    node.setRpcConnectTimeoutMs(1_000);
+    node.setRpcDefaultTimeout(5_000);
+    node.setRpcInstallSnapshotTimeout(options.copyIdleTimeoutMs());
+    node.setAppendEntriesExecutors(senders);
+    node.setApplyTaskMode(ApplyTaskMode.NonBlocking);
+    node.setRaftOptions(raftOptions());
+  }
+
+  private RaftOptions raftOptions() {
+    RaftOptions raft = new PipelineLimit();
+    raft.setSync(true);
+    // Our checksums are cheaper: see SealedEntries for the disk, RaftFrames for the wire.
+    raft.setEnableLogEntryChecksum(false);
+    raft.setOpenStatistics(false);
+    raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
+    raft.setMaxReadIndexLag(MAX_READ_INDEX_LAG);
+    raft.setDisruptorBufferSize(QUEUE_SLOTS);
+    raft.setApplyBatch(256);
+    raft.setMaxReplicatorInflightMsgs(MAX_MESSAGES_IN_FLIGHT);
+    raft.setMaxBodySize(MAX_APPEND_BYTES);
+    raft.setMaxLogsInMemoryBytes(MAX_LOG_BYTES_IN_MEMORY);
+    raft.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
+    raft.setMaxElectionDelayMs(Math.max(50, options.electionTimeoutMs() / 3));
+    return raft;
+  }
+
+  /** Throttles what is sent to new replicas; one thread serves all of them. */
+  private void copy(String nodeId, Runnable next, int bytes) {
+    copier.execute(
+        () -> {
+          try {
+            if (bytes > 0) {
+              pace.pass(nodeId, bytes);
+            }
+          } catch (CancellationException e) {
+            return; // The node is stopping.
+          }
+          next.run();
+        });
+  }
+
+  /** Rejects all later attempts to open a replica. */
+  public void endOpening() {
+    stopping = true;
+  }
+
+  /** Stops and joins the replicas before closing the resources they use. */
+  @Override
+  public void close() {
+    endOpening();
+    // Waits for replicas that are being opened; no new open starts.
+    opening.writeLock().lock();
+    try {
+      List.copyOf(replicas.values()).forEach(JRaftReplica::close);
+      NodeManager.getInstance().removeAddress(self.getEndpoint());
+      transport.close();
+      processors.close();
+      scheduler.shutdown();
+      copier.shutdown();
+      senders.shutdownGracefully();
+      sharedLog.close();
+    } finally {
+      opening.writeLock().unlock();
+    }
+  }
+}

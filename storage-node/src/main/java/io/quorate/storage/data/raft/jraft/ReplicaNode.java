@@ -1,0 +1,169 @@
+package io.quorate.storage.data.raft.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.google.protobuf.Message;
+import io.quorate.storage.platform.memory.MemoryAccount;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * JRaft's node, with what JRaft lacks: a follower knows when it last heard from a leader, its
+ * heartbeat replies carry its applied index, its entries count against the memory budget, a
+ * survivor can leave any configuration, and a shutdown can't deadlock. Thread-safe.
+ */
+final class ReplicaNode extends NodeImpl {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaNode.class);
+
+  private final Object resetting = new Object();
+  private final BooleanSupplier stopped;
+  private final CatchUp catchUp = new CatchUp(System::nanoTime);
+  private volatile long heardTerm;
+  private volatile long heardNanos = System.nanoTime();
+  private volatile @Nullable InMemoryLog inMemory;
+  private volatile Consumer<RequestVoteRequest> rejectedVotes = request -> {};
+
+  ReplicaNode(String groupId, PeerId self, BooleanSupplier stopped) {
+    super(groupId, self);
+    this.stopped = stopped;
+  }
+
+  /** Starts to charge the entries in memory to an account; to be called after {@code init}. */
+  void limitMemory(JRaftLogStorage storage, MemoryAccount memory, ReplayLimit replay) {
+    inMemory = new InMemoryLog(this, writeLock, storage, memory, replay);
+  }
+
+  /** See {@link InMemoryLog#evictIfStalled}. */
+  void evictIfStalled() {
+    InMemoryLog entries = inMemory;
+    if (entries != null && !stopped.getAsBoolean()) {
+      entries.evictIfStalled();
+    }
+  }
+
+  @Override
+  public synchronized void join() throws InterruptedException {
+    super.join();
+    InMemoryLog entries = inMemory;
+    if (entries != null) {
+      entries.close();
+    }
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
+  }
+
+  /** The time since the last AppendEntries request of the newest known leader. */
+  long leaderSilentMs() {
+    return (System.nanoTime() - heardNanos) / 1_000_000;
+  }
+
+  /**
+   * Makes this node the only member, and starts its election. Blocks while the term is synced.
+   *
+   * @param term supplies the current term
+   * @return whether the configuration was reset
+   */
+  boolean becomeOnlyMember(LongSupplier term) {
+    PeerId self = getServerId().copy();
+    Configuration alone = new Configuration(List.of(self));
+    synchronized (resetting) {
+      if (alone.equals(getCurrentConf())) {
+        if (isLeader()) {
+          return false;
+        }
+        // JRaft compares only the new half of a joint configuration, and would keep the old half.
+        // Any other configuration drops that, and nobody can be elected in this one.
+        reset(new Configuration(List.of(self, PeerIds.of(PeerIds.nodeId(self) + "-lost"))));
+      }
+      if (!reset(alone)) {
+        return false;
+      }
+      // Each reset restarts the election timer, so repeated calls could keep it from expiring.
+      FastFailover.stand(this, term.getAsLong());
+      return true;
+    }
+  }
+
+  private boolean reset(Configuration members) {
+    Status status = resetPeers(members);
+    if (!status.isOk()) {
+      LOG.warn("group {} was not recovered yet: {}", getGroupId(), status.getErrorMsg());
+    }
+    return status.isOk();
+  }
+
+  /** Sets the listener for candidates that this node has rejected. It is called without a lock. */
+  void onVoteRejected(Consumer<RequestVoteRequest> listener) {
+    rejectedVotes = listener;
+  }
+
+  @Override
+  public Message handleRequestVoteRequest(RequestVoteRequest request) {
+    Message reply = super.handleRequestVoteRequest(request);
+    if (reply instanceof RequestVoteResponse vote && !vote.getGranted()) {
+      rejectedVotes.accept(request);
+    }
+    return reply;
+  }
+
+  @Override
+  public @Nullable Message handleAppendEntriesRequest(
+      AppendEntriesRequest request, RpcRequestClosure done) {
+    if (request.getTerm() >= heardTerm) {
+      heardTerm = request.getTerm();
+      heardNanos = System.nanoTime();
+      if (!catchUp.isDone()) {
+        catchUp.heard(request.getCommittedIndex(), appliedIndexWhileActive());
+      }
+    }
+    InMemoryLog entries = inMemory;
+    if (entries != null && !entries.admits(request)) {
+      return RpcFactoryHelper.responseFactory()
+          .newResponse(
+              AppendEntriesResponse.getDefaultInstance(),
+              RaftError.EBUSY,
+              "the follower has no memory for more entries");
+    }
+    // Null if the request has entries: JRaft replies when they are durable.
+    Message reply = super.handleAppendEntriesRequest(request, done);
+    if (entries != null) {
+      entries.measure();
+    }
+    return reply instanceof AppendEntriesResponse response && response.getSuccess()
+        ? AppliedIndexField.add(response, getLastAppliedLogIndex())
+        : reply;
+  }
+
+  /** JRaft reports no index for a failed or stopped node, which rejects the request anyway. */
+  private long appliedIndexWhileActive() {
+    return JRaftReplica.whileActive(this::getLastAppliedLogIndex, 0);
+  }
+
+  /**
+   * Takes no lock for the error that stops the apply thread on shutdown. The thread in shutdown
+   * holds that lock, and may be blocked on the full apply queue.
+   */
+  @Override
+  public void onError(RaftException error) {
+    if (!stopped.getAsBoolean()) {
+      super.onError(error);
+    }
+  }
+}

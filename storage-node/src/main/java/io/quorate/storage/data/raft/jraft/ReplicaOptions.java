@@ -1,0 +1,54 @@
+package io.quorate.storage.data.raft.jraft;
+
+/**
+ * Settings shared by all replicas of a node.
+ *
+ * @param electionTimeoutMs a follower that has heard nothing for this long starts an election. It
+ *     checks once per timeout (and up to a third longer), so a silent leader costs about one and a
+ *     half timeouts; for a killed one, see {@link FastFailover}
+ * @param snapshotAfterLogBytes a snapshot is taken when this much was appended since the last one,
+ *     or up to eight times as much when the last one is larger than that
+ * @param copyIdleTimeoutMs a leader ends the transfer of a snapshot when the follower has requested
+ *     nothing for this long
+ */
+public record ReplicaOptions(
+    int electionTimeoutMs, long snapshotAfterLogBytes, int copyIdleTimeoutMs) {
+  private static final int MOST_TIMES_LOG = 8;
+  private static final int MOST_TIMES_LOG_FOR_CATCH_UP = 32;
+  private static final int COPY_IDLE_TIMEOUT_MS = 300_000;
+
+  public ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) {
+    this(electionTimeoutMs, snapshotAfterLogBytes, COPY_IDLE_TIMEOUT_MS);
+  }
+
+  public ReplicaOptions {
+    if (electionTimeoutMs < 50) {
+      throw new IllegalArgumentException("the election timeout is too short for heartbeats");
+    }
+  }
+
+  /**
+   * Whether a snapshot is worth its cost, which grows with the state. After a large snapshot, the
+   * log must grow by as much, capped at what a restart can replay in a minute.
+   *
+   * @param appendedBytes bytes appended since the last snapshot
+   * @param newestBytes the size of the last snapshot's files
+   */
+  boolean isSnapshotDue(long appendedBytes, long newestBytes) {
+    long most = snapshotAfterLogBytes * MOST_TIMES_LOG;
+    return appendedBytes >= Math.min(most, Math.max(snapshotAfterLogBytes, newestBytes));
+  }
+
+  /**
+   * How much further the log may grow while a follower catches up. Beyond the size of the newest
+   * snapshot, another snapshot is cheaper to copy than the log.
+   */
+  long catchUpLogBytes(long newestBytes) {
+    return Math.min(newestBytes, snapshotAfterLogBytes * MOST_TIMES_LOG_FOR_CATCH_UP);
+  }
+
+  /** A follower reports a download without progress well before its leader ends the transfer. */
+  long copyStalledAfterMs() {
+    return copyIdleTimeoutMs / 5;
+  }
+}

@@ -1,0 +1,167 @@
+package io.quorate.storage.data.snapshot;
+
+import io.quorate.storage.platform.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Retains a group's latest snapshots for operators. Raft keeps only its newest and deletes the
+ * others; a hard link survives that and copies nothing.
+ *
+ * <p>Each group has one directory, in which a snapshot is named {@code <group>-<applied
+ * index>.qsnap}. A full snapshot is a file of that name, and an incremental one is a directory. The
+ * group's directory is the only state and is listed on each use, so a restart needs no recovery.
+ * Other files in it are left alone and reported. Thread-safe.
+ */
+public final class SnapshotArchive {
+  public static final int DEFAULT_RETAINED = 3;
+
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotArchive.class);
+  private static final String SUFFIX = ".qsnap";
+
+  private final Path directory;
+  private final String groupId;
+  private final int retained;
+  private final Pattern names;
+
+  /**
+   * @param groupDirectory the group's directory; the archive is a directory in it
+   * @param retained how many snapshots are kept, at least one
+   */
+  public SnapshotArchive(Path groupDirectory, String groupId, int retained) {
+    if (retained < 1) {
+      throw new IllegalArgumentException("retained: " + retained);
+    }
+    this.directory = groupDirectory.resolve("archive");
+    this.groupId = groupId;
+    this.retained = retained;
+    this.names = Pattern.compile(Pattern.quote(groupId) + "-(\\d{1,19})" + Pattern.quote(SUFFIX));
+  }
+
+  /**
+   * A snapshot in the archive.
+   *
+   * @param path its file or its directory
+   * @param files its files, the manifest first if it has one
+   * @param bytes the total size of these files
+   */
+  public record Archived(Path path, List<Path> files, long bytes, SnapshotMetadata info) {}
+
+  /**
+   * Adds a finished snapshot by hard links, and deletes the oldest beyond the limit. It replaces a
+   * snapshot with the same applied index.
+   */
+  public synchronized Archived add(Path snapshot) throws IOException {
+    DurableFiles.createDirectory(directory);
+    Path temporary = directory.resolve("new.tmp");
+    DurableFiles.deleteTree(temporary);
+    Path target;
+    try (SnapshotParts parts = SnapshotParts.open(snapshot)) {
+      target = directory.resolve(groupId + "-" + parts.position().appliedIndex() + SUFFIX);
+      if (parts.isFull()) {
+        Files.createLink(temporary, parts.files().get(0));
+      } else {
+        parts.linkInto(Files.createDirectory(temporary));
+      }
+    }
+    delete(target);
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    Archived added = describe(target);
+    deleteAllBut(retained);
+    return added;
+  }
+
+  /** Renames a snapshot before it deletes the files, so that no partial one is ever listed. */
+  private void delete(Path snapshot) throws IOException {
+    Path temporary = directory.resolve("old.tmp");
+    DurableFiles.deleteTree(temporary);
+    if (Files.exists(snapshot)) {
+      Files.move(snapshot, temporary, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.syncDirectory(directory);
+      DurableFiles.deleteTree(temporary);
+    }
+  }
+
+  /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
+  public synchronized void deleteAllBut(int newest) throws IOException {
+    List<Archived> all = list();
+    for (Archived old : all.subList(Math.min(newest, all.size()), all.size())) {
+      delete(old.path);
+    }
+    if (Files.isDirectory(directory)) {
+      DurableFiles.syncDirectory(directory);
+    }
+  }
+
+  /**
+   * Verifies a snapshot by reading all of it.
+   *
+   * @param name the file name without the suffix
+   * @throws NoSuchFileException if there is no such snapshot
+   */
+  public Archived verify(String name) throws IOException {
+    if (!names.matcher(name + SUFFIX).matches()) {
+      throw new NoSuchFileException(name);
+    }
+    Path file = directory.resolve(name + SUFFIX);
+    try (SnapshotParts parts = SnapshotParts.open(file)) {
+      parts.verify();
+    }
+    return describe(file);
+  }
+
+  /** Lists the snapshots, newest first, from their headers. Other files are skipped. */
+  public synchronized List<Archived> list() throws IOException {
+    List<Archived> snapshots = new ArrayList<>();
+    if (Files.isDirectory(directory)) {
+      for (Path file : DurableFiles.list(directory)) {
+        Matcher matcher = names.matcher(String.valueOf(file.getFileName()));
+        if (matcher.matches()) {
+          find(file, matcher.group(1)).ifPresent(snapshots::add);
+        }
+      }
+    }
+    snapshots.sort(
+        Comparator.comparingLong((Archived one) -> one.info.position().appliedIndex()).reversed());
+    return snapshots;
+  }
+
+  private Optional<Archived> find(Path file, String index) {
+    try {
+      Archived found = describe(file);
+      if (found.info.groupId().equals(groupId)
+          && index.equals(Long.toString(found.info.position().appliedIndex()))) {
+        return Optional.of(found);
+      }
+      LOG.warn("{} is not the snapshot that its name says", file);
+    } catch (SnapshotDamagedException | IOException e) {
+      LOG.warn("{} can't be read: {}", file, e.getMessage());
+    }
+    return Optional.empty();
+  }
+
+  private static Archived describe(Path path) throws IOException {
+    try (SnapshotParts parts = SnapshotParts.open(path)) {
+      List<Path> files = new ArrayList<>(parts.files());
+      if (!parts.isFull()) {
+        files.add(0, path.resolve(SnapshotManifest.FILE));
+      }
+      long bytes = 0;
+      for (Path file : files) {
+        bytes += Files.size(file);
+      }
+      return new Archived(path, List.copyOf(files), bytes, parts.info());
+    }
+  }
+}

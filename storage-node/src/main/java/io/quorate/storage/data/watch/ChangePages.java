@@ -1,0 +1,184 @@
+package io.quorate.storage.data.watch;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Change;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.data.apply.state.RevisionHistory;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.MvccStore.ChangeBudget;
+import io.quorate.storage.data.mvcc.MvccStore.ChangePage;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads pages of changes to a tenant's keys from a view. Has no side effects. */
+public final class ChangePages {
+  private ChangePages() {}
+
+  /**
+   * Reads one page of the changes after a revision, or returns why they cannot be read.
+   *
+   * @param nowMs the group time, for computing remaining TTLs
+   * @throws RevisionException if a compaction overtakes the search for the tenant's window
+   */
+  static ReadResult read(
+      StateView view,
+      ReadOperation.Changes request,
+      long after,
+      HistoryWindows windows,
+      long nowMs) {
+    ReadResult refused = refusal(view, request);
+    if (refused != null) {
+      return refused;
+    }
+    RevisionHistory history = RevisionHistory.of(view, request.tenantId());
+    if (history.record().isTracked() && after >= history.current()) {
+      return new ReadResult.Changed(Math.max(after, view.position().revision()), List.of());
+    }
+    // A long poll is up to date, although its revision may be old: nothing in its range changed.
+    long compactedUpTo = history.record().compactRevision() - 1;
+    if (request.waitMs() == 0 && after < compactedUpTo) {
+      return new ReadResult.Compacted(after, compactedUpTo);
+    }
+    int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
+    ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
+    ChangePage page;
+    try {
+      long oldest = view.oldestRevision(request);
+      long retained = history.retained(after, oldest);
+      if (retained == RevisionHistory.COMPACTED
+          && history.record().isTracked()
+          && after >= compactedUpTo
+          && isUnchangedKey(view, request, after, oldest)) {
+        retained = oldest;
+      }
+      if (retained == RevisionHistory.COMPACTED) {
+        return new ReadResult.Compacted(after, oldest);
+      }
+      page = view.changes(ranges(request), Math.max(after, retained), budget);
+    } catch (RevisionException e) {
+      return e.isCompacted()
+          ? new ReadResult.Compacted(after, e.position().compactRevision())
+          : inFuture(after, e.position());
+    }
+    // The window limits the changes, and not the position: that of an idle watch may be older.
+    if (request.waitMs() == 0 && !page.changes().isEmpty()) {
+      long unchangedUpTo = page.changes().get(0).revision() - 1;
+      long windowStart = windows.oldestReadable(view, request.tenantId(), unchangedUpTo);
+      if (unchangedUpTo < windowStart) {
+        return new ReadResult.Compacted(unchangedUpTo, windowStart);
+      }
+    }
+    return changed(page, request, history.record().compactRevision(), nowMs);
+  }
+
+  private static ReadResult changed(
+      ChangePage page, ReadOperation.Changes request, long compactRevision, long nowMs) {
+    List<Change> changes = new ArrayList<>(page.changes().size());
+    for (MvccStore.Change change : page.changes()) {
+      Change shown = change(change, nowMs);
+      if (request.waitMs() == 0 && change.revision() <= compactRevision) {
+        shown = withoutPreviousValue(shown);
+      }
+      if (request.filter().wants(shown)) {
+        changes.add(shown);
+      }
+    }
+    return new ReadResult.Changed(page.upTo(), changes);
+  }
+
+  /**
+   * Whether the request is for one key, whose version at {@code oldest} already existed at {@code
+   * after}. etcd's clients resume a quiet watch where it began, such as the wait for a lock.
+   */
+  private static boolean isUnchangedKey(
+      StateView view, ReadOperation.Changes request, long after, long oldest) {
+    byte[] key = request.start();
+    if (request.shards().length != 1
+        || !Arrays.equals(request.end(), Arrays.copyOf(key, key.length + 1))) {
+      return false;
+    }
+    Version then = view.get(StoreKeys.of(request.tenantId(), request.shards()[0], key), oldest);
+    return then != null && then.visibleRevision() <= after;
+  }
+
+  /** An empty page at the view's revision, for watches that start from now. */
+  public static ReadResult present(StateView view, ReadOperation.Changes request) {
+    ReadResult refused = refusal(view, request);
+    return refused != null
+        ? refused
+        : new ReadResult.Changed(view.position().revision(), List.of());
+  }
+
+  /** The error for a revision that does not exist yet. */
+  public static ReadResult inFuture(long revision, Position present) {
+    return new ReadResult.Refused(
+        ErrorCode.REVISION_IN_FUTURE,
+        "revision %s does not exist yet; the current revision is %s"
+            .formatted(Long.toUnsignedString(revision), present.revision()));
+  }
+
+  private static @Nullable ReadResult refusal(StateView view, ReadOperation.Changes request) {
+    for (int shard : request.shards()) {
+      if (!view.ownership().serves(request, shard)) {
+        return new ReadResult.Refused(ErrorCode.STALE_EPOCH, "shard " + shard);
+      }
+    }
+    return null;
+  }
+
+  private static List<KeyRange> ranges(ReadOperation.Changes request) {
+    int[] shards = request.shards().clone();
+    Arrays.sort(shards);
+    List<KeyRange> ranges = new ArrayList<>(shards.length);
+    for (int shard : shards) {
+      byte[] start = StoreKeys.of(request.tenantId(), shard, request.start());
+      byte[] end = StoreKeys.endOf(request.tenantId(), shard, request.end());
+      if (Arrays.compareUnsigned(start, end) < 0) {
+        ranges.add(new KeyRange(start, end));
+      }
+    }
+    return ranges;
+  }
+
+  private static Change change(MvccStore.Change change, long nowMs) {
+    byte[] key = StoreKeys.keyOf(change.key());
+    return new Change(
+        key,
+        change.revision(),
+        entry(key, change.next(), nowMs),
+        entry(key, change.previous(), nowMs),
+        change.hasPreviousValue());
+  }
+
+  private static Change withoutPreviousValue(Change change) {
+    Entry previous = change.previous();
+    return previous == null
+        ? change
+        : new Change(
+            change.key(),
+            change.revision(),
+            change.put(),
+            new Entry(
+                previous.key(),
+                new byte[0],
+                previous.modRevision(),
+                previous.createRevision(),
+                previous.version()),
+            false);
+  }
+
+  private static @Nullable Entry entry(byte[] key, @Nullable Version version, long nowMs) {
+    return version == null ? null : version.entry(key, nowMs);
+  }
+}

@@ -1,2 +1,0 @@
-/** File operations that several formats need. */
-package io.quorate.storage.file;

@@ -1,2 +1,0 @@
-/** Node identity: what the data directory stores, and which peers the node accepts. */
-package io.quorate.storage.identity;

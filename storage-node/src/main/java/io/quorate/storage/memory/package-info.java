@@ -1,2 +1,0 @@
-/** The memory budget that all groups, streams and peers of a node share. */
-package io.quorate.storage.memory;

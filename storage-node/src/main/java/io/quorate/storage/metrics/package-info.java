@@ -1,2 +1,0 @@
-/** HTTP endpoints for operators: liveness, readiness and Prometheus metrics. */
-package io.quorate.storage.metrics;

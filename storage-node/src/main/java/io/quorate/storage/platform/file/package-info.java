@@ -1,0 +1,2 @@
+/** File operations that several formats need. */
+package io.quorate.storage.platform.file;

@@ -1,0 +1,97 @@
+package io.quorate.storage.platform.identity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.proto.key.XxHash64;
+import io.quorate.storage.platform.file.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * When this copy of the cluster began. A clone has the original's catalog and logs, so only the
+ * place where its nodes run sets it apart: copied files have other inodes, and a disk image that
+ * runs beside its original has another address.
+ *
+ * <p>A node that is new, or starts in another place, assumes that its copy begins now. It then
+ * adopts any earlier time that a peer reports. A cluster therefore keeps its time while nodes are
+ * added, replaced or moved one by one, and gets a new one only if all nodes change at once.
+ *
+ * <p>The file {@code origin} has one line: {@code quorate-origin 1 <place> <Unix milliseconds>}.
+ * Thread-safe; changes block for a sync.
+ */
+public final class CopyOrigin {
+  private static final Logger LOG = LoggerFactory.getLogger(CopyOrigin.class);
+
+  private static final String HEADER = "quorate-origin 1 ";
+  private static final Pattern CONTENT = Pattern.compile(HEADER + "([0-9a-f]{16}) (\\d{1,18})\n");
+
+  private final Path file;
+  private final String place;
+  private volatile long beganAtMs;
+
+  private CopyOrigin(Path file, String place, long beganAtMs) {
+    this.file = file;
+    this.place = place;
+    this.beganAtMs = beganAtMs;
+  }
+
+  /**
+   * Reads the directory's record, and renews it if the node has not run in this place before.
+   *
+   * @param address the one that the node advertises
+   */
+  public static CopyOrigin open(DataDirectory directory, String address, long nowMs) {
+    Path file = directory.path().resolve("origin");
+    try {
+      String place = place(directory.path(), address);
+      long beganAtMs = nowMs;
+      if (Files.exists(file)) {
+        Matcher stored = CONTENT.matcher(new String(Files.readAllBytes(file), UTF_8));
+        if (stored.matches() && stored.group(1).equals(place)) {
+          return new CopyOrigin(file, place, Long.parseLong(stored.group(2)));
+        }
+        LOG.info("data directory was copied, or the node has a new address address={}", address);
+      } else if (!directory.identity().clusterId().isEmpty()) {
+        // Earlier versions kept no record, and their schedules must go on after the upgrade.
+        beganAtMs = 0;
+      }
+      CopyOrigin origin = new CopyOrigin(file, place, beganAtMs);
+      origin.store(beganAtMs);
+      return origin;
+    } catch (IOException e) {
+      throw new IdentityException(file + " can't be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Leaves out the device's number, which can change when the machine restarts. */
+  private static String place(Path directory, String address) throws IOException {
+    Object inode =
+        directory.getFileSystem().supportedFileAttributeViews().contains("unix")
+            ? Files.getAttribute(directory.resolve(DataDirectory.LOCK), "unix:ino")
+            : "";
+    return HexFormat.of().toHexDigits(XxHash64.hash((address + " " + inode).getBytes(UTF_8)));
+  }
+
+  public long beganAtMs() {
+    return beganAtMs;
+  }
+
+  /** Adopts a peer's time, if that is earlier. */
+  public synchronized void merge(long peersMs) throws IOException {
+    if (peersMs < beganAtMs) {
+      store(peersMs);
+    }
+  }
+
+  private void store(long ms) throws IOException {
+    DurableFiles.replace(file, ByteBuffer.wrap((HEADER + place + " " + ms + "\n").getBytes(UTF_8)));
+    beganAtMs = ms;
+  }
+}

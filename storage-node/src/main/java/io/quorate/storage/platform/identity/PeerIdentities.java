@@ -1,0 +1,77 @@
+package io.quorate.storage.platform.identity;
+
+import io.quorate.internal.v1.RaftHello;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Verifies a peer's identity: it must belong to this cluster, be a known node, and have the same
+ * data directory (incarnation) as before.
+ *
+ * <p>Until the catalog records a node's incarnation, the first one seen is trusted for the lifetime
+ * of this process; the leader of {@code meta} records the ones that it has seen. Thread-safe.
+ */
+public final class PeerIdentities {
+  private final String clusterName;
+  private final Map<String, String> firstSeen = new ConcurrentHashMap<>();
+  private volatile Known known;
+
+  /** The confirmed cluster id, node ids and recorded incarnations. */
+  private record Known(String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {}
+
+  /**
+   * @param identity as stored in the data directory
+   * @param initialNodes the configured nodes, used until the catalog is known
+   */
+  public PeerIdentities(NodeIdentity identity, Set<String> initialNodes) {
+    this.clusterName = identity.clusterName();
+    Set<String> nodeIds = new TreeSet<>(initialNodes);
+    nodeIds.addAll(identity.addresses().keySet());
+    this.known = new Known(identity.clusterId(), Set.copyOf(nodeIds), identity.peers());
+    firstSeen.put(identity.nodeId(), identity.incarnation());
+  }
+
+  /** Replaces the known cluster id and nodes with the catalog's. */
+  public void learn(String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {
+    known = new Known(clusterId, Set.copyOf(nodeIds), Map.copyOf(incarnations));
+  }
+
+  /** Returns why a peer is rejected; empty when it is accepted. */
+  public Optional<String> refusal(RaftHello peer) {
+    Known now = known;
+    if (!clusterName.equals(peer.getClusterName())) {
+      return Optional.of(
+          "this is cluster \"%s\", not \"%s\"".formatted(clusterName, peer.getClusterName()));
+    }
+    String clusterId = peer.getClusterId();
+    if (!now.clusterId().isEmpty() && !clusterId.isEmpty() && !now.clusterId().equals(clusterId)) {
+      return Optional.of("this cluster's id is " + now.clusterId() + ", not " + clusterId);
+    }
+    String nodeId = peer.getNodeId();
+    if (!now.nodeIds().contains(nodeId)) {
+      return Optional.of("no node \"" + nodeId + "\" is known here");
+    }
+    String incarnation = peer.getNodeIncarnation();
+    if (incarnation.isEmpty()) {
+      return Optional.of("node " + nodeId + " gave no incarnation");
+    }
+    String recorded = now.incarnations().get(nodeId);
+    String expected = recorded != null ? recorded : firstSeen.putIfAbsent(nodeId, incarnation);
+    if (expected != null && !expected.equals(incarnation)) {
+      return Optional.of(
+          ("node %s now uses another data directory; if it lost its data, it lost its votes and"
+                  + " acknowledged writes. Remove it from the cluster, then add it again")
+              .formatted(nodeId));
+    }
+    return Optional.empty();
+  }
+
+  /** Incarnations seen since the start, this node's own included. */
+  public Map<String, String> firstSeen() {
+    return new TreeMap<>(firstSeen);
+  }
+}

@@ -1,0 +1,2 @@
+/** Outbound queueing for streams that many threads write to. */
+package io.quorate.storage.platform.stream;

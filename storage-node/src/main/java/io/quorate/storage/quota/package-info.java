@@ -1,2 +1,0 @@
-/** Storage quotas and admission control for tenants. */
-package io.quorate.storage.quota;

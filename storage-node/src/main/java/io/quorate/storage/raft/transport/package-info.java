@@ -1,2 +1,0 @@
-/** Streams between nodes for the messages of all Raft groups; independent of the Raft engine. */
-package io.quorate.storage.raft.transport;

@@ -1,2 +1,0 @@
-/** Tenants' rate limits, divided between gateways. */
-package io.quorate.storage.rates;

@@ -1,2 +1,0 @@
-/** Fair queueing and load shedding of a node's reads between tenants. */
-package io.quorate.storage.reads;

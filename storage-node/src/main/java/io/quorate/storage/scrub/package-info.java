@@ -1,2 +1,0 @@
-/** Background scrubbing: finds damage in a running node's files before they are needed. */
-package io.quorate.storage.scrub;

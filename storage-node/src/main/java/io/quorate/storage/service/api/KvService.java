@@ -1,0 +1,248 @@
+package io.quorate.storage.service.api;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.PriorState;
+import io.quorate.proto.audit.RangeDeletionJournal;
+import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.guard.GuardedConnection;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.Refusals;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.permission.Permission;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.rpc.KeyMessages;
+import io.quorate.proto.rpc.TxnMessages;
+import io.quorate.storage.background.cut.Cuts;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.cluster.rpc.FrameMeters;
+import io.quorate.storage.cluster.rpc.GrpcFailure;
+import io.quorate.storage.cluster.rpc.InboundCall;
+import io.quorate.storage.cluster.rpc.Leaders;
+import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.data.group.Groups;
+import io.quorate.storage.platform.memory.MemoryAccount;
+import io.quorate.storage.platform.memory.MemoryBudget;
+import io.quorate.storage.platform.memory.MemoryUse;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.TxnResponse;
+import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code quorate.v1.Kv}, {@code Watch} and {@code Lease} on a storage node, for services that want
+ * to skip the gateway hop. Tokens and checks are the same, but a key whose group this node does not
+ * lead is rejected with the leader's address, and so is a batch or scan that touches such a group.
+ *
+ * <p>The token is verified from the call's headers, before its message is read.
+ */
+public final class KvService implements Service {
+  private final CatalogFeed feed;
+  private final Groups groups;
+  private final RangeDeletionJournal deletions;
+  private final Cuts cuts;
+  private final Counter calls;
+  private final MemoryBudget memory;
+  private final Map<Integer, MemoryAccount> tenantMemory = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the service.
+   *
+   * @param cuts takes a consistent cut of some groups for a tenant
+   */
+  public KvService(
+      CatalogFeed feed,
+      Groups groups,
+      RangeDeletionJournal deletions,
+      Cuts cuts,
+      MemoryBudget memory,
+      MeterRegistry registry) {
+    this.memory = memory;
+    this.feed = feed;
+    this.groups = groups;
+    this.deletions = deletions;
+    this.cuts = cuts;
+    this.calls = FrameMeters.counter(registry, "direct");
+  }
+
+  @Override
+  public void bind(GrpcServer server) {
+    new Loop(server).bind();
+  }
+
+  /** The service for one event loop, with its own token verifier and routing table. */
+  private final class Loop {
+    private final TokenVerifier verifier =
+        new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
+    private final GrpcServer server;
+    private long routedRevision;
+    private @Nullable RoutingTable routing;
+
+    Loop(GrpcServer server) {
+      this.server = server;
+    }
+
+    void bind() {
+      ErrorCode readLate = ErrorCode.DEADLINE_EXCEEDED;
+      ErrorCode writeLate = ErrorCode.OUTCOME_UNKNOWN;
+      unary(PublicMethods.KV_GET, Permission.DATA_READ, readLate, KvService::get);
+      unary(PublicMethods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
+      unary(PublicMethods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
+      unary(PublicMethods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
+      unary(PublicMethods.KV_TXN, Permission.DATA_USE, writeLate, KvService.this::txn);
+      unary(PublicMethods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
+      unary(PublicMethods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
+      unary(PublicMethods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
+      stream(PublicMethods.LEASE_KEEP_ALIVE, Permission.DATA_WRITE, KvKeepAlive::new);
+      stream(
+          PublicMethods.KV_SCAN,
+          Permission.DATA_READ,
+          (session, grpc) -> new KvScan(session, grpc, cuts));
+      stream(PublicMethods.WATCH, Permission.DATA_READ, KvWatch::new);
+    }
+
+    private <Q, R> void unary(
+        Method<Q, R> method, Permission permission, ErrorCode onDeadline, Body<Q, R> body) {
+      authenticated(
+          method,
+          permission,
+          (session, grpc) ->
+              InboundCall.accept(
+                  grpc,
+                  onDeadline,
+                  (call, request) -> {
+                    call.whenDone(session.memory()::close);
+                    body.handle(session, call, request);
+                  }));
+    }
+
+    private <Q, R> void stream(
+        Method<Q, R> method,
+        Permission permission,
+        BiFunction<KvSession, GrpcServerRequest<Q, R>, KvStream<Q, R>> stream) {
+      authenticated(
+          method, permission, (session, grpc) -> stream.apply(session, grpc).openStream());
+    }
+
+    private <Q, R> void authenticated(
+        Method<Q, R> method,
+        Permission permission,
+        BiConsumer<KvSession, GrpcServerRequest<Q, R>> next) {
+      server.callHandler(
+          method.server(),
+          grpc -> {
+            KvSession session;
+            try {
+              session = session(grpc, permission);
+            } catch (RuntimeException e) {
+              // Drain the request before failing the call, so that no message is left unread.
+              GrpcFailure failure = GrpcFailure.of(e, grpc.fullMethodName());
+              grpc.handler(ignored -> {});
+              grpc.endHandler(end -> failure.end(grpc.response()));
+              return;
+            }
+            next.accept(session, grpc);
+          });
+    }
+
+    private KvSession session(GrpcServerRequest<?, ?> grpc, Permission permission) {
+      calls.increment();
+      Supplier<Principal> callerNow = () -> verifier.verify(grpc.headers().get("authorization"));
+      Principal caller = callerNow.get();
+      GuardedConnection.of(grpc.connection()).authenticated();
+      if (!caller.has(permission)) {
+        throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
+      }
+      MemoryAccount tenant =
+          tenantMemory.computeIfAbsent(
+              caller.tenantId(), id -> memory.account(MemoryUse.RESPONSES));
+      return session(caller, callerNow, new CallMemory(tenant));
+    }
+
+    private KvSession session(Principal caller, Supplier<Principal> callerNow, CallMemory charged) {
+      CatalogView view = feed.require();
+      RoutingTable table = routing;
+      if (table == null || routedRevision != view.getRevision()) {
+        table = RoutingTable.of(feed.tenants());
+        routing = table;
+        routedRevision = view.getRevision();
+      }
+      return new KvSession(
+          caller,
+          table,
+          new Leaders(view, groups),
+          callerNow,
+          charged,
+          () -> session(caller, callerNow, charged));
+    }
+  }
+
+  /** The handler of a unary method, for an authenticated caller. */
+  private interface Body<Q, R> {
+    void handle(KvSession session, InboundCall<Q, R> call, Q request);
+  }
+
+  private static void get(
+      KvSession session, InboundCall<GetRequest, GetResponse> call, GetRequest request) {
+    ReadOperation.Get get = session.route(Keys.check(request.getKey().toByteArray()), request);
+    session.get(get, request.getStale(), call);
+  }
+
+  private static void put(
+      KvSession session, InboundCall<PutRequest, PutResponse> call, PutRequest request) {
+    Operation put = session.route(KeyMessages.operation(request));
+    session.write(put, request.getRequestId(), call, KeyMessages::put);
+  }
+
+  private static void delete(
+      KvSession session, InboundCall<DeleteRequest, DeleteResponse> call, DeleteRequest request) {
+    Operation delete = session.route(KeyMessages.operation(request));
+    session.write(delete, request.getRequestId(), call, KeyMessages::delete);
+  }
+
+  private void txn(
+      KvSession session, InboundCall<TxnRequest, TxnResponse> call, TxnRequest request) {
+    Txn txn = TxnMessages.read(request);
+    Authorizer.require(session.caller(), txn);
+    if (txn.leaseIds().findAny().isPresent()) {
+      Authorizer.requireAllLeases(session.caller());
+    }
+    int shard = txn.shard(session.tenant().shards());
+    long receivedMs = System.currentTimeMillis();
+    session.write(
+        new Operation.Transact(session.tenantId(), shard, session.epoch(), txn),
+        request.getRequestId(),
+        call,
+        outcome -> {
+          Outcome.Committed committed = Refusals.committed(outcome);
+          deletions.committed(
+              () -> KeyEvents.actor(session.caller(), call.remoteAddress()),
+              () -> PriorState.ofTransaction(receivedMs, session.tenant(), committed.revision()),
+              txn,
+              committed);
+          return TxnMessages.response(committed);
+        });
+  }
+}

@@ -1,0 +1,81 @@
+package io.quorate.storage.service.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.mvcc.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Meters of one group's replica. All are read on scrape, so they cost nothing on the hot path.
+ * Tenant names are never used as labels.
+ */
+public final class GroupMetrics implements AutoCloseable {
+  private final MeterRegistry registry;
+  private final Group group;
+  private final List<Meter> meters = new ArrayList<>();
+
+  public GroupMetrics(MeterRegistry registry, Group group) {
+    this.registry = registry;
+    this.group = group;
+    gauge(
+        "quorate_group_is_leader", "1 where this node leads", g -> g.replica().isLeader() ? 1 : 0);
+    gauge(
+        "quorate_group_has_leader",
+        "1 where a leader is known and was heard from lately",
+        g -> g.replica().leaderId() == null ? 0 : 1);
+    counter(
+        "quorate_group_applied_index", "Last log index applied", g -> position(g).appliedIndex());
+    counter(
+        "quorate_group_revision",
+        "Writes applied to the group. A transaction or a sorted block counts as one",
+        g -> position(g).revision());
+    gauge("quorate_group_keys", "Present keys", g -> position(g).keys());
+    gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().upkeep().sizeBytes());
+    gauge(
+        "quorate_group_unsaved_bytes",
+        "Bytes of applied log entries that are in no snapshot or increment yet. Large values count at about a sixteenth of their size",
+        g -> g.machine().saver().unsaved().bytes());
+    gauge(
+        "quorate_group_history_hold_seconds",
+        "Age of the oldest hold that a job or the archive has on the history. The limit is a day",
+        g -> g.historyHolds().oldestMs() / 1e3);
+    counter(
+        "quorate_group_history_holds_broken",
+        "Holds on the history that were broken because of their age or a nearly full disk",
+        g -> g.historyHolds().breaks());
+    gauge(
+        "quorate_group_queued_operations",
+        "Requests that wait for a log entry",
+        Group::queuedOperations);
+  }
+
+  private static Position position(Group group) {
+    return group.machine().position();
+  }
+
+  private void gauge(String name, String what, ToDoubleFunction<Group> value) {
+    meters.add(
+        Gauge.builder(name, group, value)
+            .description(what)
+            .tag("group", group.groupId())
+            .register(registry));
+  }
+
+  private void counter(String name, String what, ToDoubleFunction<Group> value) {
+    meters.add(
+        FunctionCounter.builder(name, group, value)
+            .description(what)
+            .tag("group", group.groupId())
+            .register(registry));
+  }
+
+  @Override
+  public void close() {
+    meters.forEach(registry::remove);
+  }
+}

@@ -1,0 +1,157 @@
+package io.quorate.storage.service.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.storage.background.scrub.Scrubber;
+import io.quorate.storage.platform.finding.DamageCounts;
+import io.quorate.storage.platform.memory.MemoryBudget;
+import io.quorate.storage.platform.memory.MemoryUse;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Meters of a node as a whole: JVM, disk, replicas, certificate and backups. Read on each scrape.
+ */
+public final class NodeMetrics implements AutoCloseable {
+  private final MeterRegistry registry;
+  private final JvmGcMetrics gc = new JvmGcMetrics();
+
+  public NodeMetrics(
+      MeterRegistry registry,
+      Supplier<Number> diskFree,
+      Supplier<Number> diskTotal,
+      Supplier<Number> failedReplicas) {
+    this.registry = registry;
+    gc.bindTo(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ClassLoaderMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+    gauge(
+        "quorate_failed_replicas",
+        "Replicas that have stopped serving after a fault",
+        failedReplicas);
+    gauge("quorate_disk_free_bytes", "Free on the data directory's file system", diskFree);
+    gauge("quorate_disk_total_bytes", "Size of the data directory's file system", diskTotal);
+  }
+
+  public void bindCertificate(LiveCredentials credentials) {
+    gauge(
+        "quorate_tls_certificate_expiry_seconds",
+        "When the certificate in use ends, in seconds since 1970",
+        () -> credentials.state().expiresAt().getEpochSecond());
+    gauge(
+        "quorate_tls_files_refused",
+        "1 while the files hold a certificate that can't be used",
+        () -> credentials.state().refusal() == null ? 0 : 1);
+  }
+
+  public void bindBackups(
+      Supplier<Optional<CatalogView>> catalog, Supplier<Number> archiveLagSeconds) {
+    gauge(
+        "quorate_backup_archive_lag_seconds",
+        "Longest time since the archive had all changes of a group that is led here; 0 without an archive",
+        archiveLagSeconds);
+    gauge(
+        "quorate_backup_overdue_seconds",
+        "How late the most overdue scheduled backup of any tenant is; 0 without a schedule",
+        () -> catalog.get().map(view -> overdue(view, System.currentTimeMillis())).orElse(0.0));
+    gauge(
+        "quorate_backup_failed_schedules",
+        "Tenants whose last scheduled backup, or its trial, failed",
+        () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
+  }
+
+  public void bindJobs(Supplier<Number> stalledSeconds) {
+    gauge(
+        "quorate_job_stalled_seconds",
+        "Longest time for which a running job has made no progress; 0 unless the node leads meta",
+        stalledSeconds);
+  }
+
+  public void bindTenants(Supplier<Optional<CatalogView>> catalog) {
+    gauge(
+        "quorate_damaged_tenants",
+        "Tenants with shards that don't serve because a recovery has lost their keys",
+        () ->
+            catalog.get().stream()
+                .flatMap(view -> view.getTenantsList().stream())
+                .filter(tenant -> LostShards.isDamaged(tenant) && tenant.getRemoveAtMs() == 0)
+                .count());
+  }
+
+  /** Adds the meters of the memory budget. */
+  public void bindMemory(MemoryBudget budget) {
+    gauge(
+        "quorate_memory_budget_bytes",
+        "Heap that the queues and buffers of all groups share",
+        budget::limitBytes);
+    for (MemoryUse use : MemoryUse.values()) {
+      String label = use.name().toLowerCase(Locale.ROOT);
+      Gauge.builder("quorate_memory_used_bytes", () -> budget.usedBytes(use))
+          .description("Part of the memory budget that is in use")
+          .tag("use", label)
+          .register(registry);
+      FunctionCounter.builder("quorate_memory_rejections", budget, b -> b.rejections(use))
+          .description("Requests and Raft messages that the memory budget had no room for")
+          .tag("use", label)
+          .register(registry);
+    }
+  }
+
+  public void bindScrubs(Scrubber scrubber, DamageCounts damage) {
+    gauge(
+        "quorate_scrub_age_seconds",
+        "Longest time since a replica was scrubbed, or since the node opened it",
+        scrubber::oldestAgeSeconds);
+    FunctionCounter.builder("quorate_scrub_bytes", scrubber, Scrubber::bytesRead)
+        .description("Bytes that scrubs have read")
+        .register(registry);
+    for (DamageCounts.FileKind kind : DamageCounts.FileKind.values()) {
+      FunctionCounter.builder("quorate_damage_found", damage, counts -> counts.of(kind))
+          .description("Times that damage was found in the node's files")
+          .tag("file", kind.label())
+          .register(registry);
+    }
+  }
+
+  private void gauge(String name, String description, Supplier<Number> value) {
+    Gauge.builder(name, value).description(description).register(registry);
+  }
+
+  @Override
+  public void close() {
+    gc.close();
+  }
+
+  private static long failed(CatalogView view) {
+    return view.getTenantsList().stream()
+        .filter(tenant -> tenant.getBackupSchedule().getFailed() && tenant.getRemoveAtMs() == 0)
+        .count();
+  }
+
+  private static double overdue(CatalogView view, long nowMs) {
+    return view.getTenantsList().stream()
+        .filter(TenantRecord::hasBackupSchedule)
+        .filter(tenant -> tenant.getRemoveAtMs() == 0)
+        .mapToDouble(tenant -> (nowMs - tenant.getBackupSchedule().getNextAtMs()) / 1e3)
+        .filter(late -> late > 0)
+        .max()
+        .orElse(0);
+  }
+}

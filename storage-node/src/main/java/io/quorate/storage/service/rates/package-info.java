@@ -1,0 +1,2 @@
+/** Tenants' rate limits, divided between gateways. */
+package io.quorate.storage.service.rates;

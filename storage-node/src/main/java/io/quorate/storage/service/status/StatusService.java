@@ -1,0 +1,80 @@
+package io.quorate.storage.service.status;
+
+import io.quorate.internal.v1.DuplicateProcess;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.cluster.health.NodeFindings;
+import io.quorate.storage.cluster.health.ReadProbes;
+import io.quorate.storage.cluster.rpc.InboundCall;
+import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.control.controller.NodeBackups;
+import io.quorate.storage.control.job.JobRunner;
+import io.quorate.storage.control.job.move.MoveDrivers;
+import io.quorate.storage.data.replica.Replica;
+import io.quorate.storage.data.replica.ReplicaState;
+import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.config.SharedSettings;
+import io.quorate.storage.platform.identity.SoftwareVersion;
+import io.vertx.grpc.server.GrpcServer;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The methods of {@code quorate.internal.v1.Node} that return a node's status and metrics. */
+public record StatusService(
+    NodeConfig config,
+    long startedAtMs,
+    Replicas replicas,
+    NodeFindings findings,
+    ReadProbes probes,
+    NodeBackups backups,
+    MoveDrivers moves,
+    JobRunner jobs,
+    MetricsHistory history,
+    Supplier<List<DuplicateProcess>> duplicates)
+    implements Service {
+
+  @Override
+  public void bind(GrpcServer server) {
+    InboundCall.serveBlocking(server, Methods.NODE_STATUS, this::status);
+    InboundCall.serveBlocking(
+        server,
+        Methods.NODE_METRICS,
+        request -> history.read(request.getFromMs(), request.getStepMs()));
+  }
+
+  private NodeStatus status(StatusRequest request) {
+    NodeStatus.Builder status =
+        NodeStatus.newBuilder()
+            .setFormatLevel(FormatLevel.SUPPORTED.number())
+            .setNodeId(config.node().id())
+            .setAddress(config.node().advertise().toString())
+            .setMetricsAddress(config.node().metricsListen().toString())
+            .setVersion(SoftwareVersion.current())
+            .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
+            .setStartedAtMs(startedAtMs)
+            .setTimeMs(System.currentTimeMillis())
+            .putAllSharedSettings(SharedSettings.of(config))
+            .addAllDuplicates(duplicates.get());
+    for (Replica replica : replicas.all()) {
+      ReplicaStatus.Builder report = ReplicaStatuses.of(replica, findings.replacedDirectory());
+      if (replica.state() instanceof ReplicaState.Serving serving) {
+        report.addAllAbsentShards(moves.absentShards(serving.group()));
+      }
+      probes.finding(replica.groupId()).ifPresent(report::addFindings);
+      status.addReplicas(report);
+    }
+    if (request.getConfiguration()) {
+      status.putAllConfiguration(config.settings());
+    }
+    findings.addTo(status);
+    backups.addTo(status, request);
+    status.addAllCopies(moves.progress()).addAllFindings(jobs.findings());
+    return status.build();
+  }
+}

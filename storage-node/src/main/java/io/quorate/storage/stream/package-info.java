@@ -1,2 +1,0 @@
-/** Outbound queueing for streams that many threads write to. */
-package io.quorate.storage.stream;

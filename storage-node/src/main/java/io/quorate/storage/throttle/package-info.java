@@ -1,2 +1,0 @@
-/** Limits background work, so that requests keep their share of disk and CPU. */
-package io.quorate.storage.throttle;

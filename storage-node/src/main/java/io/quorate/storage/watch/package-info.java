@@ -1,2 +1,0 @@
-/** Watches: long polls that notify clients of changes to keys. */
-package io.quorate.storage.watch;

@@ -1,0 +1,146 @@
+package io.quorate.storage.background.cut;
+
+import static io.quorate.storage.background.cut.CutFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.internal.v1.CutRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.data.command.Command;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CutRecorderTest {
+  private static final long START_MS = 1_000_000;
+  private static final byte[] KEY = CatalogKeys.bytes(CatalogKeys.CUT);
+
+  private CutRecorder recorder;
+  @TempDir Path directory;
+  private CutFixture fixture;
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  @BeforeEach
+  void recordTheFirstCut() throws InvalidProtocolBufferException {
+    fixture = new CutFixture(directory);
+    recorder = newRecorder();
+    assertThat(tickAt(0).getPreviousUntilMs()).isZero();
+  }
+
+  private CutRecorder newRecorder() {
+    return new CutRecorder(fixture.cuts, fixture.feed, fixture.hostedBy("n1"), () -> true);
+  }
+
+  /** Returns the stored record after a tick. */
+  private CutRecord tickAt(long offsetMs) throws InvalidProtocolBufferException {
+    fixture.clockMs.set(START_MS + offsetMs);
+    fixture.calls.clear();
+    await(recorder.tick());
+    return CutRecord.parseFrom(
+        fixture.group("meta").readOwnLocally(keys -> keys.get(KEY)).orElseThrow().value());
+  }
+
+  @Test
+  void anIdleClusterNeedsOneRoundPerCutAndOneRecordInTenSeconds() throws Exception {
+    tickAt(500);
+    assertThat(tickAt(9_999).getCut().getAtMs()).isEqualTo(START_MS);
+    assertThat(fixture.calls).containsExactlyInAnyOrder("confirm n1", "confirm n2");
+
+    CutRecord record = tickAt(10_000);
+
+    assertThat(record.getCut().getGroupsMap()).containsOnlyKeys("g1", "g2", "g3");
+    assertThat(record.getCut().getAtMs()).isEqualTo(START_MS + 10_000);
+    assertThat(record.getPreviousUntilMs()).isEqualTo(START_MS + 10_000);
+  }
+
+  @Test
+  void aChangeIsRecordedWithTheLastTimeAtWhichItWasAbsent() throws Exception {
+    tickAt(500);
+    await(fixture.put("g2", 1));
+
+    CutRecord record = tickAt(1_000);
+
+    assertThat(record.getCut().getGroupsOrThrow("g2").getRevision()).isEqualTo(3);
+    assertThat(record.getPreviousUntilMs()).isEqualTo(START_MS + 500);
+  }
+
+  @Test
+  void aChangeOfAUserIsRecordedButOneOfASessionIsNot() throws Exception {
+    write(CatalogKeys.session(2, "ada", "1"), new byte[0]);
+    assertThat(tickAt(500).getCut().getAtMs()).isEqualTo(START_MS);
+
+    write(CatalogKeys.user(2, "ada"), new byte[0]);
+    long revision = fixture.revision("meta");
+    CutRecord record = tickAt(1_000);
+
+    assertThat(record.getCatalog().getPoint().getRevision()).isEqualTo(revision);
+    assertThat(record.getPreviousUntilMs()).isEqualTo(START_MS + 500);
+  }
+
+  @Test
+  void aRecordNamesWhatAClusterRestoreWouldLack() throws Exception {
+    JobRecord.Builder job = JobRecord.newBuilder();
+    job.getBackupBuilder().setRestore(true).getTenantBuilder().setTenantId(9);
+    write(CatalogKeys.runningJob(1), job.build().toByteArray());
+    assertThat(tickAt(500).getCatalog().getRestoringTenantsList()).containsExactly(9);
+
+    write(CatalogKeys.group("g4"), new byte[0]);
+    assertThat(tickAt(1_000).getIsPartial()).isTrue();
+  }
+
+  private void write(String name, byte[] record) {
+    Command.Mutation put = new Command.Mutation(CatalogKeys.bytes(name), false, record);
+    await(fixture.group("meta").propose(new Command.CatalogUpdate(List.of(), List.of(put))));
+  }
+
+  @Test
+  void recordSoonForcesOneRecord() throws Exception {
+    recorder.recordSoon();
+
+    assertThat(tickAt(500).getCut().getAtMs()).isEqualTo(START_MS + 500);
+    assertThat(tickAt(1_000).getCut().getAtMs()).isEqualTo(START_MS + 500);
+  }
+
+  @Test
+  void aRecorderSaysNothingAboutTheRecordOfAnother() throws Exception {
+    await(newRecorder().tick());
+
+    CutRecord record = tickAt(500);
+
+    assertThat(record.getCut().getAtMs()).isEqualTo(START_MS + 500);
+    assertThat(record.getPreviousUntilMs()).isZero();
+  }
+
+  @Test
+  void groupsWithoutALeaderOrAReplyAreLeftOutUntilTheyReturn() throws Exception {
+    fixture.paused = "n2";
+    fixture.replica("g3").leader = false;
+    assertThat(tickAt(500).getCut().getGroupsMap()).containsOnlyKeys("g1");
+
+    fixture.paused = "";
+    fixture.replica("g3").leader = true;
+    assertThat(tickAt(1_000).getCut().getGroupsMap()).containsOnlyKeys("g1", "g2", "g3");
+  }
+
+  @Test
+  void recordsDoNotCountAsChangesOfTheCatalog() throws Exception {
+    long before = fixture.revision("meta");
+    tickAt(10_000);
+    byte[] other = CatalogKeys.bytes(CatalogKeys.CLUSTER);
+
+    assertThat(hasChangedBesides(KEY, before)).isFalse();
+    assertThat(hasChangedBesides(other, before)).isTrue();
+  }
+
+  private boolean hasChangedBesides(byte[] key, long after) {
+    return fixture.group("meta").readOwnLocally(keys -> keys.mayHaveChangedBesides(key, after));
+  }
+}

@@ -1,0 +1,103 @@
+package io.quorate.storage.cluster.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.data.command.Command.CatalogUpdate;
+import io.quorate.storage.data.command.Command.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SigningKeyPlanTest {
+  private static final long NOW = 1_700_000_000_000L;
+  private static final long MINUTE = TimeUnit.MINUTES.toMillis(1);
+  private static final MasterKeys OLD = MasterKeys.parse(MasterKeys.newKey());
+  private static final SigningKeyRecord KEY = SigningKeys.generate(NOW, Optional.of(OLD));
+
+  private static SigningKeyRecord next(long signsFromMs) {
+    return KEY.toBuilder().setKeyId("next").setCreatedAtMs(NOW).setSignsFromMs(signsFromMs).build();
+  }
+
+  private static CatalogContent catalog(SigningKeyRecord... keys) {
+    List<CatalogRecord> records = new ArrayList<>();
+    for (SigningKeyRecord key : keys) {
+      records.add(new CatalogRecord(CatalogKeys.signingKey(key.getKeyId()), key.toByteArray(), 7));
+    }
+    return CatalogContent.of(9, records);
+  }
+
+  private static Mutation onlyChange(Optional<CatalogUpdate> plan) {
+    assertThat(plan).isPresent();
+    assertThat(plan.get().guards()).singleElement().matches(guard -> guard.modRevision() == 7);
+    assertThat(plan.get().mutations()).hasSize(1);
+    return plan.get().mutations().get(0);
+  }
+
+  @Test
+  void aKeyInUseIsLeftAlone() {
+    assertThat(KEY.getPrivateKey()).isEmpty();
+    assertThat(SigningKeyPlan.plan(catalog(KEY), Optional.of(OLD), NOW)).isEmpty();
+    CatalogContent both = catalog(KEY, next(NOW + 10 * MINUTE));
+    assertThat(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + 14 * MINUTE)).isEmpty();
+  }
+
+  @Test
+  void aReplacedKeyLosesItsPrivatePartAndGoesWithItsLastToken() throws Exception {
+    CatalogContent both = catalog(KEY, next(NOW + 10 * MINUTE));
+    Mutation stripped = onlyChange(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + 16 * MINUTE));
+    SigningKeyRecord verifying = SigningKeyRecord.parseFrom(stripped.value());
+    assertThat(verifying).isEqualTo(KEY.toBuilder().clearSealedPrivateKey().build());
+
+    CatalogContent later = catalog(verifying, next(NOW + 10 * MINUTE));
+    long lastTokenEndsMs = NOW + 10 * MINUTE + TimeUnit.HOURS.toMillis(12);
+    assertThat(SigningKeyPlan.plan(later, Optional.of(OLD), lastTokenEndsMs)).isEmpty();
+    Mutation gone =
+        onlyChange(SigningKeyPlan.plan(later, Optional.of(OLD), lastTokenEndsMs + 6 * MINUTE));
+    assertThat(gone.delete()).isTrue();
+  }
+
+  @Test
+  void aRevokedKeyGoesWhenItsSuccessorSigns() {
+    SigningKeyRecord successor = next(NOW + MINUTE).toBuilder().setRevokesOlder(true).build();
+    CatalogContent both = catalog(KEY, successor);
+    assertThat(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + MINUTE - 1)).isEmpty();
+    Mutation gone = onlyChange(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + MINUTE));
+    assertThat(gone.delete()).isTrue();
+    assertThat(gone.key()).isEqualTo(CatalogKeys.bytes(CatalogKeys.signingKey(KEY.getKeyId())));
+  }
+
+  @Test
+  void secretsAreSealedAgainUnderANewMasterKey() throws Exception {
+    String newLine = MasterKeys.newKey();
+    String oldLine = MasterKeys.newKey();
+    SigningKeyRecord key = SigningKeys.generate(NOW, Optional.of(MasterKeys.parse(oldLine)));
+    MasterKeys both = MasterKeys.parse(newLine + "\n" + oldLine);
+    Mutation change = onlyChange(SigningKeyPlan.plan(catalog(key), Optional.of(both), NOW));
+    SigningKeyRecord resealed = SigningKeyRecord.parseFrom(change.value());
+    String name = CatalogKeys.signingKey(key.getKeyId());
+    assertThat(MasterKeys.parse(newLine).open(name, resealed.getSealedPrivateKey().toByteArray()))
+        .isEqualTo(both.open(name, key.getSealedPrivateKey().toByteArray()));
+    assertThat(SigningKeyPlan.plan(catalog(resealed), Optional.of(both), NOW)).isEmpty();
+  }
+
+  @Test
+  void aKeyInTheClearIsSealedOnceThereIsAMasterKey() throws Exception {
+    SigningKeyRecord clear = SigningKeys.generate(NOW, Optional.empty());
+    assertThat(SigningKeyPlan.plan(catalog(clear), Optional.empty(), NOW)).isEmpty();
+    Mutation change = onlyChange(SigningKeyPlan.plan(catalog(clear), Optional.of(OLD), NOW));
+    assertThat(SigningKeyRecord.parseFrom(change.value()).getPrivateKey()).isEmpty();
+  }
+
+  @Test
+  void anOldKeyIsDueToBeReplaced() {
+    assertThat(SigningKeyPlan.isRotationDue(catalog(KEY), NOW + TimeUnit.DAYS.toMillis(89)))
+        .isFalse();
+    assertThat(SigningKeyPlan.isRotationDue(catalog(KEY), NOW + TimeUnit.DAYS.toMillis(91)))
+        .isTrue();
+  }
+}

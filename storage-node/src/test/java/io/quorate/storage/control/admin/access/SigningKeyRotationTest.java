@@ -1,0 +1,57 @@
+package io.quorate.storage.control.admin.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.RotateSigningKeyRequest;
+import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.control.admin.Administration;
+import io.quorate.storage.control.admin.MapCatalog;
+import org.junit.jupiter.api.Test;
+
+class SigningKeyRotationTest {
+  private final MasterKeySource masterKeys = MasterKeySource.text(MasterKeys.newKey());
+  private final Administration administration = new Administration(600_000, masterKeys, 1);
+  private final MapCatalog catalog = new MapCatalog();
+
+  private SigningKeyRecord rotate(long publishMs) {
+    return catalog
+        .change(
+            administration,
+            CatalogChange.newBuilder()
+                .setRotateSigningKey(RotateSigningKeyRequest.newBuilder().setPublishMs(publishMs))
+                .build())
+        .getSigningKey();
+  }
+
+  @Test
+  void aNewKeyIsPublishedBeforeItSigns() throws Exception {
+    SigningKeyRecord told = rotate(0);
+    assertThat(told.getSignsFromMs()).isEqualTo(MapCatalog.NOW_MS + 600_000);
+    assertThat(told.getPrivateKey()).isEmpty();
+
+    String name = CatalogKeys.signingKey(told.getKeyId());
+    SigningKeyRecord kept = SigningKeyRecord.parseFrom(catalog.get(name).orElseThrow().value());
+    assertThat(kept.getPrivateKey()).isEmpty();
+    assertThat(masterKeys.keys().orElseThrow().open(name, kept.getSealedPrivateKey().toByteArray()))
+        .isNotEmpty();
+    assertThat(catalog.audit())
+        .singleElement()
+        .matches(line -> line.getTarget().equals("signing-key/" + told.getKeyId()));
+  }
+
+  @Test
+  void oneAfterTheOther() {
+    var unused = rotate(1_000);
+    assertThatThrownBy(() -> rotate(1_000)).hasMessageContaining("rotation is already in progress");
+  }
+
+  @Test
+  void aKeyThatNobodyKnowsYetMustNotSign() {
+    assertThatThrownBy(() -> rotate(999)).hasMessageContaining("1 second");
+  }
+}

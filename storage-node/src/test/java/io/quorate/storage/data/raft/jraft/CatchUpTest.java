@@ -1,0 +1,52 @@
+package io.quorate.storage.data.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class CatchUpTest {
+  private long nowNanos;
+  private final CatchUp catchUp = new CatchUp(() -> nowNanos);
+
+  @Test
+  void aLeaderThatHasCommittedNothingSaysNothing() {
+    catchUp.heard(0, 7);
+    assertThat(catchUp.isDone()).isFalse();
+  }
+
+  @Test
+  void anIdleFollowerNeedsTheLeadersLastEntry() {
+    catchUp.heard(100, 56);
+    catchUp.heard(100, 99);
+    assertThat(catchUp.isDone()).isFalse();
+    nowNanos += 10 * CatchUp.MAX_LAG_NANOS;
+    catchUp.heard(100, 100);
+    assertThat(catchUp.isDone()).isTrue();
+  }
+
+  @Test
+  void underLoadAFollowerNeedNotHaveTheNewestEntries() {
+    catchUp.heard(100, 90);
+    nowNanos += CatchUp.MAX_LAG_NANOS;
+    catchUp.heard(50_000, 100);
+    assertThat(catchUp.isDone()).isTrue();
+  }
+
+  @Test
+  void afterALongDownloadTheWritesOfThatTimeAreStillMissing() {
+    catchUp.heard(100, 0);
+    nowNanos += CatchUp.MAX_LAG_NANOS + 1;
+    catchUp.heard(50_000, 100);
+    assertThat(catchUp.isDone()).isFalse();
+    catchUp.heard(50_100, 50_000);
+    assertThat(catchUp.isDone()).isTrue();
+  }
+
+  @Test
+  void laterLagChangesNothing() {
+    catchUp.heard(100, 100);
+    nowNanos += 10 * CatchUp.MAX_LAG_NANOS;
+    catchUp.heard(50_000, 100);
+    assertThat(catchUp.isDone()).isTrue();
+  }
+}

@@ -1,0 +1,48 @@
+package io.quorate.storage.data.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.quorate.storage.data.apply.saving.SavedReplica;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SnapshotArchivesTest {
+  @TempDir Path directory;
+
+  @Test
+  void theDownloadOfAnIncrementalSnapshotIsItsManifestAndThenItsParts() throws IOException {
+    SnapshotArchives archives = new SnapshotArchives(directory, "n1");
+    ByteString expected = ByteString.EMPTY;
+    try (SavedReplica replica = new SavedReplica(archives.home("g1"))) {
+      // The first part is larger than a chunk.
+      for (int i = 0; i < 3; i++) {
+        byte[] value = new byte[500_000];
+        new Random(i).nextBytes(value);
+        replica.put("key" + i, value);
+      }
+      replica.saveSnapshot();
+      replica.put("last", new byte[10]);
+      Path snapshot = replica.saveSnapshot();
+      for (String name : List.of("manifest", "part-0-3.qsnap", "part-3-4.qsnap")) {
+        expected = expected.concat(ByteString.copyFrom(Files.readAllBytes(snapshot.resolve(name))));
+      }
+    }
+    var info = archives.verify("g1", "g1-4");
+
+    ByteString download = ByteString.EMPTY;
+    ByteString chunk;
+    do {
+      chunk = archives.read("g1", "g1-4", info.getCreatedAtMs(), download.size());
+      download = download.concat(chunk);
+    } while (!chunk.isEmpty());
+
+    assertThat(download.toByteArray()).isEqualTo(expected.toByteArray());
+    assertThat(info.getSizeBytes()).isEqualTo(download.size());
+  }
+}
