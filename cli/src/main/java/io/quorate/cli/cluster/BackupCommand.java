@@ -28,7 +28,7 @@ import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
 import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.error.ErrorCode;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.quorate.cli.context;
 
 import io.quorate.cli.Shell;
 import io.quorate.client.Tokens;
-import io.quorate.proto.auth.ExternalAccess;
+import io.quorate.proto.access.ExternalAccess;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.etcd.EtcdClientSetup;
 import io.quorate.client.admin.NewTenant;
 import io.quorate.client.admin.TenantRequests.CreateTenant;
-import io.quorate.proto.permission.Role;
+import io.quorate.proto.auth.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

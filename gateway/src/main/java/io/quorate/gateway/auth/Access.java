@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.permission.Permission;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;

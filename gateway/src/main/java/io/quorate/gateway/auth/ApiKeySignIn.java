@@ -11,7 +11,7 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UseApiKeyRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.RoleNames;
+import io.quorate.proto.access.RoleNames;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;

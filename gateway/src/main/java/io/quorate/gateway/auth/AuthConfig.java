@@ -1,7 +1,7 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.issuer.IssuerAccess;
-import io.quorate.proto.auth.TokenClaims;
+import io.quorate.proto.access.TokenClaims;
 import io.quorate.proto.secret.MasterKeySource;
 
 /**

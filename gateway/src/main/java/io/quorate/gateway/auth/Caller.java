@@ -1,6 +1,6 @@
 package io.quorate.gateway.auth;
 
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.vertx.core.Future;
 
 /**

@@ -19,7 +19,7 @@ import io.quorate.internal.v1.RenewSessionRequest;
 import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.AsyncResult;

@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import io.quorate.proto.auth.SignedToken;
-import io.quorate.proto.auth.TokenClaims;
-import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.access.SignedToken;
+import io.quorate.proto.access.TokenClaims;
+import io.quorate.proto.access.TokenVerifier;
 import io.vertx.core.Future;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.quorate.gateway.auth;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.auth.SignedToken;
+import io.quorate.proto.access.SignedToken;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.error.ErrorCode;

@@ -6,7 +6,7 @@ import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.RequestReader;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;

@@ -3,8 +3,8 @@ package io.quorate.gateway.data;
 import com.google.protobuf.Message;
 import io.quorate.gateway.grpc.GrpcTimeout;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.proto.auth.Principal;
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Permission;
 
 /** A gRPC call whose caller is authenticated. */
 public record GrpcCall<R extends Message>(

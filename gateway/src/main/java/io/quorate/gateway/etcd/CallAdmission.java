@@ -17,7 +17,7 @@ import io.quorate.gateway.grpc.GrpcTimeout;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.quota.DelayingAdmission;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.key.XxHash64;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;

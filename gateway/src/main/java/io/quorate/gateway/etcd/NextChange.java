@@ -5,7 +5,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchPage;
 import io.quorate.gateway.watch.WatchSink;
-import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.watch.Positions;

@@ -27,7 +27,7 @@ import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.watch.WatchHub;
-import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.ChangeFilter;

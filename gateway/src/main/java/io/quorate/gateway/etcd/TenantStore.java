@@ -8,7 +8,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;

@@ -23,7 +23,7 @@ import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.ExternalAccess;
+import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;

@@ -6,7 +6,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.json.JsonWriter;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
-import io.quorate.proto.permission.Permission;
 import java.io.IOException;
 import java.util.List;
 

@@ -4,13 +4,13 @@ import static io.quorate.proto.error.QuorateException.invalidField;
 
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
-import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Authorizer;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.permission.Permission;
 import io.quorate.proto.rpc.LeaseMessages;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;

@@ -2,8 +2,8 @@ package io.quorate.gateway.lock;
 
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.data.GrpcMethods;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.grpc.PublicMethods;
-import io.quorate.proto.permission.Permission;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.v1.LockGetResponse;

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.access.TokenVerifier;
 import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.metrics.MetricsHistory.Buckets;
 import io.quorate.proto.tls.LiveCredentials;

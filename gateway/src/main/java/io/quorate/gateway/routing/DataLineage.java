@@ -1,7 +1,7 @@
 package io.quorate.gateway.routing;
 
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.TenantDirectory;

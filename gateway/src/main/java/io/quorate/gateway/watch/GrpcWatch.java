@@ -2,9 +2,9 @@ package io.quorate.gateway.watch;
 
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.access.Authorizer;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.grpc.PublicMethods;
-import io.quorate.proto.permission.Permission;
 import io.quorate.proto.rpc.WatchMessages;
 import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;

@@ -18,7 +18,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.ExternalAccess;
+import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.Method;

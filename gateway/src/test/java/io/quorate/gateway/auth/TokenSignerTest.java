@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.auth.SignedToken;
-import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.access.SignedToken;
+import io.quorate.proto.access.TokenVerifier;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;

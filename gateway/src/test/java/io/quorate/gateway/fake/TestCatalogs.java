@@ -5,9 +5,9 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TokenBasis;
-import io.quorate.proto.auth.DataRights;
-import io.quorate.proto.auth.Principal;
-import io.quorate.proto.permission.Role;
+import io.quorate.proto.access.DataRights;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Role;
 import java.util.List;
 import java.util.Set;
 

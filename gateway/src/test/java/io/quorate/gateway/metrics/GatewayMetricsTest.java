@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.access.TokenVerifier;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.quorate.gateway.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.TenantDirectory;
 import java.util.List;
 import java.util.function.Consumer;

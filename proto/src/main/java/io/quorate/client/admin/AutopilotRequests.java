@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import java.util.List;
 
 /** Requests for the autopilot, which replaces failed replicas, and spreads replicas and shards. */

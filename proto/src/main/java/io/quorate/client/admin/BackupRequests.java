@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.time.TimeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import org.jspecify.annotations.Nullable;
 
 /** Requests for the definitions of tenants. Owners can use their own tenant's. */

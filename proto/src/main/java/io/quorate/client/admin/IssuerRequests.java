@@ -1,7 +1,7 @@
 package io.quorate.client.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

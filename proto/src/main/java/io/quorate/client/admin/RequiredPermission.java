@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

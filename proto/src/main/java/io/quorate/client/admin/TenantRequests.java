@@ -1,7 +1,7 @@
 package io.quorate.client.admin;
 
 import io.quorate.client.admin.NewTenant.Owner;
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.quorate.client.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.permission.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -19,7 +19,7 @@ import io.quorate.client.admin.RoleRequests;
 import io.quorate.client.admin.SigningKeyRequests;
 import io.quorate.client.admin.TenantRequests;
 import io.quorate.client.admin.UserRequests;
-import io.quorate.proto.permission.Permission;
+import io.quorate.proto.auth.Permission;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

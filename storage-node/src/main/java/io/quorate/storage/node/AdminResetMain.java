@@ -1,7 +1,7 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

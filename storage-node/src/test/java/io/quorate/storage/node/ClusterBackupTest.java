@@ -20,7 +20,7 @@ import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;

@@ -20,7 +20,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

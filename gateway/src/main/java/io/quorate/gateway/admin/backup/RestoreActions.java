@@ -21,7 +21,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;

@@ -8,7 +8,7 @@ import io.quorate.gateway.admin.action.NodeFanOut;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;

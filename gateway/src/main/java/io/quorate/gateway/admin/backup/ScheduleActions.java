@@ -12,7 +12,7 @@ import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;

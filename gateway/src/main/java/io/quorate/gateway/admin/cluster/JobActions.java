@@ -14,7 +14,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.UpdateJobRequest;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;

@@ -27,7 +27,7 @@ import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UndeleteTenantRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;

@@ -3,7 +3,7 @@ package io.quorate.proto.audit;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.key.KeyPrefix;
 import io.vertx.core.net.SocketAddress;
 import java.util.Arrays;

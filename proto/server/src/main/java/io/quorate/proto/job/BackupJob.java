@@ -6,7 +6,7 @@ import io.quorate.internal.v1.CopyProgress;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;

@@ -1,7 +1,7 @@
 package io.quorate.proto.kv;
 
-import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Authorizer;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;

@@ -6,7 +6,7 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.IssuerRecords;
 import io.quorate.proto.error.ErrorCode;

@@ -1,7 +1,7 @@
 package io.quorate.storage.cluster.catalog;
 
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.auth.TokenClaims;
+import io.quorate.proto.access.TokenClaims;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.secret.MasterKeys;

@@ -16,7 +16,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.TenantDirectory;

@@ -10,7 +10,7 @@ import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.LookupUserRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

@@ -1,7 +1,7 @@
 package io.quorate.storage.service.api;
 
 import io.quorate.internal.v1.Cut;
-import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;

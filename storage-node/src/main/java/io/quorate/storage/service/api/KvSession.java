@@ -1,7 +1,7 @@
 package io.quorate.storage.service.api;
 
-import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Authorizer;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

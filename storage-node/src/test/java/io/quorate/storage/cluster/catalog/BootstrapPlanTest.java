@@ -8,7 +8,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute.GroupShards;

@@ -9,7 +9,7 @@ import io.quorate.internal.v1.CreateApiKeyRequest;
 import io.quorate.internal.v1.DeleteApiKeyRequest;
 import io.quorate.internal.v1.UseApiKeyRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.RoleNames;
+import io.quorate.proto.access.RoleNames;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;

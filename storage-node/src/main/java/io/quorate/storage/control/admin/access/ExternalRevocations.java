@@ -2,8 +2,8 @@ package io.quorate.storage.control.admin.access;
 
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.IssuerRecord;
-import io.quorate.proto.auth.ExternalAccess;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.ExternalAccess;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.IssuerRecords;

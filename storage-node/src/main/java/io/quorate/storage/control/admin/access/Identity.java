@@ -5,7 +5,7 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.notFound;
 
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.ExternalAccess;
+import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

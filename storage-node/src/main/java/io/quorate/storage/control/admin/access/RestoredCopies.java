@@ -4,12 +4,12 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.ExternalAccess;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.ExternalAccess;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.permission.Role;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.List;

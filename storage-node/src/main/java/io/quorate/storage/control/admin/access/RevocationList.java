@@ -1,8 +1,8 @@
 package io.quorate.storage.control.admin.access;
 
 import io.quorate.internal.v1.RevocationRecord;
-import io.quorate.proto.auth.Revocations;
-import io.quorate.proto.auth.TokenClaims;
+import io.quorate.proto.access.Revocations;
+import io.quorate.proto.access.TokenClaims;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

@@ -12,7 +12,7 @@ import io.quorate.internal.v1.PutRoleRequest;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.CustomRoles;
+import io.quorate.proto.access.CustomRoles;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;

@@ -9,7 +9,7 @@ import io.quorate.internal.v1.SessionRecordOrBuilder;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.SwitchSessionRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.ExternalAccess;
+import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;

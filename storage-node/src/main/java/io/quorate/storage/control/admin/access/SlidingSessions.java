@@ -8,7 +8,7 @@ import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.SlidingSession;
 import io.quorate.internal.v1.StartSessionRequest;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.RoleNames;
+import io.quorate.proto.access.RoleNames;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.error.ErrorCode;

@@ -2,10 +2,10 @@ package io.quorate.storage.control.admin.access;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.proto.auth.CustomRoles;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.CustomRoles;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.permission.Role;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UserRecord;
-import io.quorate.proto.auth.ExternalAccess;
+import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;

@@ -5,8 +5,8 @@ import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.AuditSettings;
 import io.quorate.internal.v1.AuditShare;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.audit.AuditLine;
-import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.auth.Principal;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.EtcdTenants;

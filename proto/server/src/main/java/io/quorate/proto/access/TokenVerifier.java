@@ -1,14 +1,14 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TokenBasis;
-import io.quorate.proto.auth.SignedToken.Algorithm;
+import io.quorate.proto.access.SignedToken.Algorithm;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.permission.Role;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.interfaces.RSAPublicKey;

@@ -1,9 +1,9 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import io.quorate.internal.v1.GrantRecord;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.key.KeyRange;
-import io.quorate.proto.permission.Permission;
-import io.quorate.proto.permission.Role;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

@@ -1,5 +1,5 @@
 /** The built-in roles, and the permissions that routes and methods require. */
 @NullMarked
-package io.quorate.proto.permission;
+package io.quorate.proto.auth;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import io.quorate.internal.v1.ExternalSession;
 import io.quorate.internal.v1.IssuerRecord;

@@ -1,8 +1,8 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import io.quorate.internal.v1.GrantRecord;
 import io.quorate.internal.v1.RoleRecord;
-import io.quorate.proto.permission.Role;
+import io.quorate.proto.auth.Role;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -8,14 +8,14 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.GrantRecord;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.TokenBasis;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
-import io.quorate.proto.permission.Permission;
-import io.quorate.proto.permission.Role;
 import io.quorate.proto.queue.QueueName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

@@ -1,4 +1,4 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,9 +10,9 @@ import io.quorate.internal.v1.GrantRecord;
 import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.RoleRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.proto.auth.Role;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.permission.Role;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import io.quorate.internal.v1.TokenBasis;
-import io.quorate.proto.permission.Permission;
-import io.quorate.proto.permission.Role;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Role;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;

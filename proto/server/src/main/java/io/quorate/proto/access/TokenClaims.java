@@ -1,7 +1,7 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import io.quorate.internal.v1.TokenBasis;
-import io.quorate.proto.permission.Role;
+import io.quorate.proto.auth.Role;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;

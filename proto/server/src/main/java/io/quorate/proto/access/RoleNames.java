@@ -1,6 +1,6 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
-import io.quorate.proto.permission.Role;
+import io.quorate.proto.auth.Role;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.quorate.proto.auth;
+package io.quorate.proto.access;
 
 import io.quorate.proto.key.KeyRange;
 import java.util.ArrayList;

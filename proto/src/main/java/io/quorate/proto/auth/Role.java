@@ -1,4 +1,4 @@
-package io.quorate.proto.permission;
+package io.quorate.proto.auth;
 
 import java.util.Locale;
 import java.util.Optional;
