@@ -33,6 +33,7 @@
         <include>client/DESIGN.md</include>
         <include>gateway/DESIGN.md</include>
         <include>storage-node/DESIGN.md</include>
+        <include>storage-node/src/main/java/**/DESIGN.md</include>
         <include>system-test/DESIGN.md</include>
         <include>deploy/compose/**</include>
         <include>deploy/grafana/**</include>

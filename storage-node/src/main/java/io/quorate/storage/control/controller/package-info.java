@@ -1,6 +1,5 @@
 /**
- * The control plane. The catalog describes the desired state of the cluster, and the classes here
- * bring the actual state into line with it.
+ * The control loops, which bring the actual state of the cluster into line with the catalog.
  *
  * <p>Every node runs a {@code Reconciler}. On each tick it compares the catalog with the node's
  * replicas and takes the next step. Progress is stored only in the catalog and in the Raft groups,
