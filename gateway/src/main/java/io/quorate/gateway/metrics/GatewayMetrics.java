@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Timer;
 import io.quorate.proto.access.TokenVerifier;
 import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.metrics.MetricsHistory.Buckets;
+import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.proto.tls.LiveCredentials;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -264,15 +265,6 @@ public final class GatewayMetrics {
    * @param use the certificate's purpose: one of a few fixed labels
    */
   public void certificate(String use, LiveCredentials credentials) {
-    Gauge.builder(
-            "quorate.tls.certificate.expiry.seconds",
-            () -> credentials.state().expiresAt().getEpochSecond())
-        .description("When the certificate in use ends, in seconds since 1970")
-        .tag("use", use)
-        .register(registry);
-    Gauge.builder("quorate.tls.files.refused", () -> credentials.state().refusal() == null ? 0 : 1)
-        .description("1 while the files hold a certificate that can't be used")
-        .tag("use", use)
-        .register(registry);
+    ProcessMeters.bindCertificate(registry, credentials, "use", use);
   }
 }

@@ -1,15 +1,11 @@
 package io.quorate.gateway.metrics;
 
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.metrics.ProcessMeters;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.Router;
@@ -37,12 +33,7 @@ public final class MetricsRoutes implements RouteModule {
 
   public MetricsRoutes(Vertx vertx) {
     this.vertx = vertx;
-    gc.bindTo(registry);
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    new FileDescriptorMetrics().bindTo(registry);
-    new UptimeMetrics().bindTo(registry);
+    ProcessMeters.bindJvm(registry, gc);
     sample();
     var unused = vertx.setPeriodic(MetricsHistory.STEP_MS, timer -> sample());
   }

@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
@@ -46,7 +47,7 @@ final class StatusWiring {
     this.metrics =
         new NodeMetrics(
             process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
-    process.tls.ifPresent(metrics::bindCertificate);
+    process.tls.ifPresent(tls -> ProcessMeters.bindCertificate(process.registry, tls));
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindJobs(controller.jobs::stalledSeconds);

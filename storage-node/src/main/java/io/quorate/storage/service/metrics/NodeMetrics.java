@@ -5,15 +5,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.LostShards;
-import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.storage.background.scrub.Scrubber;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.memory.MemoryBudget;
@@ -22,9 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Meters of a node as a whole: JVM, disk, replicas, certificate and backups. Read on each scrape.
- */
+/** Meters of a node as a whole: JVM, disk, replicas and backups. Read on each scrape. */
 public final class NodeMetrics implements AutoCloseable {
   private final MeterRegistry registry;
   private final JvmGcMetrics gc = new JvmGcMetrics();
@@ -35,30 +28,14 @@ public final class NodeMetrics implements AutoCloseable {
       Supplier<Number> diskTotal,
       Supplier<Number> failedReplicas) {
     this.registry = registry;
-    gc.bindTo(registry);
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
+    ProcessMeters.bindJvm(registry, gc);
     new ClassLoaderMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    new FileDescriptorMetrics().bindTo(registry);
-    new UptimeMetrics().bindTo(registry);
     gauge(
         "quorate_failed_replicas",
         "Replicas that have stopped serving after a fault",
         failedReplicas);
     gauge("quorate_disk_free_bytes", "Free on the data directory's file system", diskFree);
     gauge("quorate_disk_total_bytes", "Size of the data directory's file system", diskTotal);
-  }
-
-  public void bindCertificate(LiveCredentials credentials) {
-    gauge(
-        "quorate_tls_certificate_expiry_seconds",
-        "When the certificate in use ends, in seconds since 1970",
-        () -> credentials.state().expiresAt().getEpochSecond());
-    gauge(
-        "quorate_tls_files_refused",
-        "1 while the files hold a certificate that can't be used",
-        () -> credentials.state().refusal() == null ? 0 : 1);
   }
 
   public void bindBackups(

@@ -1,0 +1,48 @@
+package io.quorate.proto.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.quorate.proto.tls.LiveCredentials;
+
+/** The meters that gateways and storage nodes export under the same names. */
+public final class ProcessMeters {
+  private ProcessMeters() {}
+
+  /**
+   * Registers the meters of the JVM and of its process.
+   *
+   * @param gc listens to garbage collections until its owner closes it
+   */
+  public static void bindJvm(MeterRegistry registry, JvmGcMetrics gc) {
+    gc.bindTo(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+  }
+
+  /**
+   * Registers gauges for a certificate's expiry, and for whether its files are unusable.
+   *
+   * @param tags names and values, alternating
+   */
+  public static void bindCertificate(MeterRegistry registry, LiveCredentials tls, String... tags) {
+    Gauge.builder(
+            "quorate_tls_certificate_expiry_seconds",
+            () -> tls.state().expiresAt().getEpochSecond())
+        .description("When the certificate in use ends, in seconds since 1970")
+        .tags(tags)
+        .register(registry);
+    Gauge.builder("quorate_tls_files_refused", () -> tls.state().refusal() == null ? 0 : 1)
+        .description("1 while the files hold a certificate that can't be used")
+        .tags(tags)
+        .register(registry);
+  }
+}
