@@ -9,15 +9,14 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFiles;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
@@ -41,8 +40,6 @@ final class NodeCalls {
   private static final long MAX_ANSWER_BYTES = 32L << 20;
 
   private static final int CONNECT_TIMEOUT_MS = 1_000;
-  private static final int STREAM_WINDOW_BYTES = 4 << 20;
-  private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
 
   private final Vertx vertx;
   private final GrpcClient client;
@@ -67,17 +64,7 @@ final class NodeCalls {
   }
 
   private static HttpClientOptions httpOptions(Vertx vertx, @Nullable NodeTls tls) {
-    HttpClientOptions options =
-        new HttpClientOptions()
-            .setProtocolVersion(HttpVersion.HTTP_2)
-            .setHttp2ClearTextUpgrade(false)
-            .setConnectTimeout(CONNECT_TIMEOUT_MS)
-            .setTcpNoDelay(true)
-            .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-            .setInitialSettings(
-                new Http2Settings()
-                    .setInitialWindowSize(STREAM_WINDOW_BYTES)
-                    .setPushEnabled(false));
+    HttpClientOptions options = NodeConnections.options(CONNECT_TIMEOUT_MS);
     return tls == null
         ? options
         : LiveCredentials.open(

@@ -2,8 +2,6 @@ package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.tls.LiveCredentials;
-import io.quorate.proto.tls.TlsFileException;
-import io.quorate.proto.tls.TlsFiles;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
@@ -26,16 +24,8 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
    */
   static Certificates open(Vertx vertx, GatewayConfig.Tls config) {
     return new Certificates(
-        config.edge().map(files -> open(vertx, "tls", files)),
-        config.upstream().map(files -> open(vertx, "upstream_tls", files)));
-  }
-
-  private static LiveCredentials open(Vertx vertx, String section, TlsFiles files) {
-    try {
-      return LiveCredentials.open(vertx, files);
-    } catch (TlsFileException e) {
-      throw ConfigException.unavailable(section + ": " + e.getMessage(), e);
-    }
+        config.edge().map(files -> LiveCredentials.ofSection(vertx, "tls", files)),
+        config.upstream().map(files -> LiveCredentials.ofSection(vertx, "upstream_tls", files)));
   }
 
   /** All certificates, by purpose. */

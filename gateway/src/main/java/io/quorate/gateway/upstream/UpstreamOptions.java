@@ -1,10 +1,9 @@
 package io.quorate.gateway.upstream;
 
+import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.tls.LiveCredentials;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.Optional;
@@ -24,26 +23,13 @@ public record UpstreamOptions(
   /** The metadata key of the cluster's credential. */
   public static final String CLUSTER_KEY_HEADER = "quorate-cluster-key";
 
-  private static final int STREAM_WINDOW_BYTES = 4 << 20;
-  private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
-
   /** Fits a large message into one frame: several frames are joined in a growing buffer. */
   private static final int MAX_HTTP_FRAME_BYTES = 2 << 20;
 
   public HttpClientOptions toHttpClientOptions() {
-    HttpClientOptions options =
-        new HttpClientOptions()
-            .setProtocolVersion(HttpVersion.HTTP_2)
-            .setHttp2ClearTextUpgrade(false)
-            .setConnectTimeout(connectTimeoutMs)
-            .setTcpNoDelay(true)
-            .setHttp2KeepAliveTimeout(0)
-            .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
-            .setInitialSettings(
-                new Http2Settings()
-                    .setInitialWindowSize(STREAM_WINDOW_BYTES)
-                    .setMaxFrameSize(MAX_HTTP_FRAME_BYTES)
-                    .setPushEnabled(false));
+    HttpClientOptions options = NodeConnections.options(connectTimeoutMs);
+    options.setHttp2KeepAliveTimeout(0);
+    options.getInitialSettings().setMaxFrameSize(MAX_HTTP_FRAME_BYTES);
     tls.ifPresent(credentials -> credentials.client(options));
     return options;
   }

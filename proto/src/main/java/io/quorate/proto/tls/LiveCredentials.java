@@ -1,5 +1,6 @@
 package io.quorate.proto.tls;
 
+import io.quorate.proto.config.ConfigException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
@@ -94,6 +95,19 @@ public final class LiveCredentials {
     this.inUse = contents;
     this.seen = contents;
     this.state = stateOf(credentials);
+  }
+
+  /**
+   * As {@link #open}, for the files that a section of a server's configuration names.
+   *
+   * @throws ConfigException if they are unreadable or invalid
+   */
+  public static LiveCredentials ofSection(Vertx vertx, String section, TlsFiles files) {
+    try {
+      return open(vertx, files);
+    } catch (TlsFileException e) {
+      throw ConfigException.unavailable(section + ": " + e.getMessage(), e);
+    }
   }
 
   /**

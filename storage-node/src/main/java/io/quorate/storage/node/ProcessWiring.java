@@ -5,11 +5,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.proto.tls.LiveCredentials;
-import io.quorate.proto.tls.TlsFileException;
-import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.CopyOrigin;
@@ -62,15 +59,7 @@ final class ProcessWiring {
                 .setWarningExceptionTime(1)
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
                 .setEventLoopPoolSize(config.node().eventLoops()));
-    this.tls = config.tls().map(files -> credentials(vertx, files));
-  }
-
-  private static LiveCredentials credentials(Vertx vertx, TlsFiles files) {
-    try {
-      return LiveCredentials.open(vertx, files);
-    } catch (TlsFileException e) {
-      throw ConfigException.unavailable("tls: " + e.getMessage(), e);
-    }
+    this.tls = config.tls().map(files -> LiveCredentials.ofSection(vertx, "tls", files));
   }
 
   void everySecond(String what, long firstAfterSeconds, Runnable task) {
