@@ -1,5 +1,6 @@
 package io.quorate.cli.certs;
 
+import io.quorate.proto.secret.RandomBytes;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -14,7 +15,6 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
-import java.util.HexFormat;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -44,10 +44,7 @@ final class Signer {
 
   /** Creates a self-signed CA. Its name has a random suffix, to distinguish it from other CAs. */
   static Signed authority(Duration lifetime) {
-    byte[] tag = new byte[4];
-    RANDOM.nextBytes(tag);
-    X500Name name =
-        new X500Name("CN=Quorate authority " + HexFormat.of().formatHex(tag) + ",OU=authority");
+    X500Name name = new X500Name("CN=Quorate authority " + RandomBytes.hex(4) + ",OU=authority");
     try {
       KeyPair keys = newKeys();
       JcaX509v3CertificateBuilder builder = builder(name, name, keys, lifetime);

@@ -5,12 +5,11 @@ import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.proto.secret.Passwords;
+import io.quorate.proto.secret.RandomBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 
 /** Generates a dev cluster's shared secret, master key, admin password and certificates. */
@@ -36,9 +35,7 @@ record Secrets(DevLayout layout) {
 
   /** Generates the secret that authenticates processes to each other. All must be stopped. */
   void renewClusterSecret() throws IOException {
-    byte[] secret = new byte[32];
-    new SecureRandom().nextBytes(secret);
-    PrivateFiles.write(layout.secretFile(), HexFormat.of().formatHex(secret));
+    PrivateFiles.write(layout.secretFile(), RandomBytes.hex(32));
   }
 
   /** Issues loopback-only certificates for the services, creating the CA if needed. */

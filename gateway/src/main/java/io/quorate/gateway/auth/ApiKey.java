@@ -2,10 +2,9 @@ package io.quorate.gateway.auth;
 
 import com.google.protobuf.ByteString;
 import io.quorate.proto.bytes.Sha256;
+import io.quorate.proto.secret.RandomBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,8 +23,8 @@ public record ApiKey(int tenantId, String id, String secret) {
   private static final Pattern FORM = Pattern.compile("qk_(" + ID + ")_([0-9a-f]{64})");
 
   /** Generates a random key. */
-  public static ApiKey generate(int tenantId, SecureRandom random) {
-    return new ApiKey(tenantId, tenantId + "k" + hex(random, 8), hex(random, 32));
+  public static ApiKey generate(int tenantId) {
+    return new ApiKey(tenantId, tenantId + "k" + RandomBytes.hex(8), RandomBytes.hex(32));
   }
 
   /** Parses a key; empty if the text is malformed. */
@@ -53,12 +52,6 @@ public record ApiKey(int tenantId, String id, String secret) {
 
   boolean has(ByteString hash) {
     return MessageDigest.isEqual(secretHash().toByteArray(), hash.toByteArray());
-  }
-
-  static String hex(SecureRandom random, int bytes) {
-    byte[] drawn = new byte[bytes];
-    random.nextBytes(drawn);
-    return HexFormat.of().formatHex(drawn);
   }
 
   @Override

@@ -15,9 +15,9 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.secret.RandomBytes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -33,7 +33,6 @@ public final class SecretSignIn {
   private static final int QUEUE_RETRY_MS = 100;
   private static final int QUEUE_RETRIES = 200;
   private static final int ID_PART_BYTES = 8;
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Vertx vertx;
   private final SignIn signIn;
@@ -161,7 +160,7 @@ public final class SecretSignIn {
         .setIdPrefix(prefix)
         .getStartBuilder()
         .setUsername(actor.getSubject())
-        .setSessionId(prefix + ApiKey.hex(RANDOM, ID_PART_BYTES))
+        .setSessionId(prefix + RandomBytes.hex(ID_PART_BYTES))
         .setLifetimeMs(sliding.source().lifetimeMs());
     IdentityChange change =
         IdentityChange.newBuilder()

@@ -22,9 +22,9 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.RandomBytes;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Function;
@@ -43,8 +43,6 @@ record SignIn(
     Clock clock,
     GatewayMetrics metrics) {
   private static final int SESSION_ID_BYTES = 8;
-
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   /** A caller's unverified credentials. */
   record Credentials(
@@ -166,7 +164,7 @@ record SignIn(
   }
 
   static String newSessionId() {
-    return ApiKey.hex(RANDOM, SESSION_ID_BYTES);
+    return RandomBytes.hex(SESSION_ID_BYTES);
   }
 
   private Future<Session> change(

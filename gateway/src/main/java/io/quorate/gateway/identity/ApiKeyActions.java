@@ -19,7 +19,6 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
-import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +28,6 @@ record ApiKeyActions(TenantRecords records) {
   private static final String FOR_EVER = "never";
   private static final String USUAL_LIFETIME = "90d";
   private static final long MAX_LIFETIME_MS = 10L * 365 * 86_400_000;
-
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   void mount(ActionRoutes routes) {
     routes.serve(ListApiKeys.class, this::list);
@@ -60,7 +57,7 @@ record ApiKeyActions(TenantRecords records) {
   private Future<ApiKeyInfo> create(Call<CreateApiKey> call) {
     CreateApiKey request = call.request();
     TenantRecord tenant = records.tenantOf(call, request.tenant());
-    ApiKey key = ApiKey.generate(tenant.getTenantId(), RANDOM);
+    ApiKey key = ApiKey.generate(tenant.getTenantId());
     CreateApiKeyRequest.Builder create =
         CreateApiKeyRequest.newBuilder()
             .setKeyId(key.id())

@@ -3,21 +3,17 @@ package io.quorate.gateway.issuer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.proto.bytes.Sha256;
-import java.security.SecureRandom;
+import io.quorate.proto.secret.RandomBytes;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /** Proof Key for Code Exchange (RFC 7636), with the method S256. Thread-safe. */
 final class Pkce {
-  private static final SecureRandom RANDOM = new SecureRandom();
   private static final int VERIFIER_BYTES = 32;
 
   private Pkce() {}
 
   static String newVerifier() {
-    byte[] random = new byte[VERIFIER_BYTES];
-    RANDOM.nextBytes(random);
-    return HexFormat.of().formatHex(random);
+    return RandomBytes.hex(VERIFIER_BYTES);
   }
 
   /** The challenge of a verifier. */

@@ -2,19 +2,18 @@ package io.quorate.gateway.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ApiKeyTest {
-  private final ApiKey key = ApiKey.generate(12, new SecureRandom());
+  private final ApiKey key = ApiKey.generate(12);
 
   @Test
   void aKeyIsReadAsItWasMade() {
     assertThat(ApiKey.parse(key.text())).contains(key);
     assertThat(key.text()).matches("qk_12k[0-9a-f]{16}_[0-9a-f]{64}");
     assertThat(key.has(key.secretHash())).isTrue();
-    assertThat(key.has(ApiKey.generate(12, new SecureRandom()).secretHash())).isFalse();
+    assertThat(key.has(ApiKey.generate(12).secretHash())).isFalse();
   }
 
   @Test

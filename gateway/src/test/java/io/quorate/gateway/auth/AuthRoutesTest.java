@@ -38,7 +38,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -396,14 +395,14 @@ final class AuthRoutesTest {
   @Test
   void aKeyThatIsNoneIsRefusedInOneWay() {
     ApiKey key = apiKey("reader");
-    ApiKey other = ApiKey.generate(7, new SecureRandom());
+    ApiKey other = ApiKey.generate(7);
     Set<String> answers = new HashSet<>();
     for (String text :
         List.of(
             "qk_",
             other.text(),
             key.text().substring(0, key.text().length() - 64) + other.secret(),
-            ApiKey.generate(8, new SecureRandom()).text())) {
+            ApiKey.generate(8).text())) {
       HttpResponse<String> refused = byApiKey(text);
       assertThat(refused.statusCode()).as(text).isEqualTo(401);
       answers.add(new JsonObject(refused.body()).getString("detail"));
@@ -569,7 +568,7 @@ final class AuthRoutesTest {
   }
 
   private ApiKey apiKey(String role) {
-    ApiKey key = ApiKey.generate(7, new SecureRandom());
+    ApiKey key = ApiKey.generate(7);
     ApiKeyRecord made =
         directory
             .identity

@@ -4,7 +4,6 @@ import io.quorate.proto.bytes.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -37,7 +36,6 @@ public final class MasterKeys {
 
   private final Map<String, SecretKeySpec> keys;
   private final byte[] sealing;
-  private final SecureRandom random = new SecureRandom();
 
   private MasterKeys(Map<String, SecretKeySpec> keys, byte[] sealing) {
     this.keys = keys;
@@ -68,9 +66,7 @@ public final class MasterKeys {
 
   /** A new key, as a line that {@link #parse} reads. */
   public static String newKey() {
-    byte[] key = new byte[KEY_BYTES];
-    new SecureRandom().nextBytes(key);
-    return Base64.getEncoder().encodeToString(key);
+    return Base64.getEncoder().encodeToString(RandomBytes.of(KEY_BYTES));
   }
 
   /**
@@ -79,9 +75,7 @@ public final class MasterKeys {
    * @param record the name of the catalog record that will hold it
    */
   public byte[] seal(String record, byte[] secret) {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
-    return seal(record, secret, nonce);
+    return seal(record, secret, RandomBytes.of(NONCE_BYTES));
   }
 
   /** A nonce must never be used twice: only a test may choose it. */

@@ -5,6 +5,7 @@ import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
+import io.quorate.proto.secret.RandomBytes;
 import io.quorate.proto.secret.SealedException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -49,8 +49,7 @@ record Encryption(MasterKeySource keys) {
     if (keys.keys().isEmpty()) {
       return file;
     }
-    byte[] key = new byte[KEY_BYTES];
-    new SecureRandom().nextBytes(key);
+    byte[] key = RandomBytes.of(KEY_BYTES);
     byte[] sealed = keys.keys().get().seal(name, key);
     file.write(ByteBuffer.allocate(HEAD_BYTES).putLong(MAGIC).put(sealed).array());
     try {

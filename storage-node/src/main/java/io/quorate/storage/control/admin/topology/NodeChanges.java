@@ -21,10 +21,10 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Use;
+import io.quorate.proto.secret.RandomBytes;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +43,6 @@ public final class NodeChanges {
 
   private static final Pattern NODE_ID = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
-  private static final SecureRandom RANDOM = new SecureRandom();
-
   private NodeChanges() {}
 
   public static JoinToken token(CreateJoinTokenRequest request, CatalogTransaction catalog) {
@@ -58,9 +56,7 @@ public final class NodeChanges {
         catalog.delete(name);
       }
     }
-    byte[] secret = new byte[TOKEN_BYTES];
-    RANDOM.nextBytes(secret);
-    String token = HexFormat.of().formatHex(secret);
+    String token = RandomBytes.hex(TOKEN_BYTES);
     byte[] digest = digest(token);
     JoinToken record =
         JoinToken.newBuilder()
