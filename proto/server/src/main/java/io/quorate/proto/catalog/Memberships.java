@@ -24,14 +24,30 @@ public final class Memberships {
 
   /** The members that the catalog records; during a change, old and new ones together. */
   public static WantedMembers of(GroupRecord group) {
+    List<String> learners = group.getLearnersList();
+    return of(
+        group.getGroupId(),
+        group.getReplicasList().stream().filter(nodeId -> !learners.contains(nodeId)).toList(),
+        learners);
+  }
+
+  /** These members of a group. */
+  public static WantedMembers of(String groupId, List<String> voters, List<String> learners) {
     return WantedMembers.newBuilder()
-        .setGroupId(group.getGroupId())
-        .addAllVoters(
-            group.getReplicasList().stream()
-                .filter(nodeId -> !group.getLearnersList().contains(nodeId))
-                .toList())
-        .addAllLearners(group.getLearnersList())
+        .setGroupId(groupId)
+        .addAllVoters(voters)
+        .addAllLearners(learners)
         .build();
+  }
+
+  /** The ids of nodes or groups, except one. */
+  public static List<String> without(List<String> ids, String id) {
+    return ids.stream().filter(other -> !other.equals(id)).toList();
+  }
+
+  /** The ids of nodes, with another node in the place of one. */
+  public static List<String> replaced(List<String> nodeIds, String nodeId, String with) {
+    return nodeIds.stream().map(id -> id.equals(nodeId) ? with : id).toList();
   }
 
   /** The voters, followed by the learners. */

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
@@ -26,10 +26,7 @@ public record GroupChoice(TenantDirectory tenants, List<GroupRecord> groups, Cla
   /** The data groups that are not being removed. */
   public List<String> staying() {
     Set<String> leaving = claims.names(Use.GROUP_REMOVAL);
-    return groups.stream()
-        .map(GroupRecord::getGroupId)
-        .filter(id -> !id.equals(CatalogKeys.GROUP) && !leaving.contains(id))
-        .toList();
+    return Memberships.dataGroupIds(groups).stream().filter(id -> !leaving.contains(id)).toList();
   }
 
   /**
@@ -103,8 +100,7 @@ public record GroupChoice(TenantDirectory tenants, List<GroupRecord> groups, Cla
   /** A tenant's other dedicated groups, or else an empty group, which stops being shared. */
   private static List<String> dedicate(
       TenantRecord tenant, String removed, List<String> shared, Map<String, Integer> shards) {
-    List<String> others =
-        tenant.getAllowedGroupsList().stream().filter(id -> !id.equals(removed)).toList();
+    List<String> others = Memberships.without(tenant.getAllowedGroupsList(), removed);
     if (!others.isEmpty()) {
       return others;
     }

@@ -80,11 +80,11 @@ public final class LeaderBalance {
 
   /** Nodes in maintenance, and the one that a rolling restart waits for, lead no groups. */
   public static Set<String> draining(CatalogView view) {
-    Set<String> nodeIds = new HashSet<>();
+    Set<String> nodeIds = new HashSet<>(Claims.of(view).names(Use.LEADER_DRAIN));
     view.getNodesList().stream()
         .filter(NodeRecord::getMaintenance)
         .forEach(node -> nodeIds.add(node.getNodeId()));
-    nodeIds.addAll(Claims.of(view).names(Use.LEADER_DRAIN));
+
     return nodeIds;
   }
 

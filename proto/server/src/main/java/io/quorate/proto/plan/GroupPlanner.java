@@ -1,5 +1,8 @@
 package io.quorate.proto.plan;
 
+import static io.quorate.proto.catalog.Memberships.replaced;
+import static io.quorate.proto.catalog.Memberships.without;
+
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ObservedCluster;
@@ -114,7 +117,7 @@ final class GroupPlanner {
     nodes.requireUp(node);
     return new Steps(
         quorum.plan(voters, learners, quorum.down(without.getVotersList()), 1, List.of()),
-        List.of(without, step(voters, learners)));
+        List.of(without, Memberships.of(groupId, voters, learners)));
   }
 
   /**
@@ -135,10 +138,14 @@ final class GroupPlanner {
                         "no replica of " + groupId + " replies: start one of its nodes"));
     List<String> next = filled(List.of(survivor), nodes.up(), voters.size());
     WantedMembers alone =
-        step(List.of(survivor), List.of()).toBuilder().setSurvivor(survivor).build();
+        Memberships.of(groupId, List.of(survivor), List.of()).toBuilder()
+            .setSurvivor(survivor)
+            .build();
     return new Steps(
         quorum.plan(next, List.of(), List.of(), next.size() - 1, losses(survivor)),
-        next.size() == 1 ? List.of(alone) : List.of(alone, step(next, List.of())));
+        next.size() == 1
+            ? List.of(alone)
+            : List.of(alone, Memberships.of(groupId, next, List.of())));
   }
 
   private void requireRecoverable(ObservedGroup meta) {
@@ -201,8 +208,8 @@ final class GroupPlanner {
   }
 
   private Steps withRole(String node, boolean learner) {
-    List<String> nextVoters = without(voters, node);
-    List<String> nextLearners = without(learners, node);
+    List<String> nextVoters = new ArrayList<>(without(voters, node));
+    List<String> nextLearners = new ArrayList<>(without(learners, node));
     (learner ? nextLearners : nextVoters).add(node);
     return change(nextVoters, nextLearners);
   }
@@ -215,15 +222,7 @@ final class GroupPlanner {
             .count();
     return new Steps(
         quorum.plan(nextVoters, nextLearners, quorum.down(nextVoters), added, List.of()),
-        List.of(step(nextVoters, nextLearners)));
-  }
-
-  private WantedMembers step(List<String> nextVoters, List<String> nextLearners) {
-    return WantedMembers.newBuilder()
-        .setGroupId(groupId)
-        .addAllVoters(nextVoters)
-        .addAllLearners(nextLearners)
-        .build();
+        List.of(Memberships.of(groupId, nextVoters, nextLearners)));
   }
 
   private void requireMember(String node) {
@@ -242,15 +241,5 @@ final class GroupPlanner {
               .formatted(node, groupId));
     }
     nodes.requireUp(node);
-  }
-
-  private static List<String> without(List<String> nodeIds, String node) {
-    List<String> others = new ArrayList<>(nodeIds);
-    others.remove(node);
-    return others;
-  }
-
-  private static List<String> replaced(List<String> nodeIds, String node, String with) {
-    return nodeIds.stream().map(member -> member.equals(node) ? with : member).toList();
   }
 }

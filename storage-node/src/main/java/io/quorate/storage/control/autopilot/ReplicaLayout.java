@@ -189,15 +189,10 @@ final class ReplicaLayout {
           group.record.hasChange()
               ? group.record.getChange().getWanted()
               : Memberships.of(group.record);
-      return WantedMembers.newBuilder()
-          .setGroupId(group.id())
-          .addAllVoters(replaced(current.getVotersList()))
-          .addAllLearners(replaced(current.getLearnersList()))
-          .build();
-    }
-
-    private List<String> replaced(List<String> nodeIds) {
-      return nodeIds.stream().map(id -> id.equals(from.id()) ? to.id() : id).toList();
+      return Memberships.of(
+          group.id(),
+          Memberships.replaced(current.getVotersList(), from.id(), to.id()),
+          Memberships.replaced(current.getLearnersList(), from.id(), to.id()));
     }
 
     /** Negative if the relocation spreads the group over more zones, and positive if over fewer. */

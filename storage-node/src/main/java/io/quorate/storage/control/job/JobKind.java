@@ -18,16 +18,24 @@ import java.util.Optional;
 public interface JobKind {
   boolean owns(JobRecord job);
 
+  /** Starts a job, if the change requests one of this kind. */
+  default Optional<JobRecord> begin(CatalogChange change, CatalogTransaction catalog) {
+    return Optional.empty();
+  }
+
   /**
-   * Applies a requested change, such as the start of a job, if it is one of this kind's.
+   * Applies a requested change, if it is one of this kind's. A kind with several requests overrides
+   * this instead of {@link #begin}.
    *
    * @return whether it is
    */
-  boolean apply(
+  default boolean apply(
       CatalogChange change,
       CatalogChanged.Builder answer,
       CatalogTransaction catalog,
-      TenantLimits limits);
+      TenantLimits limits) {
+    return begin(change, catalog).map(answer::setJob).isPresent();
+  }
 
   /** The event that advances a job, once what it waits for has happened. */
   Optional<AdvanceJobRequest.Builder> nextEvent(JobRecord job, JobContext context);

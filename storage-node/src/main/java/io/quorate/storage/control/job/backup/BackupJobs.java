@@ -12,6 +12,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.job.BackupJob;
 import io.quorate.proto.job.Job;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
@@ -110,8 +111,7 @@ public final class BackupJobs implements JobKind {
       cancel(job, catalog);
       return;
     }
-    List<String> others =
-        work.getGroupsList().stream().filter(id -> !id.equals(step.getGroupId())).toList();
+    List<String> others = Memberships.without(work.getGroupsList(), step.getGroupId());
     boolean isOver = others.equals(List.of(BackupWorks.NEWER)) && !job.hasOverwrite();
     work.clearGroups().addAllGroups(isOver ? List.of() : others);
     if (step.hasPart()) {

@@ -49,8 +49,7 @@ public final class OriginGossip {
       return;
     }
     merge(reply.join());
-    List<String> others =
-        Memberships.nodeIds(view).stream().filter(other -> !other.equals(nodeId)).toList();
+    List<String> others = Memberships.without(Memberships.nodeIds(view), nodeId);
     if (others.isEmpty()
         || origin.beganAtMs() <= view.getCluster().getCreatedAtMs()
         || (++ticks > EAGER_TICKS && ticks % LATER_EVERY_TICKS != 0)) {

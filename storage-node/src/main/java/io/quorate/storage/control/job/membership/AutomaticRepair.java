@@ -12,7 +12,6 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.job.MembershipJob;
 import io.quorate.storage.cluster.health.NodeStates;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,11 +44,10 @@ public record AutomaticRepair(
     }
     WantedMembers members = isIdle ? Memberships.of(group) : group.getChange().getWanted();
     WantedMembers others =
-        WantedMembers.newBuilder()
-            .setGroupId(group.getGroupId())
-            .addAllVoters(without(members.getVotersList(), nodeId))
-            .addAllLearners(without(members.getLearnersList(), nodeId))
-            .build();
+        Memberships.of(
+            group.getGroupId(),
+            Memberships.without(members.getVotersList(), nodeId),
+            Memberships.without(members.getLearnersList(), nodeId));
     long healthy =
         observed
             .getGroupsOrDefault(group.getGroupId(), ObservedGroup.getDefaultInstance())
@@ -82,9 +80,5 @@ public record AutomaticRepair(
         && MembershipJob.repairOf(change, view)
             .filter(job -> job.getResult().isEmpty())
             .isPresent();
-  }
-
-  private static List<String> without(List<String> nodeIds, String nodeId) {
-    return nodeIds.stream().filter(other -> !other.equals(nodeId)).toList();
   }
 }

@@ -4,7 +4,6 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
@@ -26,7 +25,6 @@ import io.quorate.storage.control.admin.topology.NodeChanges;
 import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
-import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.Deadline;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
@@ -60,18 +58,13 @@ public final class MemberChanges implements JobKind {
   }
 
   @Override
-  public boolean apply(
-      CatalogChange change,
-      CatalogChanged.Builder answer,
-      CatalogTransaction catalog,
-      TenantLimits limits) {
-    if (change.hasChangeMembers()) {
-      answer.setJob(begin(change.getChangeMembers(), catalog));
-    }
-    return change.hasChangeMembers();
+  public Optional<JobRecord> begin(CatalogChange change, CatalogTransaction catalog) {
+    return change.hasChangeMembers()
+        ? Optional.of(start(change.getChangeMembers(), catalog))
+        : Optional.empty();
   }
 
-  private static JobRecord begin(ChangeMembersRequest request, CatalogTransaction catalog) {
+  private static JobRecord start(ChangeMembersRequest request, CatalogTransaction catalog) {
     catalog.describe(request.getKind(), request.getTarget());
     for (WantedMembers step : request.getStepsList()) {
       catalog.detail(step.getGroupId() + ".voters", String.join(",", step.getVotersList()));
@@ -128,8 +121,7 @@ public final class MemberChanges implements JobKind {
             .collect(Collectors.toSet());
     running.forEach(job -> takeOver(recovering, job, catalog));
     for (String groupId : recovering) {
-      catalog.put(
-          CatalogKeys.group(groupId), catalog.group(groupId).toBuilder().clearChange().build());
+      catalog.put(catalog.group(groupId).toBuilder().clearChange().build());
     }
   }
 
@@ -215,7 +207,7 @@ public final class MemberChanges implements JobKind {
         .filter(nodeId -> !group.getReplicasList().contains(nodeId))
         .forEach(nodeId -> next.addReplicas(nodeId).putJoined(nodeId, joinedEpoch));
     next.removeJoined(wanted.getSurvivor());
-    catalog.put(CatalogKeys.group(group.getGroupId()), next.build());
+    catalog.put(next.build());
   }
 
   /**
@@ -237,7 +229,7 @@ public final class MemberChanges implements JobKind {
           .setWanted(next)
           .setOther(next.equals(now) ? change.getBefore() : now)
           .setEpoch(CatalogNumbers.nextEpoch(catalog));
-      catalog.put(CatalogKeys.group(groupId), group.build());
+      catalog.put(group.build());
     }
   }
 
@@ -320,11 +312,10 @@ public final class MemberChanges implements JobKind {
         || group.getChange().getJobId() != job.getJobId()) {
       throw conflict("the change was cancelled meanwhile");
     }
-    catalog.put(CatalogKeys.group(group.getGroupId()), changed(group));
+    catalog.put(changed(group));
     // Nodes only delete a removed replica if the catalog's epoch is newer than the replica's.
     var unused = CatalogNumbers.nextEpoch(catalog);
-    List<String> others =
-        job.getChangingList().stream().filter(id -> !id.equals(event.getGroupId())).toList();
+    List<String> others = Memberships.without(job.getChangingList(), event.getGroupId());
     job.clearChanging().addAllChanging(others);
     beginSteps(job, catalog);
   }

@@ -2,13 +2,11 @@ package io.quorate.storage.control.job.raise;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.job.RaiseJob;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
-import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
 import io.quorate.storage.control.job.Jobs;
@@ -22,18 +20,13 @@ public final class RevisionRaises implements JobKind {
   }
 
   @Override
-  public boolean apply(
-      CatalogChange change,
-      CatalogChanged.Builder answer,
-      CatalogTransaction catalog,
-      TenantLimits limits) {
-    if (change.hasRaiseRevisions()) {
-      answer.setJob(begin(change.getRaiseRevisions(), catalog));
-    }
-    return change.hasRaiseRevisions();
+  public Optional<JobRecord> begin(CatalogChange change, CatalogTransaction catalog) {
+    return change.hasRaiseRevisions()
+        ? Optional.of(start(change.getRaiseRevisions(), catalog))
+        : Optional.empty();
   }
 
-  private static JobRecord begin(RaiseRevisionsRequest request, CatalogTransaction catalog) {
+  private static JobRecord start(RaiseRevisionsRequest request, CatalogTransaction catalog) {
     catalog.describe(RaiseJob.KIND, "cluster");
     LostHistory.requireLevel(catalog);
     LostHistory.catalogWentBack(catalog);

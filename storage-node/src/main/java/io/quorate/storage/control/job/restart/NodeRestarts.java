@@ -4,7 +4,6 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
@@ -17,7 +16,6 @@ import io.quorate.proto.job.RestartJob;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.control.admin.topology.NodeChanges;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
-import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
 import io.quorate.storage.control.job.Jobs;
@@ -37,18 +35,13 @@ public final class NodeRestarts implements JobKind {
   }
 
   @Override
-  public boolean apply(
-      CatalogChange change,
-      CatalogChanged.Builder answer,
-      CatalogTransaction catalog,
-      TenantLimits limits) {
-    if (change.hasRestartNodes()) {
-      answer.setJob(begin(change.getRestartNodes(), catalog));
-    }
-    return change.hasRestartNodes();
+  public Optional<JobRecord> begin(CatalogChange change, CatalogTransaction catalog) {
+    return change.hasRestartNodes()
+        ? Optional.of(start(change.getRestartNodes(), catalog))
+        : Optional.empty();
   }
 
-  private static JobRecord begin(RestartNodesRequest request, CatalogTransaction catalog) {
+  private static JobRecord start(RestartNodesRequest request, CatalogTransaction catalog) {
     catalog.describe(RestartJob.KIND, "cluster");
     catalog.claims().require(Claim.cluster(Use.ROLLING_RESTART));
     List<String> all = catalog.nodes().stream().map(NodeRecord::getNodeId).toList();

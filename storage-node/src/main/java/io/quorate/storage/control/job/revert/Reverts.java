@@ -4,7 +4,6 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.JobRecord;
@@ -15,6 +14,7 @@ import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
@@ -28,7 +28,6 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
-import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.Deadline;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
@@ -70,18 +69,11 @@ public final class Reverts implements JobKind {
   }
 
   @Override
-  public boolean apply(
-      CatalogChange change,
-      CatalogChanged.Builder answer,
-      CatalogTransaction catalog,
-      TenantLimits limits) {
-    if (change.hasRevert()) {
-      answer.setJob(begin(change.getRevert(), catalog));
-    }
-    return change.hasRevert();
+  public Optional<JobRecord> begin(CatalogChange change, CatalogTransaction catalog) {
+    return change.hasRevert() ? Optional.of(start(change.getRevert(), catalog)) : Optional.empty();
   }
 
-  private static JobRecord begin(RevertScope scope, CatalogTransaction catalog) {
+  private static JobRecord start(RevertScope scope, CatalogTransaction catalog) {
     String name = catalog.actor().getTenant();
     catalog.describe(RevertWorks.KIND, RevertWorks.target(scope)).setTenant(name);
     TenantRecord tenant = catalog.tenant(name);
@@ -210,8 +202,7 @@ public final class Reverts implements JobKind {
     if (!RevertWorks.awaits(work, step)) {
       throw conflict("the group has done its part");
     }
-    List<String> others =
-        work.getGroupsList().stream().filter(id -> !id.equals(step.getGroupId())).toList();
+    List<String> others = Memberships.without(work.getGroupsList(), step.getGroupId());
     work.clearGroups().addAllGroups(others);
     add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
     if (!step.getError().isEmpty()) {
