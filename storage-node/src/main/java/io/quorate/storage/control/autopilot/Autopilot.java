@@ -49,7 +49,11 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   private static final int MAX_NAMED = 5;
 
   /** What to do, if anything, and why. */
-  public record Verdict(Optional<CatalogChange> change, String reason) {}
+  public record Verdict(Optional<CatalogChange> change, String reason) {
+    static Verdict of(CatalogChange.Builder change, String reason) {
+      return new Verdict(Optional.of(change.build()), reason);
+    }
+  }
 
   /** The autopilot with the settings that are in effect. */
   public static Autopilot of(ObservedCluster observed) {
@@ -137,11 +141,9 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
         .findFirst()
         .map(
             target ->
-                new Verdict(
-                    Optional.of(
-                        CatalogChange.newBuilder()
-                            .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId()))
-                            .build()),
+                Verdict.of(
+                    CatalogChange.newBuilder()
+                        .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())),
                     "job %s makes no progress with a replica on %s"
                         .formatted(job.getJobId(), target.id())));
   }
@@ -258,8 +260,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
             job.addPlannedFor(relocation.group().record())
                 .addSteps(relocation.members())
                 .setCopyBytes(job.getCopyBytes() + relocation.group().observed().getSizeBytes()));
-    return new Verdict(
-        Optional.of(CatalogChange.newBuilder().setChangeMembers(job).build()), reason);
+    return Verdict.of(CatalogChange.newBuilder().setChangeMembers(job), reason);
   }
 
   static String rounded(long ms) {

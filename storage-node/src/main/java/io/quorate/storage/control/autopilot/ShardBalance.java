@@ -2,7 +2,6 @@ package io.quorate.storage.control.autopilot;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.MoveTenantRequest;
@@ -268,20 +267,16 @@ final class ShardBalance {
   private static Autopilot.Verdict move(
       Piece piece, PlacedGroup target, boolean isolates, String reason) {
     int first = piece.route().getFirstShard();
-    return new Autopilot.Verdict(
-        Optional.of(
-            CatalogChange.newBuilder()
-                .setMoveTenant(
-                    MoveTenantRequest.newBuilder()
-                        .setTenant(piece.tenant().getName())
-                        .setTarget(target.id())
-                        .setFirstShard(first)
-                        .setLastShard(first + piece.count() - 1)
-                        .setCopyBytes(piece.bytes())
-                        .setIsolates(isolates)
-                        .setAutopilotReason(reason))
-                .build()),
-        reason);
+    MoveTenantRequest.Builder move =
+        MoveTenantRequest.newBuilder()
+            .setTenant(piece.tenant().getName())
+            .setTarget(target.id())
+            .setFirstShard(first)
+            .setLastShard(first + piece.count() - 1)
+            .setCopyBytes(piece.bytes())
+            .setIsolates(isolates)
+            .setAutopilotReason(reason);
+    return Autopilot.Verdict.of(CatalogChange.newBuilder().setMoveTenant(move), reason);
   }
 
   /** A group with as many voters as the piece has now, unless an empty one exists. */
@@ -314,16 +309,9 @@ final class ShardBalance {
               id -> Objects.requireNonNull(layout.hosts.get(id)).record.getZone(),
               replicas));
     }
-    return Optional.of(
-        new Autopilot.Verdict(
-            Optional.of(
-                CatalogChange.newBuilder()
-                    .setCreateGroup(
-                        CreateGroupRequest.newBuilder()
-                            .addAllVoters(voters)
-                            .setAutopilotReason(reason))
-                    .build()),
-            reason));
+    CatalogChange.Builder change = CatalogChange.newBuilder();
+    change.getCreateGroupBuilder().addAllVoters(voters).setAutopilotReason(reason);
+    return Optional.of(Autopilot.Verdict.of(change, reason));
   }
 
   private int shards(PlacedGroup group) {

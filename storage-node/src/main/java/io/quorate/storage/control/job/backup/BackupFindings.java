@@ -77,57 +77,52 @@ public final class BackupFindings {
     boolean hasClusterBackup =
         view.getTenantsList().stream()
             .anyMatch(tenant -> tenant.getShards() == 0 && tenant.getLastBackupAtMs() >= gapAtMs);
-    if (isArchiving && !hasClusterBackup) {
-      tenants(
-              view,
-              tenant -> tenant.getLastBackupAtMs() > 0 && tenant.getLastBackupAtMs() < gapAtMs)
-          .ifPresent(
-              names ->
-                  findings.add(
-                      Findings.warning(
-                          "archive_gap",
-                          "The archive has a gap before %s. The backups of %s are older, and can't be restored to times in or after the gap."
-                              .formatted(Instant.ofEpochMilli(gapAtMs), names),
-                          "Back up these tenants, or all of them: quorate backup create --cluster")));
+    String older =
+        tenants(
+            view, tenant -> tenant.getLastBackupAtMs() > 0 && tenant.getLastBackupAtMs() < gapAtMs);
+    if (isArchiving && !hasClusterBackup && !older.isEmpty()) {
+      findings.add(
+          Findings.warning(
+              "archive_gap",
+              "The archive has a gap before %s. The backups of %s are older, and can't be restored to times in or after the gap."
+                  .formatted(Instant.ofEpochMilli(gapAtMs), older),
+              "Back up these tenants, or all of them: quorate backup create --cluster"));
     }
-    tenants(view, tenant -> tenant.getBackupSchedule().getFailed())
-        .ifPresent(
-            names ->
-                findings.add(
-                    Findings.warning(
-                        "backup_failed",
-                        "The last scheduled backup, or its trial restore, failed for "
-                            + names
-                            + ".",
-                        "Remove the cause that the job names: quorate job list")));
-    tenants(
+    String failed = tenants(view, tenant -> tenant.getBackupSchedule().getFailed());
+    if (!failed.isEmpty()) {
+      findings.add(
+          Findings.warning(
+              "backup_failed",
+              "The last scheduled backup, or its trial restore, failed for " + failed + ".",
+              "Remove the cause that the job names: quorate job list"));
+    }
+    String late =
+        tenants(
             view,
             tenant ->
                 tenant.hasBackupSchedule()
-                    && nowMs - tenant.getBackupSchedule().getNextAtMs() > OVERDUE_MS)
-        .ifPresent(
-            names ->
-                findings.add(
-                    Findings.warning(
-                        "backup_overdue",
-                        "A scheduled backup is more than an hour late for " + names + ".",
-                        "Scheduled backups wait for other backups and restores, and for groups without a leader: quorate job list")));
+                    && nowMs - tenant.getBackupSchedule().getNextAtMs() > OVERDUE_MS);
+    if (!late.isEmpty()) {
+      findings.add(
+          Findings.warning(
+              "backup_overdue",
+              "A scheduled backup is more than an hour late for " + late + ".",
+              "Scheduled backups wait for other backups and restores, and for groups without a leader: quorate job list"));
+    }
     return findings;
   }
 
   /** Names some of the tenants that match; empty if none does. */
-  private static Optional<String> tenants(CatalogView view, Predicate<TenantRecord> matches) {
+  private static String tenants(CatalogView view, Predicate<TenantRecord> matches) {
     List<String> names =
         view.getTenantsList().stream()
             .filter(tenant -> tenant.getRemoveAtMs() == 0)
             .filter(matches)
             .map(TenantRecord::getName)
             .toList();
-    if (names.isEmpty()) {
-      return Optional.empty();
-    }
     String first = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
-    return Optional.of(
-        names.size() > MAX_NAMED ? first + " and " + (names.size() - MAX_NAMED) + " more" : first);
+    return names.size() > MAX_NAMED
+        ? first + " and " + (names.size() - MAX_NAMED) + " more"
+        : first;
   }
 }

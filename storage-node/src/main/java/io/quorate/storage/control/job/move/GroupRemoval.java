@@ -89,28 +89,22 @@ final class GroupRemoval {
     job.getMoveBuilder()
         .setRemovedGroup(groupId)
         .setTarget(request.getTarget())
-        .addAllPlanned(request.getTarget().isEmpty() ? targets(moves) : List.of())
         .setTotalShards(moves.stream().mapToInt(MoveWorks::shards).sum());
+    if (request.getTarget().isEmpty()) {
+      storePlan(moves, job.getMoveBuilder());
+    }
     proceed(job, catalog);
     return Jobs.save(job, catalog);
   }
 
   /** The job stores the plan by target, which takes two bytes for each tenant. */
-  private static List<PlannedTarget> targets(List<ShardMove> moves) {
+  private static void storePlan(List<ShardMove> moves, MoveWork.Builder work) {
     Map<String, Set<Integer>> tenants = new TreeMap<>();
-    moves.forEach(
-        move ->
-            tenants
-                .computeIfAbsent(move.getTarget(), id -> new TreeSet<>())
-                .add(move.getTenantId()));
-    return tenants.entrySet().stream()
-        .map(
-            one ->
-                PlannedTarget.newBuilder()
-                    .setGroupId(one.getKey())
-                    .addAllTenantIds(one.getValue())
-                    .build())
-        .toList();
+    for (ShardMove move : moves) {
+      tenants.computeIfAbsent(move.getTarget(), id -> new TreeSet<>()).add(move.getTenantId());
+    }
+    tenants.forEach(
+        (target, ids) -> work.addPlannedBuilder().setGroupId(target).addAllTenantIds(ids));
   }
 
   /**
@@ -226,10 +220,7 @@ final class GroupRemoval {
         catalog.put(
             catalog.tenant(listed.getName()).toBuilder()
                 .clearAllowedGroups()
-                .addAllAllowedGroups(
-                    listed.getAllowedGroupsList().stream()
-                        .filter(id -> !id.equals(groupId))
-                        .toList())
+                .addAllAllowedGroups(Memberships.without(listed.getAllowedGroupsList(), groupId))
                 .build());
       }
     }

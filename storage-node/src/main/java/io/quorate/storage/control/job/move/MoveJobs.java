@@ -5,6 +5,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveWork;
+import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.error.ErrorCode;
@@ -16,7 +17,6 @@ import io.quorate.storage.control.job.Deadline;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
 import io.quorate.storage.control.job.Jobs;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -120,12 +120,11 @@ public final class MoveJobs implements JobKind {
     for (JobRecord running : catalog.writtenJobs()) {
       MoveWork work = running.getMove();
       JobRecord.Builder job = running.toBuilder();
-      if (List.of(work.getCurrent().getSource(), work.getCurrent().getTarget()).contains(groupId)
-          && !work.getRemovedGroup().equals(groupId)) {
-        end(
-            job.setResult(ErrorCode.CONFLICT.code()).setError("group " + groupId + " was removed"),
-            catalog);
-      } else if (work.getRemovedGroup().equals(groupId)) {
+      ShardMove move = work.getCurrent();
+      if (work.getRemovedGroup().equals(groupId)) {
+        end(job, catalog);
+      } else if (move.getSource().equals(groupId) || move.getTarget().equals(groupId)) {
+        job.setResult(ErrorCode.CONFLICT.code()).setError("group " + groupId + " was removed");
         end(job, catalog);
       }
     }

@@ -2,18 +2,19 @@ package io.quorate.storage.control.job.move;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.ShardInventory;
 import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -151,28 +152,20 @@ final class MoveRepairRunner {
 
   private Map<String, ShardInventory> inventories(CatalogView view) {
     Map<String, ShardInventory> inventories = new ConcurrentSkipListMap<>();
-    CompletableFuture.allOf(
-            view.getGroupsList().stream()
-                .map(GroupRecord::getGroupId)
-                .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
-                .map(
-                    groupId ->
-                        calls
-                            .call(
-                                MoveCall.newBuilder()
-                                    .setGroupId(groupId)
-                                    .setInventory(true)
-                                    .build(),
-                                CALL_MS)
-                            .thenAccept(reply -> inventories.put(groupId, reply.getInventory()))
-                            .exceptionally(
-                                error -> {
-                                  LOG.debug("no inventory group={}", groupId, error);
-                                  return null;
-                                })
-                            .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
+    List<CompletableFuture<?>> replies = new ArrayList<>();
+    for (String groupId : Memberships.dataGroupIds(view.getGroupsList())) {
+      replies.add(
+          calls
+              .call(MoveCall.newBuilder().setGroupId(groupId).setInventory(true).build(), CALL_MS)
+              .thenAccept(reply -> inventories.put(groupId, reply.getInventory()))
+              .exceptionally(
+                  error -> {
+                    LOG.debug("no inventory group={}", groupId, error);
+                    return null;
+                  })
+              .toCompletableFuture());
+    }
+    replies.forEach(CompletableFuture::join);
     return inventories;
   }
 }
