@@ -22,10 +22,7 @@ public interface BackupRequests {
       @Schema(example = "default") String tenant,
       @Schema("With the tenant `system`: only the keys in this Raft group, of all tenants")
           @Nullable String group,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with normal priority. */
@@ -48,11 +45,7 @@ public interface BackupRequests {
               + " restored in place.",
       status = 201)
   record CreateGroupBackup(
-      @Schema(example = "g1") String group,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @Schema(example = "g1") String group, @JobPriority @Nullable String priority)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with normal priority. */
@@ -132,10 +125,7 @@ public interface BackupRequests {
               value = "Also keep all backups younger than this, such as `30d`; staff only",
               format = Schema.TIME_SPAN)
           @Nullable String keepWithin,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority,
+      @JobPriority @Nullable String priority,
       @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,
       @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
       implements AdminRequest<BackupScheduleInfo> {
@@ -291,10 +281,7 @@ public interface BackupRequests {
               example = "latest")
           @Nullable String at,
       @Schema("Restore only keys with this prefix") @Nullable String prefix,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with normal priority. */
@@ -332,10 +319,7 @@ public interface BackupRequests {
           String target,
       @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
       @Schema("Replace only keys with this prefix") @Nullable String prefix,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with normal priority. */
@@ -355,10 +339,7 @@ public interface BackupRequests {
       status = 201)
   record TryBackup(
       @Schema(example = "default-20261231-0-1") String backup,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with normal priority. */
@@ -378,10 +359,7 @@ public interface BackupRequests {
   record RestoreCluster(
       @Schema(example = "system-20261231-0-1") String backup,
       @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements AdminRequest<JobInfo> {
 
     /** Creates a request with normal priority. */

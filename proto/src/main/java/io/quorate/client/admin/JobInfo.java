@@ -41,11 +41,6 @@ public record JobInfo(
   public static final String HIGH = "high";
   public static final List<String> PRIORITIES = List.of(LOW, NORMAL, HIGH);
 
-  /** The description of {@code priority} in requests. */
-  static final String PRIORITY =
-      "`low` spares requests and takes longer; `high` never pauses for them, and is for staff"
-          + " only; absent: `normal`";
-
   /** Orders jobs by descending id. */
   public static final Comparator<JobInfo> NEWEST_FIRST =
       Comparator.comparingLong((JobInfo job) -> Long.parseUnsignedLong(job.jobId())).reversed();

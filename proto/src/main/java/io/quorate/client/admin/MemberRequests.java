@@ -34,10 +34,7 @@ public interface MemberRequests {
       @Schema("Add it as a learner, which replicates the log but does not vote") boolean learner,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements GroupChangeRequest {
 
     /** Creates a request with normal priority. */
@@ -112,10 +109,7 @@ public interface MemberRequests {
       @Schema(WITH) @Nullable String with,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements GroupChangeRequest {
 
     /** Creates a request with normal priority. */
@@ -140,10 +134,7 @@ public interface MemberRequests {
       @Schema(example = "n1") String node,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements GroupChangeRequest {
 
     /** Creates a request with normal priority. */
@@ -223,10 +214,7 @@ public interface MemberRequests {
       @Schema("Move only the replicas of these groups") List<String> groups,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority)
+      @JobPriority @Nullable String priority)
       implements AdminRequest<MembershipPlan> {
     public DrainNode {
       groups = Lists.copyOrEmpty(groups).stream().distinct().toList();

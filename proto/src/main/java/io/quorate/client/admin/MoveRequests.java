@@ -29,10 +29,7 @@ public interface MoveRequests {
       @Schema(value = "The group that gets the shards", example = "g1") String to,
       @Schema("One shard, or a range such as `0-7`; absent: all") @Nullable String shards,
       @Schema(value = MemberRequests.DRY_RUN, example = "true") boolean dryRun,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority,
+      @JobPriority @Nullable String priority,
       @Schema(MemberRequests.PLAN_ID) @Nullable String planId)
       implements AdminRequest<MovePlan> {
     /** Creates a request without a plan id, so the current plan is used. */
@@ -64,10 +61,7 @@ public interface MoveRequests {
       @Schema("The group that gets the shards; absent: one is chosen for each tenant")
           @Nullable String to,
       @Schema(value = MemberRequests.DRY_RUN, example = "true") boolean dryRun,
-      @Schema(
-              value = JobInfo.PRIORITY,
-              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @Nullable String priority,
+      @JobPriority @Nullable String priority,
       @Schema(MemberRequests.PLAN_ID) @Nullable String planId)
       implements AdminRequest<MovePlan> {
     /** Creates a request without a plan id, so the current plan is used. */

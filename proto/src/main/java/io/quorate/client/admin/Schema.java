@@ -8,11 +8,12 @@ import java.lang.annotation.Target;
 
 /**
  * The description and constraints of a JSON member, in JSON Schema terms. The gateway validates
- * requests against it, and the OpenAPI description includes it.
+ * requests against it, and the OpenAPI description includes it. On another annotation, it applies
+ * to the members that have that annotation.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.ANNOTATION_TYPE})
 public @interface Schema {
   /** The format of time spans such as {@code 90s}, {@code 10m} and {@code 365d}. */
   String TIME_SPAN = "time-span";

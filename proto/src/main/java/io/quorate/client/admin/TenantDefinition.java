@@ -58,23 +58,18 @@ public record TenantDefinition(
   }
 
   /** A backup schedule, with the members of {@link BackupRequests.ScheduleBackups}. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Schedule(
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cron,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String timeZone,
-      @Schema(minimum = 1, maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable Integer keep,
-      @Schema(maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable Integer keepDays,
-      @Schema(maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable Integer keepWeeks,
-      @Schema(maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable Integer keepMonths,
-      @Schema(format = Schema.TIME_SPAN) @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable String keepWithin,
+      @Nullable String cron,
+      @Nullable String timeZone,
+      @Schema(minimum = 1, maximum = 1_000) @Nullable Integer keep,
+      @Schema(maximum = 1_000) @Nullable Integer keepDays,
+      @Schema(maximum = 1_000) @Nullable Integer keepWeeks,
+      @Schema(maximum = 1_000) @Nullable Integer keepMonths,
+      @Schema(format = Schema.TIME_SPAN) @Nullable String keepWithin,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trial,
-      @Schema(values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
-          @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable String priority) {
+      @Schema(values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH}) @Nullable String priority) {
+
     public static final Schedule NONE =
         new Schedule(null, null, null, null, null, null, null, false, null);
   }

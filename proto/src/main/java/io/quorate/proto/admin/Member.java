@@ -11,6 +11,7 @@ import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,16 +38,24 @@ public record Member(
   }
 
   private static Member of(RecordComponent component) {
-    Schema schema = component.getAnnotation(Schema.class);
     JsonProperty renamed = component.getAccessor().getAnnotation(JsonProperty.class);
     return new Member(
         renamed == null
             ? SnakeCaseStrategy.INSTANCE.translate(component.getName())
             : renamed.value(),
         component.getAnnotatedType(),
-        schema == null ? PLAIN : schema,
+        schemaOf(component),
         component.getAnnotatedType().isAnnotationPresent(Nullable.class),
-        component.getAccessor().isAnnotationPresent(JsonInclude.class));
+        component.getAccessor().isAnnotationPresent(JsonInclude.class)
+            || component.getDeclaringRecord().isAnnotationPresent(JsonInclude.class));
+  }
+
+  private static Schema schemaOf(RecordComponent component) {
+    return Arrays.stream(component.getAnnotations())
+        .map(it -> it instanceof Schema own ? own : it.annotationType().getAnnotation(Schema.class))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(PLAIN);
   }
 
   /** The class of the value; {@code List} for lists. */
