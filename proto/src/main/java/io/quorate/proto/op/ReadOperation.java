@@ -13,7 +13,9 @@ public sealed interface ReadOperation {
   long epoch();
 
   /** The revision to read at, unless it has been compacted; 0 reads the current state. */
-  long revision();
+  default long revision() {
+    return 0;
+  }
 
   /**
    * Reads one key.
@@ -75,24 +77,14 @@ public sealed interface ReadOperation {
       ChangeFilter filter,
       int maxBytes,
       int waitMs)
-      implements ReadOperation {
-    @Override
-    public long revision() {
-      return 0;
-    }
-  }
+      implements ReadOperation {}
 
   /**
    * Finds the revision that the group had at a past time.
    *
    * @param timeMs Unix time
    */
-  record RevisionAt(int tenantId, long epoch, long timeMs) implements ReadOperation {
-    @Override
-    public long revision() {
-      return 0;
-    }
-  }
+  record RevisionAt(int tenantId, long epoch, long timeMs) implements ReadOperation {}
 
   /** Reads the versions and deletions of a key up to a revision, newest first. */
   record Versions(int tenantId, int shard, long epoch, long revision, int limit, byte[] key)
@@ -152,23 +144,13 @@ public sealed interface ReadOperation {
    * @param withOldest also looks up the tenant's last change before its retained history
    */
   record TenantState(int tenantId, int shard, long epoch, boolean withOldest)
-      implements ReadOperation {
-    @Override
-    public long revision() {
-      return 0;
-    }
-  }
+      implements ReadOperation {}
 
   /**
    * Makes the pending long polls of a range reply at once, so that their callers learn up to which
    * revision nothing has changed.
    */
-  record EndPolls(int tenantId, long epoch, byte[] start, byte[] end) implements ReadOperation {
-    @Override
-    public long revision() {
-      return 0;
-    }
-  }
+  record EndPolls(int tenantId, long epoch, byte[] start, byte[] end) implements ReadOperation {}
 
   /** This read without the {@link WithRevision} around it. */
   default ReadOperation plain() {
@@ -178,11 +160,6 @@ public sealed interface ReadOperation {
   /** A read of leases, always of the current state. The shard is one that the group owns. */
   sealed interface OfLeases extends ReadOperation {
     int shard();
-
-    @Override
-    default long revision() {
-      return 0;
-    }
   }
 
   /**

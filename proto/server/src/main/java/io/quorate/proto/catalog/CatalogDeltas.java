@@ -44,7 +44,7 @@ public final class CatalogDeltas {
   private static <T> void encode(
       CatalogList<T> list, CatalogView previous, CatalogView view, CatalogView.Builder message) {
     ListDiff<T> diff = ListDiff.of(list.of(previous), list.of(view));
-    list.clear().accept(message);
+    message.clearField(list.descriptor());
     int index = 0;
     for (T record : diff.added()) {
       list.insert().at(message, index++, record);

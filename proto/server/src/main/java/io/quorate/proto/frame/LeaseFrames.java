@@ -1,8 +1,10 @@
 package io.quorate.proto.frame;
 
+import static io.quorate.proto.frame.TenantFrames.shard;
+import static io.quorate.proto.frame.TenantFrames.tenant;
+
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.Limits;
@@ -21,8 +23,8 @@ final class LeaseFrames {
 
   static ReadOperation lease(ByteReader in) {
     return new ReadOperation.Lease(
-        in.boundedVarint("tenant", Integer.MAX_VALUE),
-        in.boundedVarint("shard", Shards.MAX_SHARDS - 1),
+        tenant(in),
+        shard(in),
         in.varint(),
         in.varint(),
         in.boundedVarint("keys", Limits.MAX_LEASE_PAGE),
@@ -36,8 +38,8 @@ final class LeaseFrames {
 
   static ReadOperation leases(ByteReader in) {
     return new ReadOperation.Leases(
-        in.boundedVarint("tenant", Integer.MAX_VALUE),
-        in.boundedVarint("shard", Shards.MAX_SHARDS - 1),
+        tenant(in),
+        shard(in),
         in.varint(),
         in.varint(),
         in.boundedVarint("limit", Limits.MAX_LEASE_PAGE));
@@ -75,7 +77,6 @@ final class LeaseFrames {
   }
 
   private static LeaseKey key(ByteReader in) {
-    return new LeaseKey(
-        in.boundedVarint("shard", Shards.MAX_SHARDS - 1), in.bytes("key", Limits.MAX_KEY_BYTES));
+    return new LeaseKey(shard(in), in.bytes("key", Limits.MAX_KEY_BYTES));
   }
 }

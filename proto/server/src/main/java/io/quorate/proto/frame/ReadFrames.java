@@ -1,5 +1,8 @@
 package io.quorate.proto.frame;
 
+import static io.quorate.proto.frame.TenantFrames.shard;
+import static io.quorate.proto.frame.TenantFrames.tenant;
+
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
@@ -170,7 +173,7 @@ public final class ReadFrames {
     // Each shard takes at least one byte, so a larger count is rejected before the allocation.
     int[] shards = new int[in.boundedVarint("shards", Math.min(Shards.MAX_SHARDS, in.remaining()))];
     for (int i = 0; i < shards.length; i++) {
-      shards[i] = in.boundedVarint("shard", Shards.MAX_SHARDS - 1);
+      shards[i] = shard(in);
     }
     return shards;
   }
@@ -194,8 +197,8 @@ public final class ReadFrames {
     return switch (kind) {
       case GET ->
           new ReadOperation.Get(
-              in.boundedVarint("tenant", Integer.MAX_VALUE),
-              in.boundedVarint("shard", Shards.MAX_SHARDS - 1),
+              tenant(in),
+              shard(in),
               in.varint(),
               in.varint(),
               in.flag(),
@@ -204,9 +207,7 @@ public final class ReadFrames {
       case CHANGES -> readChanges(in);
       case LEASE -> LeaseFrames.lease(in);
       case LEASES -> LeaseFrames.leases(in);
-      case REVISION_AT ->
-          new ReadOperation.RevisionAt(
-              in.boundedVarint("tenant", Integer.MAX_VALUE), in.varint(), in.varint());
+      case REVISION_AT -> new ReadOperation.RevisionAt(tenant(in), in.varint(), in.varint());
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);
       case VERSIONS -> TenantFrames.versions(in);
@@ -216,7 +217,7 @@ public final class ReadFrames {
   }
 
   private static ReadOperation readScan(ByteReader in) {
-    int tenantId = in.boundedVarint("tenant", Integer.MAX_VALUE);
+    int tenantId = tenant(in);
     long epoch = in.varint();
     long revision = in.varint();
     int[] shards = readShards(in);
@@ -242,7 +243,7 @@ public final class ReadFrames {
   }
 
   private static ReadOperation readChanges(ByteReader in) {
-    int tenantId = in.boundedVarint("tenant", Integer.MAX_VALUE);
+    int tenantId = tenant(in);
     long epoch = in.varint();
     long after = in.varint();
     int[] shards = readShards(in);

@@ -99,11 +99,11 @@ final class TenantFrames {
             from -> new ReadResult.TimedVersion(from.varint(), ReadFrames.readEntry(from))));
   }
 
-  private static int tenant(ByteReader in) {
+  static int tenant(ByteReader in) {
     return in.boundedVarint("tenant", Integer.MAX_VALUE);
   }
 
-  private static int shard(ByteReader in) {
+  static int shard(ByteReader in) {
     return in.boundedVarint("shard", Shards.MAX_SHARDS - 1);
   }
 
