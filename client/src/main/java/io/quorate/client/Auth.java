@@ -145,12 +145,7 @@ public final class Auth {
    */
   public void logout() {
     TokenStore store = transport.credentials().store();
-    boolean hasSession =
-        store
-            .load()
-            .map(Tokens::refreshToken)
-            .filter(token -> !token.startsWith(API_KEY))
-            .isPresent();
+    boolean hasSession = transport.credentials().sessionToken().isPresent();
     try {
       if (hasSession) {
         HttpCall call = new HttpCall("POST", "/v1/auth/logout", HttpCall.Effect.REPEATABLE);

@@ -36,13 +36,7 @@ public final class TenantSessions {
    */
   public Tokens start(String tenant) {
     Map<String, String> request = new HashMap<>(Map.of("tenant", tenant));
-    transport
-        .credentials()
-        .store()
-        .load()
-        .map(Tokens::refreshToken)
-        .filter(token -> !token.startsWith(Auth.API_KEY))
-        .ifPresent(token -> request.put("refresh_token", token));
+    transport.credentials().sessionToken().ifPresent(token -> request.put("refresh_token", token));
     // A lost response leaves at most a session that nobody can use.
     HttpCall call =
         new HttpCall("POST", "/v1/auth/switch", HttpCall.Effect.NONE).json(Json.body(request));

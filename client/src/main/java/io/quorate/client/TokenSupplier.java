@@ -38,6 +38,11 @@ final class TokenSupplier {
     return store;
   }
 
+  /** The stored refresh token, unless it is an API key, which has no session. */
+  Optional<String> sessionToken() {
+    return store.load().map(Tokens::refreshToken).filter(token -> !token.startsWith(Auth.API_KEY));
+  }
+
   /** The tokens, refreshed if about to expire; fails with UNAUTHENTICATED if not signed in. */
   CompletableFuture<Tokens> current() {
     Optional<Tokens> stored = store.load();
