@@ -8,7 +8,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 
 /**
@@ -56,10 +55,8 @@ final class CutRequests {
                             + " change too often; retry later",
                         failure));
               }
-              Promise<Void> paused = Promise.promise();
-              timer.schedule(pauseMs, paused::complete);
-              return paused
-                  .future()
+              return timer
+                  .after(pauseMs)
                   .compose(now -> attempt(request, candidates, deadlineNanos, number + 1));
             });
   }

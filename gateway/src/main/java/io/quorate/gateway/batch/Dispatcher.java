@@ -21,7 +21,6 @@ import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -313,10 +312,8 @@ public final class Dispatcher {
               if (!isStale || deadlineNanos - timer().nanoTime() < pauseMs * 1_000_000L) {
                 return Future.failedFuture(failure);
               }
-              Promise<Void> paused = Promise.promise();
-              timer().schedule(pauseMs, paused::complete);
-              return paused
-                  .future()
+              return timer()
+                  .after(pauseMs)
                   .compose(now -> retryStale(deadlineNanos, request, attempt + 1));
             });
   }

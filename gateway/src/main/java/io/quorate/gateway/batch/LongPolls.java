@@ -16,17 +16,9 @@ import java.util.List;
  * Long polls: reads that wait at a node for changes. Each has a frame of its own, so that it delays
  * no batch. Failures update the presumed leader; the caller retries. On its event loop only.
  */
-final class LongPolls {
+record LongPolls(NodeClient nodes, LoopTimer timer) {
   /** Time allowed for the response beyond the poll's wait. */
   private static final int GRACE_MS = 5_000;
-
-  private final NodeClient nodes;
-  private final LoopTimer timer;
-
-  LongPolls(NodeClient nodes, LoopTimer timer) {
-    this.nodes = nodes;
-    this.timer = timer;
-  }
 
   Future<ReadResult> poll(GroupRoute group, GroupLeader leader, ReadOperation.Changes request) {
     String nodeId = leader.target(group.replicas(), timer.nanoTime());

@@ -31,10 +31,6 @@ final class EtcdWire extends GrpcWire {
   private int maxInflatedBytes = MAX_REQUEST_BYTES;
   private int inflatedBytes;
 
-  EtcdWire() {
-    this(null);
-  }
-
   /** Creates the framing of a call whose requests may be compressed. Responses never are. */
   EtcdWire(@Nullable String encoding) {
     this.encoding = encoding;

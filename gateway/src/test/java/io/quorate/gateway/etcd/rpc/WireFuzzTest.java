@@ -14,8 +14,8 @@ import java.util.List;
 class WireFuzzTest {
   @FuzzTest
   void requestsDoNotDependOnChunks(byte[] bytes) {
-    assertThat(read(new EtcdWire(), bytes, 1))
-        .isEqualTo(read(new EtcdWire(), bytes, Integer.MAX_VALUE));
+    assertThat(read(new EtcdWire(null), bytes, 1))
+        .isEqualTo(read(new EtcdWire(null), bytes, Integer.MAX_VALUE));
     assertThat(read(new JsonWire(true), bytes, 3))
         .isEqualTo(read(new JsonWire(true), bytes, Integer.MAX_VALUE));
   }

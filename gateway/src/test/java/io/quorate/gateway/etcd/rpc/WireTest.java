@@ -24,7 +24,7 @@ class WireTest {
   }
 
   private static List<Object> grpc(Message message) {
-    return WireFuzzTest.read(new EtcdWire(), GrpcWire.firstPart(message, 0), 64 << 10);
+    return WireFuzzTest.read(new EtcdWire(null), GrpcWire.firstPart(message, 0), 64 << 10);
   }
 
   private static TxnRequest put(int valueBytes) {
@@ -94,7 +94,7 @@ class WireTest {
 
   @Test
   void anAnnouncedLengthIsRejectedBeforeItsBytesArrive() {
-    Wire wire = new EtcdWire();
+    Wire wire = new EtcdWire(null);
     wire.append(Buffer.buffer(new byte[] {0, -1, -1, -1, -1}));
 
     assertThatThrownBy(() -> wire.next(TxnRequest.getDefaultInstance(), false))
