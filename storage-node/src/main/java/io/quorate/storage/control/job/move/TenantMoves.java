@@ -35,8 +35,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The catalog's side of the jobs that move shards. It decides each move once, in the transaction
- * that changes the route. Pure.
+ * The catalog's side of the jobs that move shards. It decides each move in the transaction that
+ * changes the route, and revises a commit only if a recovery has lost the target's copy. Pure.
  */
 final class TenantMoves {
   /** All copies pass through the leader of {@code meta}. */
