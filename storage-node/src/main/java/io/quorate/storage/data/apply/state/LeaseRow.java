@@ -25,8 +25,6 @@ import java.util.List;
  */
 public record LeaseRow(
     int tenantId, long leaseId, long ttlMs, long expiresAtMs, boolean isDraining) {
-  public static final byte[] KEY_ROW_VALUE = {1};
-
   private static final int FORMAT = 1;
   private static final int NAME_BYTES = 12;
   private static final int KEY_ROW_PREFIX_BYTES = StoreKeys.PREFIX_BYTES + NAME_BYTES;

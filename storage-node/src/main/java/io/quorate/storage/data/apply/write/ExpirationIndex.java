@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ExpirationIndex {
+  /** The value of the row that attaches a key to its lease. */
+  private static final byte[] LEASE_KEY_VALUE = {1};
+
   /** No key expires. */
   static final long NEVER = Long.MAX_VALUE;
 
@@ -71,7 +74,7 @@ public final class ExpirationIndex {
         writer.delete(LeaseRow.keyRow(tenantId, wasOf, place), revision);
       }
       if (isOf != 0) {
-        writer.put(LeaseRow.keyRow(tenantId, isOf, place), LeaseRow.KEY_ROW_VALUE, revision);
+        writer.put(LeaseRow.keyRow(tenantId, isOf, place), LEASE_KEY_VALUE, revision);
       }
     }
   }
