@@ -15,6 +15,22 @@ public final class CliException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
+  public static CliException error(String message) {
+    return new CliException(ExitCode.ERROR, message);
+  }
+
+  public static CliException usage(String message) {
+    return new CliException(ExitCode.USAGE, message);
+  }
+
+  public static CliException notFound(String message) {
+    return new CliException(ExitCode.NOT_FOUND, message);
+  }
+
+  public static CliException conflict(String message) {
+    return new CliException(ExitCode.CONFLICT, message);
+  }
+
   public int exitCode() {
     return exitCode;
   }

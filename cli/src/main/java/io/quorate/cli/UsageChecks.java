@@ -25,7 +25,7 @@ public final class UsageChecks {
 
   public static void check(boolean holds, String message) {
     if (!holds) {
-      throw new CliException(ExitCode.USAGE, message);
+      throw CliException.usage(message);
     }
   }
 }

@@ -51,9 +51,7 @@ final class ApplyErrors {
 
   void requireNone() {
     if (messages.size() == 1) {
-      throw rejection == null
-          ? new CliException(ExitCode.ERROR, messages.iterator().next())
-          : rejection;
+      throw rejection == null ? CliException.error(messages.iterator().next()) : rejection;
     } else if (!messages.isEmpty()) {
       throw failure(Integer.toString(messages.size()));
     }

@@ -3,7 +3,6 @@ package io.quorate.cli.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileErrors;
 import io.quorate.cli.Shell;
 import io.quorate.client.admin.TenantDefinition;
@@ -63,8 +62,7 @@ final class DefinitionFiles {
     }
     files.requireValid();
     if (files.tenants.isEmpty() && !files.listsIssuers) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           "the files define no tenants and no issuers; `quorate export` shows the form, and a directory's files must end with .yaml or .yml");
     }
     return files;

@@ -1,7 +1,6 @@
 package io.quorate.cli.bench;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.bulk.BatchSender;
@@ -85,6 +84,6 @@ public final class Preload {
   }
 
   private static void refused(long number, String why) {
-    throw new CliException(ExitCode.ERROR, "key " + number + " can't be stored: " + why);
+    throw CliException.error("key " + number + " can't be stored: " + why);
   }
 }

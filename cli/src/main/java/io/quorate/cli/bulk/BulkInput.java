@@ -103,7 +103,7 @@ final class BulkInput implements Closeable {
           ExitCode.ERROR, name + " is a damaged or truncated gzip file; copy it again", e);
     }
     if (format == InputFormat.GZIP) {
-      throw new CliException(ExitCode.ERROR, name + " is compressed twice; decompress it once");
+      throw CliException.error(name + " is compressed twice; decompress it once");
     }
   }
 

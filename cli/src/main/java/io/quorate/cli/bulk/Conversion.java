@@ -3,7 +3,6 @@ package io.quorate.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.output.Units;
 import io.quorate.proto.admin.ApiJson;
@@ -143,8 +142,7 @@ final class Conversion {
             Limits.MAX_KEY_BYTES,
             Limits.MAX_VALUE_BYTES);
     if (oversized > 0 && !skipOversized) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           "%s has %s, so nothing was written; --skip-oversized leaves them out"
               .formatted(input.name(), excess));
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.proto.bytes.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,7 +76,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) {
   }
 
   private static CliException damaged(String what) {
-    return new CliException(ExitCode.ERROR, "the etcd snapshot is damaged: " + what);
+    return CliException.error("the etcd snapshot is damaged: " + what);
   }
 
   private static void requireDigest(FileChannel file) throws IOException {
@@ -144,8 +143,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) {
           }
         });
     if (found.isEmpty()) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           "the file is a Bolt database without etcd's keys, such as Consul's raft.db; use the"
               + " output of `etcdctl snapshot save` or `consul kv export`");
     }
@@ -164,8 +162,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) {
           }
         });
     if (versions[0] == 0) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           "the etcd snapshot has no keys; a snapshot lacks the keys of etcd's v2 API, so copy"
               + " those to v3 first");
     }

@@ -1,7 +1,6 @@
 package io.quorate.cli.bulk;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileErrors;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -67,8 +66,7 @@ final class ImportCheckpoint {
     }
     InputPosition found = reader.position();
     if (found.bytes() != wanted.bytes() || found.crc32c() != wanted.crc32c()) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "the input has changed: its first %s lines differ from those already imported; start over with --restart"
               .formatted(wanted.lines()));
     }

@@ -139,8 +139,7 @@ public final class ImportCommand extends ResultCommand {
 
   private Records records(BulkInput in) throws IOException {
     if (in.format() == InputFormat.JSON_MAP && !isMap && !keepGoing) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           in.name()
               + " does not begin with a record such as {\"key\":\"a\",\"value\":\"1\"}; if it is one object that maps keys to values, add --map");
     }

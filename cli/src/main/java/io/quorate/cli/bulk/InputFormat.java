@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -88,6 +87,6 @@ enum InputFormat {
   }
 
   private static CliException unsupported(String name, String what) {
-    return new CliException(ExitCode.ERROR, name + " is " + what);
+    return CliException.error(name + " is " + what);
   }
 }

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.MalformedJsonException;
 import io.quorate.proto.file.JsonErrors;
@@ -221,6 +220,6 @@ final class JsonExport {
   }
 
   private CliException error(String predicate) {
-    return new CliException(ExitCode.ERROR, name + " " + predicate);
+    return CliException.error(name + " " + predicate);
   }
 }

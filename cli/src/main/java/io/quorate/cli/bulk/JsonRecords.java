@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.client.MalformedJsonException;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.file.JsonErrors;
@@ -155,8 +154,7 @@ final class JsonRecords {
   }
 
   private static CliException error(BulkInput input, JsonLocation at, String reason) {
-    return new CliException(
-        ExitCode.ERROR,
+    return CliException.error(
         "%s, line %s, column %s: %s; nothing was written"
             .formatted(input.name(), at.getLineNr(), at.getColumnNr(), reason));
   }

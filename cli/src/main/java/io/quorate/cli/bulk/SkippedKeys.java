@@ -1,7 +1,6 @@
 package io.quorate.cli.bulk;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.client.Kv;
 import io.quorate.client.MalformedJsonException;
 import io.quorate.proto.error.ErrorCode;
@@ -60,8 +59,7 @@ final class SkippedKeys {
         }
       }
       if (keys.size() + malformed > state.rejected()) {
-        throw new CliException(
-            ExitCode.CONFLICT,
+        throw CliException.conflict(
             "can't resume after line %s: the last keys that were imported are not in the tenant; start over with --restart"
                 .formatted(state.lines()));
       }

@@ -2,7 +2,6 @@ package io.quorate.cli.bulk;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.proto.admin.ApiJson;
 import java.io.CharConversionException;
@@ -42,15 +41,13 @@ record StateFile<S extends StateFile.State>(
         state == null
             ? " is not a state file of this command"
             : " belongs to " + state.owner() + ", not to " + owner;
-    throw new CliException(
-        ExitCode.CONFLICT,
+    throw CliException.conflict(
         path + reason + "; start over with --restart, or name another file with --state");
   }
 
   private void requireSameData(S state) {
     if (dataId != null && state.dataId() != null && !dataId.equals(state.dataId())) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "can't resume from %s: it was saved for another tenant or cluster, or before the tenant was restored, reverted, recovered or created again; start over with --restart"
               .formatted(path));
     }

@@ -171,7 +171,7 @@ final class WindowWriter implements AutoCloseable {
     if (keepGoing) {
       progress.reject(line, why);
     } else {
-      fail(new CliException(ExitCode.ERROR, "line " + line + ": " + why));
+      fail(CliException.error("line " + line + ": " + why));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.certs.Signer.Signed;
 import java.io.IOException;
@@ -104,8 +103,7 @@ public record CertificateAuthority(Path directory) {
 
   private Signed authority() throws IOException {
     if (!Files.exists(keyFile())) {
-      throw new CliException(
-          ExitCode.NOT_FOUND,
+      throw CliException.notFound(
           "there is no certificate authority in " + directory + "; see: quorate certs ca");
     }
     return new Signed(Pem.certificates(certificateFile()).get(0), Pem.privateKey(keyFile()));

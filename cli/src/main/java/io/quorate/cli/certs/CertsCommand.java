@@ -2,7 +2,6 @@ package io.quorate.cli.certs;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.output.OutputOptions;
 import io.quorate.cli.output.Table;
@@ -75,16 +74,14 @@ public final class CertsCommand extends CommandGroup {
         Stream.of(rotate, retire, force).filter(Boolean::booleanValue).count() <= 1,
         "--rotate, --retire and --force exclude each other");
     if ((rotate || retire) && !authority.exists()) {
-      throw new CliException(
-          ExitCode.NOT_FOUND, "there is no certificate authority in " + directory.path);
+      throw CliException.notFound("there is no certificate authority in " + directory.path);
     }
     if (rotate) {
       authority.rotate();
     } else if (retire) {
       authority.retire();
     } else if (authority.exists() && !force) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           authority.certificateFile()
               + " exists; rotate it with --rotate, or replace it with --force");
     } else {
@@ -140,8 +137,7 @@ public final class CertsCommand extends CommandGroup {
         holder.isServer() || (hosts == null && addresses == null),
         "--host and --ip are not valid for a client certificate");
     if (Files.exists(authority.certificate(name)) && !force) {
-      throw new CliException(
-          ExitCode.CONFLICT, authority.certificate(name) + " exists; --force replaces it");
+      throw CliException.conflict(authority.certificate(name) + " exists; --force replaces it");
     }
     Path file =
         authority.issue(
@@ -184,7 +180,7 @@ public final class CertsCommand extends CommandGroup {
 
   private static List<Path> pemFiles(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw new CliException(ExitCode.NOT_FOUND, "there is no directory " + directory);
+      throw CliException.notFound("there is no directory " + directory);
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.toString().endsWith(".pem")).sorted().toList();

@@ -56,7 +56,7 @@ final class Pem {
     } catch (CertificateException e) {
       throw new CliException(ExitCode.ERROR, file + " is not a PEM file of certificates", e);
     }
-    throw new CliException(ExitCode.ERROR, file + " holds no certificate");
+    throw CliException.error(file + " holds no certificate");
   }
 
   static PrivateKey privateKey(Path file) throws IOException {
@@ -69,7 +69,6 @@ final class Pem {
         }
       }
     }
-    throw new CliException(
-        ExitCode.ERROR, file + " holds no private key in PEM form without a passphrase");
+    throw CliException.error(file + " holds no private key in PEM form without a passphrase");
   }
 }

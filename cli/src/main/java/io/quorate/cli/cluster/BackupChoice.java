@@ -1,7 +1,6 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
@@ -38,8 +37,7 @@ final class BackupChoice {
     RestoreRange range = options.admin().call(new GetRestoreRange(tenant, at));
     String backup = Objects.requireNonNull(range.backupId());
     if (!range.archive()) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "can't restore to a time, because the archive of changes is off (backup.archive_interval_ms); the last backup before that time is %s, which you can restore without --at"
               .formatted(backup));
     }

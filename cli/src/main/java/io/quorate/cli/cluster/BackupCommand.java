@@ -233,9 +233,7 @@ public final class BackupCommand extends CommandGroup {
         store
             .open()
             .orElseThrow(
-                () ->
-                    new CliException(
-                        ExitCode.USAGE, "name the backup store, by --directory or --config"));
+                () -> CliException.usage("name the backup store, by --directory or --config"));
     if (tenant != null) {
       warnIfOfAnother(shell, stored.read(backup), "--tenant", tenant);
     }

@@ -170,8 +170,7 @@ public final class ClusterCommand extends CommandGroup {
         options.admin().members(group).stream()
             .filter(member -> member.nodeId().equals(node))
             .findFirst()
-            .orElseThrow(
-                () -> new CliException(ExitCode.NOT_FOUND, node + " has no replica of " + group));
+            .orElseThrow(() -> CliException.notFound(node + " has no replica of " + group));
     options.print(found, this::text);
   }
 
@@ -246,8 +245,7 @@ public final class ClusterCommand extends CommandGroup {
       confirmation.ask(shell, removal(node), node);
       var unused = admin.call(new RemoveNode(node));
     } else if (admin.node(node).replicas() > 0 || isMember(node, admin.groups())) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "%s has replicas: run quorate cluster drain %s first".formatted(node, node));
     } else {
       shell.say(node + " has no replicas, and can be removed");

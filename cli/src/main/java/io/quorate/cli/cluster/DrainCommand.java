@@ -123,8 +123,7 @@ abstract class DrainCommand extends MembershipCommand {
               .filter(group -> !selected.contains(group))
               .collect(Collectors.joining(", "));
       if (!others.isEmpty()) {
-        throw new CliException(
-            ExitCode.CONFLICT,
+        throw CliException.conflict(
             "%s also has replicas of %s, so it can't be removed: omit --group, or use drain"
                 .formatted(node, others));
       }

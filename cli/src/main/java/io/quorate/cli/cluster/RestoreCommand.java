@@ -117,8 +117,7 @@ public final class RestoreCommand extends CommandGroup {
     BackupInfo found = admin.call(new GetBackup(backup));
     RestorePlan plan = admin.call(request.apply(found));
     if (!plan.kind().equals(kind)) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "this command can't restore %s with these options; see: quorate restore plan %1$s"
               .formatted(backup));
     }

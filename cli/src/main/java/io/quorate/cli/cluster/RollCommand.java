@@ -81,8 +81,7 @@ final class RollCommand extends ResultCommand {
 
   private void restart(String node) {
     if (!nodes.isEmpty() && !nodes.contains(node)) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "another rolling restart is in progress, and its next node is %s: finish it with quorate cluster roll, or end it with quorate job cancel"
               .formatted(node));
     }
@@ -100,13 +99,12 @@ final class RollCommand extends ResultCommand {
     try {
       int code = restart.start().waitFor();
       if (code != 0) {
-        throw new CliException(
-            ExitCode.ERROR,
+        throw CliException.error(
             "the restart of %s failed with exit code %s; run this again to continue"
                 .formatted(node, code));
       }
     } catch (IOException e) {
-      throw new CliException(ExitCode.ERROR, "can't run the restart command: " + e.getMessage());
+      throw CliException.error("can't run the restart command: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CliException(ExitCode.INTERRUPTED, "interrupted; the job goes on");

@@ -57,7 +57,7 @@ final class StoreOptions {
       return Optional.empty();
     }
     if (directory != null && !Files.isDirectory(directory)) {
-      throw new CliException(ExitCode.NOT_FOUND, "there is no directory " + directory);
+      throw CliException.notFound("there is no directory " + directory);
     }
     try {
       return Optional.of(
@@ -81,15 +81,13 @@ final class StoreOptions {
         jars.add(jar.toUri().toURL());
       }
     } catch (IOException e) {
-      throw new CliException(ExitCode.ERROR, "can't read " + lib + ": " + e.getMessage());
+      throw CliException.error("can't read " + lib + ": " + e.getMessage());
     }
     ClassLoader loader =
         new URLClassLoader(jars.toArray(URL[]::new), StoreOptions.class.getClassLoader());
     return ServiceLoader.load(StoredBackups.Opener.class, loader)
         .findFirst()
         .orElseThrow(
-            () ->
-                new CliException(
-                    ExitCode.ERROR, "this installation lacks quorate-storage-node.jar in " + lib));
+            () -> CliException.error("this installation lacks quorate-storage-node.jar in " + lib));
   }
 }

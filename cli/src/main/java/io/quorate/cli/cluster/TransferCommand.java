@@ -48,8 +48,7 @@ final class TransferCommand extends ResultCommand {
           .filter(member -> !member.learner() && member.state().equals("up"))
           .map(member -> member.nodeId())
           .noneMatch(voter -> target == null ? !voter.equals(leader) : voter.equals(target))) {
-        throw new CliException(
-            ExitCode.CONFLICT,
+        throw CliException.conflict(
             target == null
                 ? "no other voter of " + group + " is up"
                 : "%s can't lead %s: it is not a voter that is up".formatted(target, group));

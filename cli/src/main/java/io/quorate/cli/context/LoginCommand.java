@@ -199,7 +199,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     }
     String typed = prompt("--new-password-file", "New password: ");
     if (!typed.equals(prompt("--new-password-file", "Repeat the new password: "))) {
-      throw new CliException(ExitCode.ERROR, "the passwords differ; nothing was changed");
+      throw CliException.error("the passwords differ; nothing was changed");
     }
     return typed;
   }
@@ -220,7 +220,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     Console console = shell.console();
     char[] typed = console == null ? null : console.readPassword("%s", text);
     if (typed == null) {
-      throw new CliException(ExitCode.USAGE, "no terminal for a prompt; use " + otherwise);
+      throw CliException.usage("no terminal for a prompt; use " + otherwise);
     }
     return new String(typed);
   }

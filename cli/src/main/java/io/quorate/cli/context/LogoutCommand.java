@@ -48,7 +48,7 @@ public final class LogoutCommand extends ShellCommand implements Runnable {
     String wanted =
         name == null ? shell.variable("QUORATE_CONTEXT").orElse(contexts.current()) : name;
     if (wanted == null) {
-      throw new CliException(ExitCode.NOT_FOUND, "there is no current context");
+      throw CliException.notFound("there is no current context");
     }
     return contexts.require(wanted, ExitCode.NOT_FOUND);
   }

@@ -28,8 +28,7 @@ record LoopbackSignOn(Shell shell, int port) implements Auth.Browser {
   @Override
   public Map<String, String> signIn(URI url, String state) {
     if (!"https".equals(url.getScheme())) {
-      throw new CliException(
-          ExitCode.ERROR, "the gateway has sent a sign-in address that is not an https URL");
+      throw CliException.error("the gateway has sent a sign-in address that is not an https URL");
     }
     CompletableFuture<Map<String, String>> response = new CompletableFuture<>();
     HttpServer server = listen();

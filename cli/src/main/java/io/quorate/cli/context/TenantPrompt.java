@@ -3,7 +3,6 @@ package io.quorate.cli.context;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SignOn;
@@ -56,7 +55,7 @@ record TenantPrompt(Shell shell, QuorateClient client, TokenStore store) {
       shell.err().flush();
       String line = in.readLine();
       if (line == null) {
-        throw new CliException(ExitCode.USAGE, "no tenant was chosen; name one with --tenant");
+        throw CliException.usage("no tenant was chosen; name one with --tenant");
       }
       if (tenants.contains(line.strip())) {
         return line.strip();

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
@@ -292,7 +291,7 @@ record Configs(DevLayout layout, int cores) {
   }
 
   private static CliException malformed(Path file, String why) {
-    return new CliException(ExitCode.ERROR, file + " is not as `quorate dev` wrote it: " + why);
+    return CliException.error(file + " is not as `quorate dev` wrote it: " + why);
   }
 
   private static void write(Path file, ObjectNode config) throws IOException {

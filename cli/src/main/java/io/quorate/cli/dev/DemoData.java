@@ -3,7 +3,6 @@ package io.quorate.cli.dev;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.client.Admin;
 import io.quorate.client.Lease;
 import io.quorate.client.QuorateClient;
@@ -87,8 +86,7 @@ record DemoData(DevClients clients) {
       job = admin.call(new GetJob(job.jobId()));
     }
     if (!job.state().equals("ok")) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           "the example backup did not finish: %s; repeat the command to try again"
               .formatted(Objects.requireNonNullElse(job.error(), "its job is " + job.state())));
     }

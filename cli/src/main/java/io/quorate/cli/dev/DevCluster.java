@@ -267,13 +267,13 @@ final class DevCluster {
   /** Stops the given services; they can be restarted. */
   void stop(List<String> services) throws IOException, InterruptedException {
     if (!Files.isDirectory(layout.directory())) {
-      throw new CliException(ExitCode.NOT_FOUND, "there is no cluster in " + layout.directory());
+      throw CliException.notFound("there is no cluster in " + layout.directory());
     }
     try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
       RunningCluster cluster = running();
       for (String service : services) {
         if (!cluster.processes().containsKey(service)) {
-          throw new CliException(ExitCode.NOT_FOUND, "there is no process " + service);
+          throw CliException.notFound("there is no process " + service);
         }
       }
       terminate(services);
@@ -326,8 +326,7 @@ final class DevCluster {
         && port != null
         && port != 0
         && port != HostPort.parse(topology.gateway().address()).port()) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "the cluster runs already, at " + topology.url() + "; stop it to change the port");
     }
     Topology present = withFreePorts(topology, port, running);
@@ -385,8 +384,7 @@ final class DevCluster {
           service.equals(Topology.GATEWAY)
               ? "give another --port"
               : "stop what uses it, or change it in " + layout.config(service);
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "%s can't listen on %s: the port is in use; %s".formatted(service, address, remedy));
     }
   }

@@ -141,13 +141,13 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     cluster.watch(StartupBanner.LAUNCHER + " dev --data " + layout.directory());
     Signals.release(onSignal);
     cluster.stop();
-    throw new CliException(ExitCode.ERROR, "all processes have ended; see their logs");
+    throw CliException.error("all processes have ended; see their logs");
   }
 
   private static Path property(String name) {
     String value = System.getProperty(name);
     if (value == null) {
-      throw new CliException(ExitCode.ERROR, "start this with the launcher `quorate`");
+      throw CliException.error("start this with the launcher `quorate`");
     }
     return Path.of(value);
   }

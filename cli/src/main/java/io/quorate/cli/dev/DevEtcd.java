@@ -1,7 +1,6 @@
 package io.quorate.cli.dev;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.proto.config.HostPort;
 import java.io.IOException;
 import java.util.Optional;
@@ -23,8 +22,7 @@ record DevEtcd(Configs configs) {
           && known
               .filter(address -> port == 0 || HostPort.parse(address).port() == port)
               .isEmpty()) {
-        throw new CliException(
-            ExitCode.CONFLICT, "the cluster runs already; stop it to change --etcd");
+        throw CliException.conflict("the cluster runs already; stop it to change --etcd");
       }
       return;
     }
@@ -38,8 +36,7 @@ record DevEtcd(Configs configs) {
                   : "127.0.0.1:" + port);
     }
     if (wanted.isPresent() && !Ports.isFree(wanted.get())) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "gateway can't listen on %s: the port is in use; give another --etcd"
               .formatted(wanted.get()));
     }

@@ -1,7 +1,6 @@
 package io.quorate.cli.dev;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -22,8 +21,7 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
     while (!tryLock(channel)) {
       if (System.nanoTime() > deadline) {
         channel.close();
-        throw new CliException(
-            ExitCode.CONFLICT,
+        throw CliException.conflict(
             "another command is starting or stopping the cluster (" + file + ")");
       }
       TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);

@@ -187,8 +187,7 @@ final class ReadinessWait {
     } catch (IOException e) {
       end = "(can't be read: " + e.getMessage() + ")";
     }
-    return new CliException(
-        ExitCode.ERROR,
+    return CliException.error(
         "%s ended with code %s while starting. The end of %s:%n  %s"
             .formatted(service, exitCode, log, end));
   }

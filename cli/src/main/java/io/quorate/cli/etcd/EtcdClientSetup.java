@@ -3,7 +3,6 @@ package io.quorate.cli.etcd;
 import static io.quorate.cli.ExpectedError.emptyIf;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
@@ -81,8 +80,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
   public EtcdAccess requirePort() {
     EtcdAccess access = connection.client().admin().call(new GetEtcdAccess(tenant));
     if (endpoints(access).isEmpty()) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "the gateway does not serve etcd's API; set etcd.listen in its configuration, or start `quorate dev` with --etcd PORT");
     }
     return access;
@@ -110,13 +108,11 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
       throws IOException {
     EtcdAccess access = requirePort();
     if (access.shards() != 1) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "etcd's API needs a tenant with one shard, and %s has %s; create one with: quorate tenant create NAME --etcd"
               .formatted(access.tenant(), access.shards()));
     } else if (Boolean.FALSE.equals(access.enabled())) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "etcd's API is off for this tenant; staff turn it on with: quorate tenant update %s --etcd"
               .formatted(access.tenant()));
     }
@@ -150,8 +146,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     if (known.isEmpty()) {
       var unused = admin.call(new CreateUser(user, roles, null, true, tenant));
     } else if (known.get().disabled()) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "user %s is disabled; enable it first with `quorate user enable`, or choose another name"
               .formatted(user));
     }
@@ -185,8 +180,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     } else if (access.clientCas().stream()
         .noneMatch(known -> known.fingerprint().equals(signing.fingerprint()))) {
       // The authority may have been removed to lock its certificates out.
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "tenant %s does not trust the authority in %s. Give another --dir for a new authority, or let all certificates of this one sign in with: quorate etcd trust --add %s%s"
               .formatted(
                   access.tenant(),

@@ -4,7 +4,6 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
@@ -187,8 +186,7 @@ public final class UserCommand extends CommandGroup {
       @Mixin Confirmation confirmation,
       @Mixin DryRun dryRun) {
     if (ExternalAccess.isUser(user.name)) {
-      throw new CliException(
-          ExitCode.CONFLICT,
+      throw CliException.conflict(
           "a user of an issuer can't be deleted here; use `quorate user disable` or `quorate user enable`");
     }
     if (dryRun.isRequested()) {
@@ -206,8 +204,7 @@ public final class UserCommand extends CommandGroup {
     options.print(user, UserCommand::text);
     if (user.oneTimePassword() != null) {
       if (shell.out().checkError()) {
-        throw new CliException(
-            ExitCode.ERROR,
+        throw CliException.error(
             "the one-time password of %s is set, but could not be printed; reset it again, as \"A password is lost\" in docs/ACCESS.md describes"
                 .formatted(user.username()));
       }

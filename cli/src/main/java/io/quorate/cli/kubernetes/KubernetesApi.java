@@ -3,7 +3,6 @@ package io.quorate.cli.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.proto.tls.CaFile;
 import java.io.IOException;
@@ -49,9 +48,7 @@ final class KubernetesApi {
     return shell
         .variable(name)
         .orElseThrow(
-            () ->
-                new CliException(
-                    ExitCode.USAGE, name + " is not set: this command runs in a Kubernetes pod"));
+            () -> CliException.usage(name + " is not set: this command runs in a Kubernetes pod"));
   }
 
   /** Returns an object; empty if it does not exist. */
@@ -99,6 +96,6 @@ final class KubernetesApi {
     if (status == 404 || status == 409 || status == 429 || status >= 500) {
       throw new IOException(failure);
     }
-    throw new CliException(ExitCode.ERROR, failure);
+    throw CliException.error(failure);
   }
 }

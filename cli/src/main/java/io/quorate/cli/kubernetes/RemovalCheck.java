@@ -1,7 +1,6 @@
 package io.quorate.cli.kubernetes;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,8 +44,7 @@ record RemovalCheck(HttpClient http, Function<String, URI> placementUrl) {
                         + String.join(", ", node.subList(1, node.size())))
             .toList();
     if (!occupied.isEmpty()) {
-      throw new CliException(
-          ExitCode.ERROR,
+      throw CliException.error(
           "nodes.replicas can't fall to %s, because %s: first run `quorate cluster drain` and `quorate cluster remove-node` for each node that would stop"
               .formatted(remaining.size(), String.join(", and ", occupied)));
     }
@@ -68,8 +66,7 @@ record RemovalCheck(HttpClient http, Function<String, URI> placementUrl) {
         .max(Comparator.comparingLong(Placement::revision))
         .orElseThrow(
             () ->
-                new CliException(
-                    ExitCode.ERROR,
+                CliException.error(
                     "no node says whether %s can be removed (%s): repair or upgrade the nodes before you lower nodes.replicas"
                         .formatted(String.join(", ", removed), String.join("; ", failures))));
   }

@@ -2,7 +2,6 @@ package io.quorate.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.kubernetes.RolloutState.Pod;
 import java.io.IOException;
 import java.time.Instant;
@@ -21,8 +20,7 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
         api.get(path())
             .orElseThrow(
                 () ->
-                    new CliException(
-                        ExitCode.NOT_FOUND,
+                    CliException.notFound(
                         "the namespace " + namespace + " has no StatefulSet " + name));
     if (set.at("/status/observedGeneration").asLong() < set.at("/metadata/generation").asLong()) {
       return Optional.empty();
@@ -45,9 +43,7 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
     return createdAt(
         api.get("/apis/batch/v1/namespaces/" + namespace + "/jobs/" + job)
             .orElseThrow(
-                () ->
-                    new CliException(
-                        ExitCode.NOT_FOUND, "the namespace " + namespace + " has no job " + job)));
+                () -> CliException.notFound("the namespace " + namespace + " has no job " + job)));
   }
 
   /** Evicts a pod. Unlike a deletion, an eviction respects the PodDisruptionBudget. */

@@ -90,7 +90,7 @@ final class DeleteCommand extends ResultCommand {
         revision == null ? Condition.ALWAYS : new Condition.Revisions(new long[] {revision});
     boolean there = dryRun ? wouldDelete(kv, bytes, condition) : kv.delete(bytes, condition);
     if (!there) {
-      throw new CliException(ExitCode.NOT_FOUND, "no key " + key);
+      throw CliException.notFound("no key " + key);
     }
     return 1;
   }

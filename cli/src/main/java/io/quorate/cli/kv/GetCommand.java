@@ -42,7 +42,7 @@ final class GetCommand extends KeyCommand {
         client()
             .kv()
             .get(keys.bytes(key), new ReadOptions(revision, stale))
-            .orElseThrow(() -> new CliException(ExitCode.NOT_FOUND, "no key " + key));
+            .orElseThrow(() -> CliException.notFound("no key " + key));
     Format format = format();
     if (format == null) {
       byte[] value = record.requireValue();

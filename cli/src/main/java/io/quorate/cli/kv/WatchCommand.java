@@ -97,9 +97,7 @@ final class WatchCommand extends GatewayCommand {
           switch (filter) {
             case "put" -> request.putsOnly();
             case "delete" -> request.deletesOnly();
-            default ->
-                throw new CliException(
-                    ExitCode.USAGE, "invalid --filter: it must be put or delete");
+            default -> throw CliException.usage("invalid --filter: it must be put or delete");
           };
     }
     if (after != null) {

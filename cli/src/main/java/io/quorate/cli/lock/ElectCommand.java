@@ -97,8 +97,7 @@ public final class ElectCommand extends GatewayCommand {
         .campaign(name, proclaimed, time.ttl, time.wait)
         .orElseThrow(
             () ->
-                new CliException(
-                    ExitCode.CONFLICT,
+                CliException.conflict(
                     "another candidate leads \"%s\"; see: quorate elect %1$s --show"
                         .formatted(name)));
   }

@@ -66,8 +66,7 @@ public final class LockCommand extends ResultCommand {
         .tryLock(name, time.ttl, time.wait)
         .orElseThrow(
             () ->
-                new CliException(
-                    ExitCode.CONFLICT,
+                CliException.conflict(
                     "the lock \"%s\" is held by another client; see: quorate lock %1$s --show"
                         .formatted(name)));
   }

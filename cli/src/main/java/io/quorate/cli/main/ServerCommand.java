@@ -1,7 +1,6 @@
 package io.quorate.cli.main;
 
 import io.quorate.cli.CliException;
-import io.quorate.cli.ExitCode;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +27,7 @@ abstract sealed class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new CliException(
-        ExitCode.USAGE,
+    throw CliException.usage(
         "start a server with the launcher, and put --config first: quorate %s --config %s"
             .formatted(spec.name(), config));
   }

@@ -68,8 +68,8 @@ final class TxnInput {
 
   private static Transaction parse(String place, byte[] input) throws IOException {
     if (input.length > MAX_BYTES) {
-      throw new CliException(
-          ExitCode.ERROR, place + "the transaction exceeds the limit of " + MAX_BYTES + " bytes");
+      throw CliException.error(
+          place + "the transaction exceeds the limit of " + MAX_BYTES + " bytes");
     }
     try {
       String text = TextFile.decode(place, input);
