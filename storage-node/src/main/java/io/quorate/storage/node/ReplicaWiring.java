@@ -38,6 +38,7 @@ import io.quorate.storage.data.replica.ReplicaState;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotArchives;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.finding.DamageCounts.FileKind;
@@ -204,7 +205,7 @@ final class ReplicaWiring implements ReplicaFactory {
             new Housekeeping.Host(
                 process.feed::current, historyBudget, disk::isNearlyFull, history::show),
             tenantRules::historyWindowMs,
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            MonotonicClock::nowMs);
     housekeeping.start(process.scheduler);
     Expirer expirer = new Expirer(group, Expirer.Timer.of(process.scheduler));
     expirer.start();
@@ -232,9 +233,7 @@ final class ReplicaWiring implements ReplicaFactory {
 
   private void scheduleIncrements() {
     IncrementSchedule schedule =
-        new IncrementSchedule(
-            process.config.raft().snapshotLogBytes(),
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        new IncrementSchedule(process.config.raft().snapshotLogBytes(), MonotonicClock::nowMs);
     Runnable tick =
         () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean(), isRestoring());
     var unused =

@@ -7,6 +7,7 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.replica.Replica;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.finding.DamageCounts.FileKind;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -58,7 +59,7 @@ public final class Scrubber implements AutoCloseable {
   private final class Progress {
     final ScrubSchedule schedule = new ScrubSchedule(intervalMs);
     final ScrubStatus.Builder last = ScrubStatus.newBuilder();
-    long completedMs = monotonicMs();
+    long completedMs = MonotonicClock.nowMs();
     boolean isRunning;
   }
 
@@ -95,7 +96,7 @@ public final class Scrubber implements AutoCloseable {
    * @param isNew whether it has no files from earlier
    */
   public synchronized void opened(String groupId, boolean isNew) {
-    progress(groupId).schedule.opened(monotonicMs(), isNew);
+    progress(groupId).schedule.opened(MonotonicClock.nowMs(), isNew);
   }
 
   /** Scrubs a replica as soon as it serves and the running scrubs have ended. */
@@ -105,7 +106,7 @@ public final class Scrubber implements AutoCloseable {
 
   public synchronized ScrubStatus status(String groupId) {
     Progress progress = progress(groupId);
-    String waiting = progress.schedule.isDue(monotonicMs()) ? "queued" : "idle";
+    String waiting = progress.schedule.isDue(MonotonicClock.nowMs()) ? "queued" : "idle";
     return progress.last.clone().setState(progress.isRunning ? "running" : waiting).build();
   }
 
@@ -116,7 +117,7 @@ public final class Scrubber implements AutoCloseable {
 
   /** The longest time since a replica's last complete scrub, or else since it was first opened. */
   public synchronized double oldestAgeSeconds() {
-    long nowMs = monotonicMs();
+    long nowMs = MonotonicClock.nowMs();
     return byGroup.values().stream()
         .mapToDouble(progress -> (nowMs - progress.completedMs) / 1e3)
         .max()
@@ -147,8 +148,8 @@ public final class Scrubber implements AutoCloseable {
     for (Replica replica : replicas.all()) {
       Progress progress = progress(replica.groupId());
       if (replica.serving().isPresent()
-          && progress.schedule.mayBegin(monotonicMs(), besideRestore)) {
-        progress.schedule.begun(monotonicMs());
+          && progress.schedule.mayBegin(MonotonicClock.nowMs(), besideRestore)) {
+        progress.schedule.begun(MonotonicClock.nowMs());
         progress.isRunning = true;
         due.put(replica, progress);
       }
@@ -161,7 +162,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   private void scrub(Replica replica, Progress progress, boolean isLogDamaged) {
-    long startMs = monotonicMs();
+    long startMs = MonotonicClock.nowMs();
     Pace pace = new Pace();
     try {
       Group group = replica.serving().orElseThrow(() -> new CancellationException("it stopped"));
@@ -199,13 +200,13 @@ public final class Scrubber implements AutoCloseable {
 
   private synchronized void retry(Progress progress) {
     progress.isRunning = false;
-    progress.schedule.opened(monotonicMs(), false);
+    progress.schedule.opened(MonotonicClock.nowMs(), false);
   }
 
   private synchronized void complete(
       String groupId, Progress progress, long startMs, long bytes, Set<FileKind> damaged) {
     List<String> kinds = damaged.stream().map(FileKind::label).toList();
-    long nowMs = monotonicMs();
+    long nowMs = MonotonicClock.nowMs();
     progress.isRunning = false;
     progress.completedMs = nowMs;
     progress.schedule.ended(nowMs);
@@ -250,10 +251,6 @@ public final class Scrubber implements AutoCloseable {
         pending = 0;
       }
     }
-  }
-
-  private static long monotonicMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /** Cancels the running scrub. Its store stays open until the scrub has released it. */

@@ -12,12 +12,12 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.control.autopilot.NodeReports;
 import io.quorate.storage.control.autopilot.ObservationHistory;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +54,14 @@ public final class ClusterObserver {
 
   /** The last observation, unless it is too old to act on. */
   public Optional<ObservedCluster> current() {
-    return latest.filter(timed -> nowMs() - timed.sentAtMs() < MAX_AGE_MS).map(Timed::cluster);
+    return latest
+        .filter(timed -> MonotonicClock.nowMs() - timed.sentAtMs() < MAX_AGE_MS)
+        .map(Timed::cluster);
   }
 
   /** Starts or completes a round, and returns whether there is a new observation. */
   boolean tick(CatalogView view, long leaderTerm) {
-    long nowMs = nowMs();
+    long nowMs = MonotonicClock.nowMs();
     if (leaderTerm != term) {
       term = leaderTerm;
       history = new ObservationHistory();
@@ -86,9 +88,5 @@ public final class ClusterObserver {
   /** The outages and settings that the next leader would need, and the catalog lacks. */
   Optional<SaveAutopilotRequest> unsaved(CatalogView view) {
     return history.unsaved(view);
-  }
-
-  private static long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 }

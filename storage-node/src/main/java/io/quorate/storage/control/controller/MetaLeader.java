@@ -25,6 +25,7 @@ import io.quorate.storage.control.job.move.MoveDrivers;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.PeerIdentities;
 import java.util.ArrayList;
@@ -33,7 +34,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,7 +138,7 @@ public final class MetaLeader {
         () -> moves.isRepairPending(view),
         config.raft().historyMs(),
         nowMs,
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        MonotonicClock.nowMs());
   }
 
   private Optional<CatalogChange.Builder> nextChange(CatalogContent catalog, JobContext context) {

@@ -3,6 +3,7 @@ package io.quorate.storage.control.controller;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -28,22 +29,17 @@ public record RecoveryMarker(Path home) {
 
   public void write(long certainRevision) {
     byte[] line = ("1 " + certainRevision + "\n").getBytes(ISO_8859_1);
-    try {
-      DurableFiles.replace(file(), ByteBuffer.wrap(line));
-    } catch (IOException e) {
-      throw new UncheckedIOException(file() + " can't be written", e);
-    }
+    UncheckedIo.run(
+        file() + " can't be written", () -> DurableFiles.replace(file(), ByteBuffer.wrap(line)));
   }
 
   /** The revision in the file; 0, which is always safe, if the file is damaged. */
   long certainRevision() {
-    try {
-      Matcher line = LINE.matcher(Files.readString(file(), ISO_8859_1));
-      if (line.matches()) {
-        return Long.parseLong(line.group(1));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(file() + " can't be read", e);
+    String text =
+        UncheckedIo.get(file() + " can't be read", () -> Files.readString(file(), ISO_8859_1));
+    Matcher line = LINE.matcher(text);
+    if (line.matches()) {
+      return Long.parseLong(line.group(1));
     }
     LOG.warn("{} is damaged, so all keys of the group get new revisions", file());
     return 0;

@@ -14,6 +14,7 @@ import io.quorate.storage.data.snapshot.SnapshotManifest;
 import io.quorate.storage.data.snapshot.SnapshotMetadata;
 import io.quorate.storage.data.snapshot.SnapshotParts;
 import io.quorate.storage.data.snapshot.SnapshotWriter;
+import io.quorate.storage.platform.file.UncheckedIo;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,30 +74,17 @@ public final class GroupSnapshots implements SnapshotFiles {
     this.mayBeIncremental = mayBeIncremental;
     this.throttle = throttle;
     this.cancelled = cancelled;
-    try {
-      this.chain = SnapshotChain.open(home.resolve("increments"), throttle);
-    } catch (IOException e) {
-      throw new UncheckedIOException("group " + groupId + ": its increments can't be opened", e);
-    }
+    this.chain =
+        UncheckedIo.get(
+            "group " + groupId + ": its increments can't be opened",
+            () -> SnapshotChain.open(home.resolve("increments"), throttle));
   }
 
-  private interface FileChange {
-    void run() throws IOException;
+  private void change(String failure, UncheckedIo.Action change) {
+    UncheckedIo.run("group " + groupId + ": " + failure, change);
   }
 
-  private void change(String failure, FileChange change) {
-    try {
-      change.run();
-    } catch (IOException e) {
-      throw new UncheckedIOException("group " + groupId + ": " + failure, e);
-    }
-  }
-
-  private interface FileRead<T> {
-    T run() throws IOException;
-  }
-
-  private static <T> T read(FileRead<T> read) {
+  private static <T> T read(UncheckedIo.Call<T> read) {
     try {
       return read.run();
     } catch (IOException | UncheckedIOException e) {

@@ -7,10 +7,10 @@ import io.quorate.storage.data.replica.ReplicaState.Failed;
 import io.quorate.storage.data.replica.ReplicaState.Remedy;
 import io.quorate.storage.data.replica.ReplicaState.Serving;
 import io.quorate.storage.data.replica.ReplicaState.Starting;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,17 +55,13 @@ public final class Replica {
         : Optional.empty();
   }
 
-  static long monotonicMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-  }
-
   synchronized void open(ReplicaFactory factory) {
     if (!(state instanceof Starting)) {
       return;
     }
     try {
       state = factory.open(groupId, voters, joinedEpoch);
-      rebuilds.opened(monotonicMs());
+      rebuilds.opened(MonotonicClock.nowMs());
       LOG.info("group {}: replica opened", groupId);
     } catch (CancellationException e) {
       LOG.info("group {}: replica not started: {}", groupId, e.getMessage());
@@ -82,8 +78,8 @@ public final class Replica {
   }
 
   private Finding failed(Throwable failure, boolean served) {
-    rebuilds.failed(monotonicMs(), served);
-    Failed failed = diagnosis.of(groupId, failure, served, monotonicMs());
+    rebuilds.failed(MonotonicClock.nowMs(), served);
+    Failed failed = diagnosis.of(groupId, failure, served, MonotonicClock.nowMs());
     state = failed;
     return failed.finding();
   }
@@ -106,7 +102,7 @@ public final class Replica {
   private synchronized boolean beginRebuild() {
     if (state instanceof Failed failed
         && failed.remedy() == Remedy.REBUILD
-        && rebuilds.isDue(monotonicMs())) {
+        && rebuilds.isDue(MonotonicClock.nowMs())) {
       LOG.info("group {}: replica is rebuilt from its snapshot and log", groupId);
       state = new Starting();
       return true;

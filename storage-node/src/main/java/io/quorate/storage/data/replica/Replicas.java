@@ -3,6 +3,7 @@ package io.quorate.storage.data.replica;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.finding.DamageCounts;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,7 +59,7 @@ public final class Replicas implements Groups, AutoCloseable {
   public void delete(Replica replica) {
     if (!closed) {
       if (replica.needsRepair()) {
-        repairs.repaired(replica.groupId(), Replica.monotonicMs());
+        repairs.repaired(replica.groupId(), MonotonicClock.nowMs());
       }
       replica.close();
       factory.delete(replica.groupId());
@@ -127,7 +128,7 @@ public final class Replicas implements Groups, AutoCloseable {
   public Map<String, Long> toRepair() {
     return all().stream()
         .filter(Replica::needsRepair)
-        .filter(replica -> repairs.allows(replica.groupId(), Replica.monotonicMs()))
+        .filter(replica -> repairs.allows(replica.groupId(), MonotonicClock.nowMs()))
         .collect(Collectors.toMap(Replica::groupId, Replica::joinedEpoch));
   }
 

@@ -8,6 +8,7 @@ import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
@@ -74,11 +75,7 @@ public final class SnapshotArchives {
   }
 
   private static List<SnapshotArchive.Archived> listed(SnapshotArchive archive) {
-    try {
-      return archive.list();
-    } catch (IOException e) {
-      throw new UncheckedIOException("snapshots can't be listed", e);
-    }
+    return UncheckedIo.get("snapshots can't be listed", archive::list);
   }
 
   /** Verifies a whole snapshot; fails with NOT_FOUND or SNAPSHOT_DAMAGED. */
@@ -137,11 +134,8 @@ public final class SnapshotArchives {
 
   /** Deletes a group's oldest snapshots. */
   public void deleteAllBut(String groupId, int newest) {
-    try {
-      of(groupId).deleteAllBut(newest);
-    } catch (IOException e) {
-      throw new UncheckedIOException("snapshots of " + groupId + " can't be deleted", e);
-    }
+    UncheckedIo.run(
+        "snapshots of " + groupId + " can't be deleted", () -> of(groupId).deleteAllBut(newest));
   }
 
   private SnapshotInfo describe(String groupId, SnapshotArchive.Archived archived) {

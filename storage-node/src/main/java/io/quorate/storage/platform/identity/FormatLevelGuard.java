@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -63,11 +63,9 @@ public final class FormatLevelGuard {
   }
 
   private void write(int level) {
-    try {
-      DurableFiles.replace(file, ByteBuffer.wrap(bytes(level)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(file + " can't be written", e);
-    }
+    UncheckedIo.run(
+        file + " can't be written",
+        () -> DurableFiles.replace(file, ByteBuffer.wrap(bytes(level))));
   }
 
   private static byte[] bytes(int level) {

@@ -15,9 +15,9 @@ import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.quota.ClusterUsage;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -43,7 +43,7 @@ public record UsageService(
   private UsageTotals report(UsageReport report) {
     CatalogView view = feed.require();
     long term = leaderTerm(view);
-    long nowMs = nowMs();
+    long nowMs = MonotonicClock.nowMs();
     if (report.hasState()) {
       requireOnlyProcess(report.getState());
       states.report(term, report.getState(), nowMs);
@@ -66,15 +66,11 @@ public record UsageService(
 
   private UsageTotals get(TenantUsageRequest request) {
     CatalogView view = feed.require();
-    return usage.of(leaderTerm(view), request.getTenantId(), view, nowMs());
+    return usage.of(leaderTerm(view), request.getTenantId(), view, MonotonicClock.nowMs());
   }
 
   /** Returns the term of {@code meta}; fails with the leader's address on other nodes. */
   private long leaderTerm(CatalogView view) {
     return new Leaders(view, groups).led(CatalogKeys.GROUP).replica().status().term();
-  }
-
-  private static long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 }

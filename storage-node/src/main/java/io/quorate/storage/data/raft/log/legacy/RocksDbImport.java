@@ -11,8 +11,8 @@ import io.quorate.storage.data.raft.log.Vote;
 import io.quorate.storage.data.raft.log.WalFormat;
 import io.quorate.storage.data.raft.log.WalPool;
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,11 +56,9 @@ public record RocksDbImport(RocksDB db, NodeLog log) {
 
   /** As {@link SharedLog#open}, after converting the database, which usually does not exist. */
   public static SharedLog open(Path directory) {
-    try {
-      run(directory.resolve(SharedLog.OLD_LOG), directory.resolve(SharedLog.SEGMENTS));
-    } catch (IOException e) {
-      throw new UncheckedIOException("the shared log in " + directory + " does not open", e);
-    }
+    UncheckedIo.run(
+        "the shared log in " + directory + " does not open",
+        () -> run(directory.resolve(SharedLog.OLD_LOG), directory.resolve(SharedLog.SEGMENTS)));
     return SharedLog.open(directory);
   }
 
