@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
-import java.util.Arrays;
 
 /**
  * The key range, filters and start position of a watch. Immutable: methods return a modified copy.
@@ -38,9 +38,7 @@ public record WatchRequest(
 
   public static WatchRequest key(byte[] key) {
     // A key's successor is the key plus a zero byte, unless the key has the maximum length.
-    return key.length < Limits.MAX_KEY_BYTES
-        ? range(key, Arrays.copyOf(key, key.length + 1))
-        : prefix(key);
+    return key.length < Limits.MAX_KEY_BYTES ? range(key, Keys.successor(key)) : prefix(key);
   }
 
   public static WatchRequest prefix(byte[] prefix) {

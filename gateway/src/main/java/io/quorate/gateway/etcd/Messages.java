@@ -39,7 +39,7 @@ final class Messages {
   static KeyRange range(ByteString key, ByteString end) {
     if (end.isEmpty()) {
       byte[] only = key(key);
-      return new KeyRange(only, Arrays.copyOf(only, only.length + 1));
+      return new KeyRange(only, Keys.successor(only));
     }
     // No key is empty, so "from the zero byte on" is all keys, also for the rights of a role.
     return new KeyRange(

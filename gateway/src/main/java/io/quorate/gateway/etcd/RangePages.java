@@ -6,6 +6,7 @@ import io.quorate.gateway.etcd.rpc.Responses;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.ReadOperation;
@@ -13,7 +14,6 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.StepResult;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -135,7 +135,7 @@ final class RangePages {
       if (query.descending()) {
         end = last;
       } else {
-        start = Arrays.copyOf(last, last.length + 1);
+        start = Keys.successor(last);
       }
     }
     return entries;

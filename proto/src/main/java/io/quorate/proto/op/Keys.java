@@ -2,10 +2,16 @@ package io.quorate.proto.op;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.util.Arrays;
 
-/** Validates the sizes of user-supplied keys and values. */
+/** The order of keys, and the checks of the sizes of user-supplied keys and values. */
 public final class Keys {
   private Keys() {}
+
+  /** The lowest key above a key. */
+  public static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
 
   /** Validates and returns a key. */
   public static byte[] check(byte[] key) {

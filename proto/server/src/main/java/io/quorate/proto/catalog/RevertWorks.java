@@ -8,7 +8,7 @@ import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.RevertWorkOrBuilder;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.key.KeyPrefix;
-import java.util.Arrays;
+import io.quorate.proto.op.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -28,7 +28,7 @@ public final class RevertWorks {
   /** The exclusive end of the reverted keys; empty: no end. */
   public static byte[] end(RevertScopeOrBuilder scope) {
     byte[] start = start(scope);
-    return scope.getOneKey() ? Arrays.copyOf(start, start.length + 1) : KeyPrefix.end(start);
+    return scope.getOneKey() ? Keys.successor(start) : KeyPrefix.end(start);
   }
 
   public static boolean contains(RevertScopeOrBuilder scope, ByteString key) {

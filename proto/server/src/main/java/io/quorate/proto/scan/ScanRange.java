@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.XxHash64;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import java.util.Arrays;
 
@@ -32,7 +33,7 @@ public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reve
   public ScanRange after(byte[] key) {
     return reverse
         ? new ScanRange(start, key, keysOnly, true)
-        : new ScanRange(Arrays.copyOf(key, key.length + 1), end, keysOnly, false);
+        : new ScanRange(Keys.successor(key), end, keysOnly, false);
   }
 
   public boolean contains(byte[] key) {

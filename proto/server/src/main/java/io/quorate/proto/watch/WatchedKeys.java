@@ -2,6 +2,7 @@ package io.quorate.proto.watch;
 
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.ChangeFilter;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.ShardLayout;
@@ -15,7 +16,7 @@ import java.util.Arrays;
  */
 public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter filter) {
   public static WatchedKeys ofKey(int tenantId, byte[] key, ChangeFilter filter) {
-    return new WatchedKeys(tenantId, key, Arrays.copyOf(key, key.length + 1), filter);
+    return new WatchedKeys(tenantId, key, Keys.successor(key), filter);
   }
 
   public static WatchedKeys ofPrefix(int tenantId, byte[] prefix, ChangeFilter filter) {

@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
 import io.quorate.storage.data.apply.handover.MovedRows;
 import io.quorate.storage.data.apply.state.StateView;
@@ -170,7 +171,7 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   }
 
   private static KeyRange only(byte[] key) {
-    return new KeyRange(key, Arrays.copyOf(key, key.length + 1));
+    return new KeyRange(key, Keys.successor(key));
   }
 
   /** No record of {@code meta} has this key. */

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.Change;
@@ -14,7 +15,6 @@ import io.quorate.storage.data.mvcc.RevisionException;
 import io.quorate.storage.data.mvcc.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,7 +51,7 @@ public record OwnKeys(StateView view) {
     return view.mayHaveChanged(
         List.of(
             new KeyRange(first, ignored),
-            new KeyRange(Arrays.copyOf(ignored, ignored.length + 1), KeyPrefix.end(first))),
+            new KeyRange(Keys.successor(ignored), KeyPrefix.end(first))),
         after);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
@@ -85,7 +86,7 @@ public final class ShardCursor {
       end = last;
     } else {
       // The smallest key above the last one.
-      start = Arrays.copyOf(last, last.length + 1);
+      start = Keys.successor(last);
     }
     isExhausted = Arrays.compareUnsigned(start, end) >= 0;
   }

@@ -3,6 +3,7 @@ package io.quorate.storage.data.watch;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -104,8 +105,7 @@ public final class ChangePages {
   private static boolean isUnchangedKey(
       StateView view, ReadOperation.Changes request, long after, long oldest) {
     byte[] key = request.start();
-    if (request.shards().length != 1
-        || !Arrays.equals(request.end(), Arrays.copyOf(key, key.length + 1))) {
+    if (request.shards().length != 1 || !Arrays.equals(request.end(), Keys.successor(key))) {
       return false;
     }
     Version then = view.get(StoreKeys.of(request.tenantId(), request.shards()[0], key), oldest);

@@ -9,6 +9,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.MoveState;
@@ -161,7 +162,7 @@ public final class ShardExport {
       page.addKeys(key(row.key(), row.version()));
       digest = digest.plus(ShardDigest.of(hasher, row.key(), row.version()));
     }
-    nextKey = rows.isEmpty() ? new byte[0] : successor(rows.get(rows.size() - 1).key());
+    nextKey = rows.isEmpty() ? new byte[0] : Keys.successor(rows.get(rows.size() - 1).key());
     page.setInitial(true).setDigest(ByteString.copyFrom(digest.encoded()));
   }
 
@@ -224,7 +225,7 @@ public final class ShardExport {
                 .setFingerprint(request.fingerprint())
                 .setOutcome(ByteString.copyFrom(request.encodedOutcome())));
       }
-      nextRequest = successor(row.key());
+      nextRequest = Keys.successor(row.key());
     }
     if (hasRow(nextRequest, end)) {
       return false;
@@ -257,7 +258,7 @@ public final class ShardExport {
   }
 
   private byte[] nextLease() {
-    return successor(LeaseRow.storeKey(state.tenantId(), lastLeaseId));
+    return Keys.successor(LeaseRow.storeKey(state.tenantId(), lastLeaseId));
   }
 
   private boolean hasRow(byte[] start, byte[] end) {
@@ -266,9 +267,5 @@ public final class ShardExport {
 
   private static byte[] requestsOf(int tenantId) {
     return StoreKeys.ownOfTenant(StoreKeys.REQUESTS, tenantId);
-  }
-
-  private static byte[] successor(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
   }
 }

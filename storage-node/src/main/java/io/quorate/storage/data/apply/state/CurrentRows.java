@@ -1,10 +1,10 @@
 package io.quorate.storage.data.apply.state;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,6 +27,6 @@ public record CurrentRows(MvccStore store) {
 
   private List<KeyVersion> stepAfter(List<KeyVersion> step) {
     byte[] last = step.get(step.size() - 1).key();
-    return stepFrom(Arrays.copyOf(last, last.length + 1));
+    return stepFrom(Keys.successor(last));
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.util.Arrays;
@@ -83,7 +84,7 @@ public record LeaseRow(
   /** The start of the range of a lease's key rows that follow {@code after}. */
   public static byte[] keyRowsAfter(int tenantId, long leaseId, LeaseKey after) {
     byte[] place = StoreKeys.of(tenantId, after.shard(), after.key());
-    byte[] behind = Arrays.copyOf(place, place.length + 1);
+    byte[] behind = Keys.successor(place);
     return keyRow(tenantId, leaseId, StoreKeys.withoutTenant(behind));
   }
 

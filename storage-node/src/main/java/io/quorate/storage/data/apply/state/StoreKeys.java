@@ -2,6 +2,7 @@ package io.quorate.storage.data.apply.state;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
@@ -100,7 +101,7 @@ public final class StoreKeys {
       step = store.latest(start, end, READ_STEP);
       for (KeyVersion record : step) {
         sink.accept(record);
-        start = Arrays.copyOf(record.key(), record.key().length + 1);
+        start = Keys.successor(record.key());
       }
     } while (step.size() == READ_STEP);
   }

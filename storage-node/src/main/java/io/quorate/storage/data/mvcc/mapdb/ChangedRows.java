@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore.ChangedKeySink;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
@@ -69,7 +70,7 @@ final class ChangedRows {
                 key,
                 row != null ? row.version() : atEnd(key),
                 cursor,
-                () -> generations.cursor(key, RevisionReader.successor(key), superseded),
+                () -> generations.cursor(key, Keys.successor(key), superseded),
                 this::beginRun);
         HistoryRecord oldest = versions.oldest();
         if (oldest != null && oldest.modRevision() <= after) {
@@ -84,9 +85,9 @@ final class ChangedRows {
   /** Extends the scan over the keys that follow a run's first key, which was just read. */
   private void beginRun(HistoryRecord run) {
     if (nextCreated == created.size()) {
-      runStart = RevisionReader.successor(run.key());
+      runStart = Keys.successor(run.key());
     }
-    byte[] end = RevisionReader.successor(CreationRun.lastKey(run));
+    byte[] end = Keys.successor(CreationRun.lastKey(run));
     if (Arrays.compareUnsigned(end, runEnd) > 0) {
       runEnd = end;
     }
@@ -123,10 +124,7 @@ final class ChangedRows {
     }
     created = reader.scan(tree, runStart, runEnd, upTo, RUN_CHUNK);
     nextCreated = 0;
-    runStart =
-        created.isEmpty()
-            ? runEnd
-            : RevisionReader.successor(created.get(created.size() - 1).key());
+    runStart = created.isEmpty() ? runEnd : Keys.successor(created.get(created.size() - 1).key());
     return !created.isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
@@ -297,7 +298,7 @@ final class CurrentTree {
 
   private Chunk chunkAfter(Chunk chunk) {
     byte @Nullable [] last = chunk.last();
-    return last == null ? new Chunk(List.of(), null) : chunkFrom(RevisionReader.successor(last));
+    return last == null ? new Chunk(List.of(), null) : chunkFrom(Keys.successor(last));
   }
 
   private void unmap() {

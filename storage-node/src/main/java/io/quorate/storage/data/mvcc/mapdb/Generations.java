@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.proto.op.Keys;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +60,7 @@ final class Generations implements AutoCloseable {
   BitSet supersededAfter(List<byte[]> keys, long revision) {
     RecordFilter filter =
         new RecordFilter(keyspace -> revision, revision, Long.MAX_VALUE, Long.MAX_VALUE, false);
-    byte[] end = RevisionReader.successor(keys.get(keys.size() - 1));
+    byte[] end = Keys.successor(keys.get(keys.size() - 1));
     BitSet found = new BitSet();
     HistoryCursor records = cursor(keys.get(0), end, filter);
     HistoryRecord record = records.next();

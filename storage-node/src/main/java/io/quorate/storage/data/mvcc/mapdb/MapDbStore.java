@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.HistoryUsage;
 import io.quorate.storage.data.mvcc.Keyspaces;
@@ -308,8 +309,7 @@ final class MapDbStore implements MvccStore {
         now -> now.of(Keyspaces.of(key)),
         tree -> {
           try (Generations generations = history.retain()) {
-            HistoryRecord newest =
-                generations.cursor(key, RevisionReader.successor(key), filter).peek();
+            HistoryRecord newest = generations.cursor(key, Keys.successor(key), filter).peek();
             return newest == null ? 0L : newest.supersededBy();
           }
         });

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.MvccStore.KeySink;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
@@ -49,7 +50,7 @@ record PinnedRows(
                     key,
                     newest,
                     cursor,
-                    () -> generations.cursor(key, RevisionReader.successor(key), older),
+                    () -> generations.cursor(key, Keys.successor(key), older),
                     run -> {});
         if (!sink.accept(key, versions)) {
           return;
@@ -67,7 +68,7 @@ record PinnedRows(
 
     @Nullable KeyVersion next() {
       if (!chunk.hasNext() && last != null) {
-        chunk = live.apply(RevisionReader.successor(last.key())).iterator();
+        chunk = live.apply(Keys.successor(last.key())).iterator();
       }
       last = chunk.hasNext() ? chunk.next() : null;
       return last;

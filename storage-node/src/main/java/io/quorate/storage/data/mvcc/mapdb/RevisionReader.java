@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Version;
@@ -86,7 +87,7 @@ final class RevisionReader {
       long bytes = Math.min(CHUNK_BYTES, result.bytesLeft());
       Chunk chunk =
           tree.ascending(from, end, rows, bytes, result.keysOnly() ? Values.NONE : Values.ALL);
-      byte[] to = chunk.last() == null ? end : successor(chunk.last());
+      byte[] to = chunk.last() == null ? end : Keys.successor(chunk.last());
       merge(
           chunk.rows(),
           from,
@@ -188,11 +189,6 @@ final class RevisionReader {
 
   static boolean isBefore(byte[] key, byte[] end) {
     return end.length == 0 || Arrays.compareUnsigned(key, end) < 0;
-  }
-
-  /** The lowest key above a key. */
-  static byte[] successor(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
   }
 
   private interface MergeSink {
