@@ -202,13 +202,9 @@ class ArchitectureTest {
   static final ArchRule onlyAJobsOwnPackageTestsForItsKind =
       noClasses()
           .that()
-          .resideOutsideOfPackages(
-              ROOT + "control.job.backup",
-              ROOT + "control.job.revert",
-              ROOT + "control.job.move",
-              ROOT + "control.job.membership",
-              ROOT + "control.job.restart",
-              ROOT + "control.job.raise")
+          .resideOutsideOfPackage(ROOT + "control.job.*")
+          .or()
+          .resideInAPackage(ROOT + "control.job.step")
           .should()
           .accessTargetWhere(
               DescribedPredicate.describe(
