@@ -96,7 +96,7 @@ public enum JsonMessages {
                 ? Integer.parseUnsignedInt(text)
                 : number(text).intValueExact();
         case BOOLEAN ->
-            this == STRICT && text.matches("true|false")
+            (this == STRICT && text.matches("true|false"))
                 ? Boolean.parseBoolean(text)
                 : json.getBooleanValue();
         case ENUM ->

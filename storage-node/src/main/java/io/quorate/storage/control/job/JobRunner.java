@@ -43,13 +43,14 @@ public final class JobRunner {
       long workDone = Jobs.kindOf(job).workDone(job, context);
       Progress last = progress.get(job.getJobId());
       // A node that falls silent and then reports the same again has made no progress.
-      boolean isStalled =
-          last != null && last.job().equals(job) && (workDone == 0 || workDone == last.workDone());
-      next.put(
-          job.getJobId(),
-          isStalled
-              ? new Progress(job, last.workDone(), last.atMs(), nowMs - last.atMs())
-              : new Progress(job, workDone, nowMs, 0));
+      if (last != null
+          && last.job().equals(job)
+          && (workDone == 0 || workDone == last.workDone())) {
+        next.put(
+            job.getJobId(), new Progress(job, last.workDone(), last.atMs(), nowMs - last.atMs()));
+      } else {
+        next.put(job.getJobId(), new Progress(job, workDone, nowMs, 0));
+      }
     }
     progress = next;
   }
