@@ -25,6 +25,7 @@ import io.quorate.storage.data.command.Command.Guard;
 import io.quorate.storage.data.command.Command.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -52,6 +53,7 @@ public final class CatalogTransaction {
   private final CatalogReader reader;
   private final long nowMs;
   private final AuditRecord.Builder audit;
+  private final Map<List<String>, List<CatalogRecord>> wholeListings = new HashMap<>();
   private final Map<String, Long> guards = new TreeMap<>();
   private final NavigableMap<String, Optional<byte[]>> writes = new TreeMap<>();
 
@@ -309,8 +311,7 @@ public final class CatalogTransaction {
       public List<CatalogRecord> list(String prefix, String after, int limit) {
         Map<String, Optional<byte[]>> written = writes.subMap(prefix, prefix + Character.MAX_VALUE);
         NavigableMap<String, CatalogRecord> records = new TreeMap<>();
-        reader
-            .list(prefix, after, (int) Math.min(Integer.MAX_VALUE, (long) limit + written.size()))
+        stored(prefix, after, (int) Math.min(Integer.MAX_VALUE, (long) limit + written.size()))
             .forEach(record -> records.put(record.key(), record));
         written.forEach(
             (name, value) ->
@@ -320,6 +321,18 @@ public final class CatalogTransaction {
         return records.tailMap(after, false).values().stream().limit(limit).toList();
       }
     };
+  }
+
+  /** At least the first records of a listing. Each step of a definition lists the same users. */
+  private List<CatalogRecord> stored(String prefix, String after, int limit) {
+    List<CatalogRecord> records = wholeListings.get(List.of(prefix, after));
+    if (records == null) {
+      records = reader.list(prefix, after, limit);
+      if (records.size() < limit) {
+        wholeListings.put(List.of(prefix, after), records);
+      }
+    }
+    return records;
   }
 
   /** Adds the writes of a change that was planned on {@link #result}. */
