@@ -163,12 +163,13 @@ public abstract class StepRunner<R, S extends StepRunner.Step<R>> {
             steps.remove(key);
           }
         });
+    long allWork = steps().mapToLong(step -> step.work.get()).sum();
     wanted.forEach(
         (key, job) -> {
           S step = steps.computeIfAbsent(key, first -> begin(group, job, view));
           step.job = job;
           step.view = view;
-          tick(key, step, steps().mapToLong(any -> any.work.get()).sum());
+          tick(key, step, allWork);
         });
   }
 
