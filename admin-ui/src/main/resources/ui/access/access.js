@@ -466,7 +466,7 @@ class Access extends Page {
       ],
       this.keys,
     );
-    const none = html`<p class="empty">Programs sign in by API keys. There is none yet.</p>`;
+    const none = html`<p class="empty">Programs sign in with API keys. There are no API keys yet.</p>`;
     return this.section('api-keys', 'API keys', this.keys.length, create, this.keys.length > 0 ? list : none);
   }
 

@@ -1,5 +1,5 @@
 // @ts-check
-// One tenant as staff see it: what it stores and does, what it may, and who is in it.
+// One tenant as staff see it: its usage, traffic, quotas and users.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';

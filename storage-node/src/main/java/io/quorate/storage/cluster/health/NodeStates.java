@@ -104,7 +104,7 @@ public final class NodeStates {
         .isPresent();
   }
 
-  /** The last report of a group's leader, however old; the default instance if there is none. */
+  /** The last report of a group's leader, even if it is stale; the default instance if absent. */
   public synchronized LedGroup lastReport(String groupId) {
     return led(groupId).map(Led::group).orElse(LedGroup.getDefaultInstance());
   }

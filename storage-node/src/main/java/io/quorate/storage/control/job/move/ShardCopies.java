@@ -129,7 +129,7 @@ record ShardCopies(
 
   /**
    * The newest owner from before the shards were last marked as lost. The group that has started
-   * them again is none, although it may have adopted their remains at an earlier epoch.
+   * them again does not count, although it may have adopted their remains at an earlier epoch.
    */
   Optional<Listing> ownerBeforeLoss() {
     return route.getHandoversList().stream()
