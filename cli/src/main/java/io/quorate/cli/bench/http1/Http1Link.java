@@ -1,5 +1,7 @@
 package io.quorate.cli.bench.http1;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpObject;
@@ -12,18 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP/1.1 connection with one request in flight. Runs on one event loop. */
 final class Http1Link extends SocketLink {
+  private static final int BUFFER_BYTES = 2 << 10;
+
   private final HttpTarget target;
   private ResponseSummarizer reader = new ResponseSummarizer();
   private @Nullable CallSlot current;
 
   Http1Link(EventLoop loop, Server server, Owner owner, HttpTarget target) {
-    super(loop, server, owner);
+    super(loop, server, owner, 1);
     this.target = target;
-  }
-
-  @Override
-  public int capacity() {
-    return 1;
   }
 
   @Override
@@ -35,7 +34,10 @@ final class Http1Link extends SocketLink {
   @Override
   public void send(CallSlot call) {
     current = call;
-    target.encode(call.operation(), out());
+    Channel channel = channel();
+    ByteBuf request = channel.alloc().directBuffer(BUFFER_BYTES);
+    target.encode(call.operation(), request);
+    var unused = channel.write(request, channel.voidPromise());
   }
 
   @Override

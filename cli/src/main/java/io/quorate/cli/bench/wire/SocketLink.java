@@ -1,7 +1,6 @@
 package io.quorate.cli.bench.wire;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,39 +17,39 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.cli.bench.load.Link;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP or TLS connection of the load generator. Writes between two flushes are coalesced into one
- * buffer. A lost connection fails its operations and is retried with exponential backoff. Runs on
- * one event loop.
+ * A TCP or TLS connection of the load generator. Writes are buffered until the next flush. A lost
+ * connection fails its operations and is retried with exponential backoff. Runs on one event loop.
  */
 public abstract class SocketLink implements Link {
   private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final long FIRST_PAUSE_MS = 50;
   private static final long MAX_PAUSE_MS = 2_000;
-  private static final int BUFFER_BYTES = 2 << 10;
 
   protected final Owner owner;
+  private final int capacity;
   private final EventLoop loop;
   protected final Server server;
   private final @Nullable SslContext tls;
   private @Nullable Channel channel;
-  private @Nullable ByteBuf out;
   private boolean open;
   private boolean closed;
   private long pauseMs = FIRST_PAUSE_MS;
 
-  protected SocketLink(EventLoop loop, Server server, Owner owner) {
+  protected SocketLink(EventLoop loop, Server server, Owner owner, int capacity) {
     this.loop = loop;
     this.server = server;
     this.owner = owner;
+    this.capacity = capacity;
     this.tls = server.tls() ? server.sslContext() : null;
   }
 
   /** Called on a new connection, before anything is sent; {@link #opened} must follow. */
-  protected abstract void connected();
+  protected void connected() {}
 
   /** Adds the decoder of inbound bytes to the pipeline. */
   protected abstract void addCodec(ChannelPipeline pipeline);
@@ -121,32 +120,24 @@ public abstract class SocketLink implements Link {
   }
 
   @Override
+  public final int capacity() {
+    return capacity;
+  }
+
+  @Override
   public final boolean isOpen() {
     return open;
   }
 
-  /** The outbound buffer, which the next flush writes. */
-  protected final ByteBuf out() {
-    if (out == null) {
-      out = loopChannel().alloc().directBuffer(BUFFER_BYTES);
-    }
-    return out;
-  }
-
-  private Channel loopChannel() {
-    if (channel == null) {
-      throw new IllegalStateException("not connected");
-    }
-    return channel;
+  /** The current connection. */
+  protected final Channel channel() {
+    return Objects.requireNonNull(channel, "not connected");
   }
 
   @Override
   public void flush() {
-    ByteBuf buffer = out;
-    if (buffer != null) {
-      out = null;
-      Channel current = loopChannel();
-      var unused = current.writeAndFlush(buffer, current.voidPromise());
+    if (channel != null) {
+      channel.flush();
     }
   }
 
@@ -163,8 +154,6 @@ public abstract class SocketLink implements Link {
     }
     channel = null;
     open = false;
-    ReferenceCountUtil.release(out);
-    out = null;
     var unused = current.close();
     if (!closed) {
       lost(error);

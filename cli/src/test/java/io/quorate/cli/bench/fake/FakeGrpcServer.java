@@ -41,6 +41,9 @@ public final class FakeGrpcServer implements AutoCloseable {
    * @param trailers with the status
    */
   public record Answer(byte @Nullable [] message, Map<String, String> trailers) {
+    /** The call is left without a response. */
+    public static final Answer NONE = new Answer(null, Map.of());
+
     public static Answer ok(byte[] message) {
       return new Answer(message, Map.of("grpc-status", "0"));
     }
@@ -153,6 +156,9 @@ public final class FakeGrpcServer implements AutoCloseable {
       Request request = new Request(path, authorization, message);
       requests.add(request);
       Answer answer = service.answer(request);
+      if (answer.equals(Answer.NONE)) {
+        return;
+      }
       DefaultHttp2Headers trailers = new DefaultHttp2Headers();
       answer.trailers().forEach(trailers::set);
       byte[] out = answer.message();

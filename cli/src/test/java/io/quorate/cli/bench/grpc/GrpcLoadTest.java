@@ -22,6 +22,7 @@ import io.quorate.v1.ScanResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,9 +39,13 @@ class GrpcLoadTest {
 
   private static LoadResult run(FakeGrpcServer server, Workload workload, int streams, long count)
       throws IOException, InterruptedException {
-    LoadPlan plan =
-        new LoadPlan(
-            workload, 2, 1, 0, Duration.ZERO, Duration.ZERO, count, Duration.ofSeconds(20));
+    return run(server, workload, streams, count, Duration.ofSeconds(20));
+  }
+
+  private static LoadResult run(
+      FakeGrpcServer server, Workload workload, int streams, long count, Duration timeout)
+      throws IOException, InterruptedException {
+    LoadPlan plan = new LoadPlan(workload, 2, 1, 0, Duration.ZERO, Duration.ZERO, count, timeout);
     GrpcProtocol protocol =
         new GrpcProtocol(
             Server.http2(URI.create("http://" + server.address())),
@@ -149,6 +154,24 @@ class GrpcLoadTest {
       assertThat(result.errors().keySet()).isSubsetOf("connection_lost", "goaway_0");
       assertThat(result.failed()).isBetween(1L, 8L);
       assertThat(result.operations() + result.failed()).isEqualTo(500);
+    }
+  }
+
+  /** The server rejects a stream beyond its limit, so each abandoned stream must be reset first. */
+  @Test
+  void callsWithoutAResponseAreCancelledAndFreeTheirStreams() throws Exception {
+    try (FakeGrpcServer server = new FakeGrpcServer(request -> Answer.NONE)) {
+      LoadResult result = run(server, workload(Mix.PUTS, 16), 100, 250, Duration.ofMillis(100));
+      assertThat(result.errors()).isEqualTo(Map.of("no_answer", 250L));
+    }
+  }
+
+  @Test
+  void usesAllStreamsThatTheServerAllows() throws Exception {
+    try (FakeGrpcServer server = new FakeGrpcServer(request -> Answer.ok(PUT))) {
+      LoadResult result = run(server, workload(Mix.PUTS, 16), 100, 1_000);
+      assertThat(result.errors()).isEmpty();
+      assertThat(result.operations()).isEqualTo(1_000);
     }
   }
 

@@ -11,7 +11,6 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.quorate.cli.bench.grpc.Http2Frames;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

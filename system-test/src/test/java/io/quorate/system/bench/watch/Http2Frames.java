@@ -1,4 +1,4 @@
-package io.quorate.cli.bench.grpc;
+package io.quorate.system.bench.watch;
 
 import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
 import static io.netty.handler.codec.http2.Http2CodecUtil.SETTINGS_ENABLE_PUSH;
@@ -9,21 +9,19 @@ import static io.netty.handler.codec.http2.Http2Flags.END_STREAM;
 import static io.netty.handler.codec.http2.Http2FrameTypes.DATA;
 import static io.netty.handler.codec.http2.Http2FrameTypes.HEADERS;
 import static io.netty.handler.codec.http2.Http2FrameTypes.PING;
-import static io.netty.handler.codec.http2.Http2FrameTypes.RST_STREAM;
 import static io.netty.handler.codec.http2.Http2FrameTypes.SETTINGS;
 import static io.netty.handler.codec.http2.Http2FrameTypes.WINDOW_UPDATE;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.Http2Error;
 
 /** Writes the HTTP/2 frames of a client (RFC 9113). */
-public final class Http2Frames {
+final class Http2Frames {
 
   private Http2Frames() {}
 
   /** Writes the connection preface, with the settings and the initial window update. */
-  public static void preface(int windowBytes, ByteBuf out) {
+  static void preface(int windowBytes, ByteBuf out) {
     out.writeBytes(Http2CodecUtil.connectionPrefaceBuf());
     header(12, SETTINGS, 0, 0, out);
     out.writeShort(SETTINGS_ENABLE_PUSH).writeInt(0);
@@ -32,49 +30,39 @@ public final class Http2Frames {
   }
 
   /** Reserves space for a frame header; returns its offset. */
-  public static int begin(ByteBuf out) {
+  static int begin(ByteBuf out) {
     int at = out.writerIndex();
     out.writeZero(FRAME_HEADER_LENGTH);
     return at;
   }
 
   /** Completes a HEADERS frame whose payload was written after {@link #begin}. */
-  public static void endHeaders(int at, int streamId, ByteBuf out) {
+  static void endHeaders(int at, int streamId, ByteBuf out) {
     patch(at, out.writerIndex() - at - FRAME_HEADER_LENGTH, HEADERS, END_HEADERS, streamId, out);
   }
 
   /** Completes a DATA frame that was started by {@link #begin}, and ends the stream. */
-  public static void endData(int at, int streamId, ByteBuf out) {
+  static void endData(int at, int streamId, ByteBuf out) {
     patch(at, out.writerIndex() - at - FRAME_HEADER_LENGTH, DATA, END_STREAM, streamId, out);
   }
 
   /** Completes a DATA frame, and keeps the stream open. */
-  public static void keepData(int at, int streamId, ByteBuf out) {
+  static void keepData(int at, int streamId, ByteBuf out) {
     patch(at, out.writerIndex() - at - FRAME_HEADER_LENGTH, DATA, 0, streamId, out);
   }
 
-  static void data(int streamId, ByteBuf from, int length, boolean last, ByteBuf out) {
-    header(length, DATA, last ? END_STREAM : 0, streamId, out);
-    out.writeBytes(from, length);
-  }
-
-  public static void settingsAck(ByteBuf out) {
+  static void settingsAck(ByteBuf out) {
     header(0, SETTINGS, ACK, 0, out);
   }
 
-  public static void pingAck(long data, ByteBuf out) {
+  static void pingAck(long data, ByteBuf out) {
     header(8, PING, ACK, 0, out);
     out.writeLong(data);
   }
 
-  public static void windowUpdate(int streamId, int bytes, ByteBuf out) {
+  static void windowUpdate(int streamId, int bytes, ByteBuf out) {
     header(4, WINDOW_UPDATE, 0, streamId, out);
     out.writeInt(bytes);
-  }
-
-  static void cancel(int streamId, ByteBuf out) {
-    header(4, RST_STREAM, 0, streamId, out);
-    out.writeInt((int) Http2Error.CANCEL.code());
   }
 
   private static void header(int length, int type, int flags, int streamId, ByteBuf out) {
