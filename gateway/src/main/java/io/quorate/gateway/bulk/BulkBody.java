@@ -24,7 +24,7 @@ import java.util.List;
  * <p>It runs on an event loop. The limit on records bounds the sorting, which takes linear time for
  * a body that is in order already.
  */
-final class BulkBody {
+record BulkBody(byte[] body, List<Slice> records) {
   /**
    * A block for one shard.
    *
@@ -35,14 +35,6 @@ final class BulkBody {
   /** A record whose value remains in the body. */
   private record Slice(
       int index, int shard, byte[] key, int valueOffset, int valueLength, long ttlMs) {}
-
-  private final byte[] body;
-  private final List<Slice> records;
-
-  private BulkBody(byte[] body, List<Slice> records) {
-    this.body = body;
-    this.records = records;
-  }
 
   /**
    * Reads a whole body.

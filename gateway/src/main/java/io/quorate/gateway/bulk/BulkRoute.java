@@ -21,17 +21,11 @@ import java.util.Map;
 import java.util.Set;
 
 /** {@code /v1/bulk}: writes many keys in one request, and advises clients how to fill requests. */
-public final class BulkRoute {
+public record BulkRoute(DataPlane plane) {
   private static final String IF_ABSENT = "if_absent";
 
   /** Larger requests are no cheaper for each key, and proxies often reject them. */
   private static final int ADVISED_BYTES = 1 << 20;
-
-  private final DataPlane plane;
-
-  public BulkRoute(DataPlane plane) {
-    this.plane = plane;
-  }
 
   /**
    * Handles GET. A request of the advised size uses at most one second of the tenant's rate limits,

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the nonce are hashes of it, which ties the provider's response to that client. On its event loop
  * only.
  */
-public final class CodeFlow {
-  private final SingleSignOn providers;
-  private final IdTokens idTokens;
+public record CodeFlow(SingleSignOn providers, IdTokens idTokens) {
 
   /** The request that begins a sign-in. The provider checks that the redirect URI is registered. */
   public record Start(String issuer, @Schema(maxLength = 1_024) String redirectUri) {}
@@ -37,11 +35,6 @@ public final class CodeFlow {
     public String toString() {
       return "Finish[" + issuer + "]";
     }
-  }
-
-  CodeFlow(SingleSignOn providers, IdTokens idTokens) {
-    this.providers = providers;
-    this.idTokens = idTokens;
   }
 
   /**

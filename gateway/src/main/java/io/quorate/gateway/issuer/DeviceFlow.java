@@ -13,14 +13,11 @@ import org.jspecify.annotations.Nullable;
  * and polls, and each poll is one request to the provider. The flow sends a PKCE challenge, because
  * Keycloak requires it of a client that has PKCE enforced. On its event loop only.
  */
-public final class DeviceFlow {
+public record DeviceFlow(SingleSignOn providers, IdTokens idTokens) {
   private static final String ENDPOINT = "device_authorization_endpoint";
   static final int MAX_CODE_LENGTH = 8_192;
   private static final int DEFAULT_INTERVAL_SECONDS = 5;
   private static final int MAX_SECONDS = 1_800;
-
-  private final SingleSignOn providers;
-  private final IdTokens idTokens;
 
   /** The request that begins a sign-in. */
   public record Start(String issuer) {}
@@ -46,11 +43,6 @@ public final class DeviceFlow {
 
   /** The user has approved the sign-in. */
   public record Approved(SignedOn user) implements Poll {}
-
-  DeviceFlow(SingleSignOn providers, IdTokens idTokens) {
-    this.providers = providers;
-    this.idTokens = idTokens;
-  }
 
   /** Returns the members of RFC 8628, 3.2, and the {@code code_verifier} to keep. */
   public Future<JsonObject> start(Start request) {

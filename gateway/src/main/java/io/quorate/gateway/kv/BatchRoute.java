@@ -15,12 +15,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code POST /v1/batch}: many independent operations. */
-public final class BatchRoute {
-  private final DataPlane plane;
-
-  public BatchRoute(DataPlane plane) {
-    this.plane = plane;
-  }
+public record BatchRoute(DataPlane plane) {
 
   /**
    * Handles a request.

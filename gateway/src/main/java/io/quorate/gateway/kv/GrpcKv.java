@@ -31,14 +31,7 @@ import io.vertx.core.net.SocketAddress;
 import java.util.List;
 
 /** The unary methods of {@code quorate.v1.Kv}, by the same rules as the HTTP routes. */
-public final class GrpcKv {
-  private final DataPlane plane;
-  private final TxnRoute transactions;
-
-  public GrpcKv(DataPlane plane, TxnRoute transactions) {
-    this.plane = plane;
-    this.transactions = transactions;
-  }
+public record GrpcKv(DataPlane plane, TxnRoute transactions) {
 
   public void bind(GrpcMethods methods) {
     methods.unary(PublicMethods.KV_GET, Permission.DATA_READ, this::get);

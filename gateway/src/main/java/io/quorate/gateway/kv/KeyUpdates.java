@@ -34,14 +34,8 @@ import org.jspecify.annotations.Nullable;
  * {@code POST /v1/kv/{key}}: atomic increments and appends, which spare clients a compare-and-set
  * loop. Each is a transaction of one step.
  */
-public final class KeyUpdates {
+public record KeyUpdates(DataPlane plane) {
   private static final Set<String> PARAMETERS = Set.of("op", "by");
-
-  private final DataPlane plane;
-
-  public KeyUpdates(DataPlane plane) {
-    this.plane = plane;
-  }
 
   public void handle(Exchange exchange) {
     byte[] key = KvRoutes.key(exchange);

@@ -11,19 +11,13 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A watch as a gRPC stream; a page for many watchers is serialized once. */
-final class GrpcSink implements WatchSink {
+/**
+ * A watch as a gRPC stream; a page for many watchers is serialized once.
+ *
+ * @param reply the only way by which the stream is ended
+ */
+record GrpcSink(GrpcReply<WatchResponse> reply, BufferBudget.Share queued) implements WatchSink {
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
-
-  /** The only way by which the stream is ended. */
-  private final GrpcReply<WatchResponse> reply;
-
-  private final BufferBudget.Share queued;
-
-  GrpcSink(GrpcReply<WatchResponse> reply, BufferBudget.Share queued) {
-    this.reply = reply;
-    this.queued = queued;
-  }
 
   @Override
   public void begin(Positions at, Runnable whenGone) {

@@ -22,31 +22,18 @@ import java.util.stream.Collectors;
  * The catalog as of one revision of group {@code meta}: the view that is pushed to nodes and
  * gateways, and each record's mod revision for guarded changes. It advances by the group's history,
  * and keeps the records that have not changed. Immutable.
+ *
+ * @param names by prefix, the sorted names of the records of the view's list
+ * @param checkedRevision the view has all changes up to this revision. Its own revision is that of
+ *     the last of them
  */
-public final class CatalogContent {
+public record CatalogContent(
+    TenantDirectory tenants,
+    Map<String, List<String>> names,
+    SharedMap<String, Long> modRevisions,
+    long checkedRevision) {
   public static final CatalogContent EMPTY =
       new CatalogContent(TenantDirectory.EMPTY, Map.of(), SharedMap.copyOf(Map.of()), -1);
-
-  private final TenantDirectory tenants;
-
-  /** By prefix, the sorted names of the records of the view's list. */
-  private final Map<String, List<String>> names;
-
-  private final SharedMap<String, Long> modRevisions;
-
-  /** The view has all changes up to this revision. Its own revision is that of the last of them. */
-  private final long checkedRevision;
-
-  private CatalogContent(
-      TenantDirectory tenants,
-      Map<String, List<String>> names,
-      SharedMap<String, Long> modRevisions,
-      long checkedRevision) {
-    this.tenants = tenants;
-    this.names = names;
-    this.modRevisions = modRevisions;
-    this.checkedRevision = checkedRevision;
-  }
 
   public static CatalogContent of(long revision, List<CatalogRecord> records) {
     NavigableMap<String, Optional<CatalogRecord>> all = new TreeMap<>();
@@ -126,14 +113,6 @@ public final class CatalogContent {
 
   public CatalogView view() {
     return tenants.view();
-  }
-
-  public TenantDirectory tenants() {
-    return tenants;
-  }
-
-  public long checkedRevision() {
-    return checkedRevision;
   }
 
   /** Whether the cluster has not been bootstrapped yet. */

@@ -20,25 +20,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class RpcAuthenticator implements Handler<HttpServerRequest> {
+record RpcAuthenticator(
+    ClusterKey key,
+    Handler<HttpServerRequest> internalServices,
+    Handler<HttpServerRequest> publicServices)
+    implements Handler<HttpServerRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(RpcAuthenticator.class);
 
   private static final Set<String> MEDIA_TYPES =
       Set.of("application/grpc", "application/grpc+proto");
   private static final String INTERNAL = "/quorate.internal.";
-
-  private final ClusterKey key;
-  private final Handler<HttpServerRequest> internalServices;
-  private final Handler<HttpServerRequest> publicServices;
-
-  RpcAuthenticator(
-      ClusterKey key,
-      Handler<HttpServerRequest> internalServices,
-      Handler<HttpServerRequest> publicServices) {
-    this.key = key;
-    this.internalServices = internalServices;
-    this.publicServices = publicServices;
-  }
 
   @Override
   public void handle(HttpServerRequest request) {

@@ -18,18 +18,8 @@ import org.slf4j.LoggerFactory;
  * Measures, checks and defragments the store of a {@link GroupStateMachine}. A store that turns out
  * to have failed stops the replica. Thread-safe.
  */
-public final class StoreUpkeep {
+public record StoreUpkeep(String groupId, StoreOwner owner, Executor background) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
-
-  private final String groupId;
-  private final StoreOwner owner;
-  private final Executor background;
-
-  public StoreUpkeep(String groupId, StoreOwner owner, Executor background) {
-    this.groupId = groupId;
-    this.owner = owner;
-    this.background = background;
-  }
 
   /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
   public long highestCompactRevision() {
