@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.gateway.grpc.GrpcWire;
 import io.quorate.gateway.grpc.JsonMessages;
-import io.quorate.gateway.grpc.Wire;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -101,7 +100,7 @@ final class QuorateWire extends GrpcWire {
 
   @Override
   public Buffer encode(Message head, Buffer rest) {
-    return writesJson() ? encode(Wire.merged(head, rest)) : super.encode(head, rest);
+    return writesJson() ? encode(merged(head, rest)) : super.encode(head, rest);
   }
 
   @Override

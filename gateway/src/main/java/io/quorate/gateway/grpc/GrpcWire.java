@@ -20,10 +20,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** gRPC's framing: each message follows its length, and the status comes in trailers. */
-public abstract class GrpcWire implements Wire {
+public abstract class GrpcWire extends Wire {
   private static final CharSequence OK = HttpHeaders.createOptimized("0");
-
-  private final PendingBytes pending = new PendingBytes();
 
   /** Throws if the API does not accept the message that a prefix announces. */
   protected abstract void checkPrefix(boolean isCompressed, long length);
@@ -31,16 +29,6 @@ public abstract class GrpcWire implements Wire {
   /** Parses a complete message, whose bytes are never overwritten. */
   protected abstract <Q extends Message> Q parse(
       Q prototype, ByteString sent, boolean isCompressed);
-
-  @Override
-  public void append(Buffer bytes) {
-    pending.append(bytes);
-  }
-
-  @Override
-  public int pendingBytes() {
-    return pending.size();
-  }
 
   /** The pending bytes that follow the last complete message. */
   protected int incompleteBytes() {

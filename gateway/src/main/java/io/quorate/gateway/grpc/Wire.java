@@ -8,20 +8,26 @@ import io.vertx.core.http.HttpServerResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The framing of one call's messages. On its event loop only. */
-public interface Wire {
+public abstract class Wire {
+  protected final PendingBytes pending = new PendingBytes();
+
   /** Adds bytes that have arrived. */
-  void append(Buffer bytes);
+  public final void append(Buffer bytes) {
+    pending.append(bytes);
+  }
 
   /** The bytes that have arrived and are not part of a message that was taken. */
-  int pendingBytes();
+  public final int pendingBytes() {
+    return pending.size();
+  }
 
   /** Those of the pending bytes that need room in the budget before a message is taken. */
-  default int chargeableBytes() {
+  public int chargeableBytes() {
     return pendingBytes();
   }
 
   /** The size of the last message that was taken, if it was compressed; else 0. */
-  default int inflatedBytes() {
+  public int inflatedBytes() {
     return 0;
   }
 
@@ -31,24 +37,26 @@ public interface Wire {
    * @param hasEnded whether no more bytes will arrive
    * @return null if no message is complete
    */
-  <Q extends Message> @Nullable Q next(Q prototype, boolean hasEnded);
+  public abstract <Q extends Message> @Nullable Q next(Q prototype, boolean hasEnded);
 
   /** Sets the headers of a response that has messages. */
-  void begin(HttpServerResponse response);
+  public abstract void begin(HttpServerResponse response);
 
-  Buffer encode(Message message);
+  public abstract Buffer encode(Message message);
 
   /** Encodes a message from the parts of its protobuf form. */
-  Buffer encode(Message head, Buffer rest);
+  public Buffer encode(Message head, Buffer rest) {
+    return encode(merged(head, rest));
+  }
 
   /** Ends a successful response with these bytes. */
-  Future<Void> end(HttpServerResponse response, Buffer last);
+  public abstract Future<Void> end(HttpServerResponse response, Buffer last);
 
   /** Ends a response with the API's error for a failure. */
-  Future<Void> fail(HttpServerResponse response, Throwable failure);
+  public abstract Future<Void> fail(HttpServerResponse response, Throwable failure);
 
   /** Parses a message from its parts, for an encoding in which they can't be concatenated. */
-  static Message merged(Message head, Buffer rest) {
+  protected static Message merged(Message head, Buffer rest) {
     try {
       return head.toBuilder().mergeFrom(rest.getBytes()).build();
     } catch (InvalidProtocolBufferException e) {

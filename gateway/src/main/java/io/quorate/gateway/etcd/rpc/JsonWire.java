@@ -6,7 +6,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorate.gateway.grpc.JsonMessages;
-import io.quorate.gateway.grpc.PendingBytes;
 import io.quorate.gateway.grpc.Wire;
 import io.quorate.proto.op.Limits;
 import io.vertx.core.Future;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The framing of etcd's JSON gateway. A request is a sequence of objects in protobuf's JSON
  * mapping. A streamed response has one line for each message, as the member {@code result}.
  */
-final class JsonWire implements Wire {
+final class JsonWire extends Wire {
   /** Base64 makes the largest request a third larger. */
   private static final int MAX_OBJECT_BYTES = 2 * EtcdWire.MAX_REQUEST_BYTES;
 
@@ -35,7 +34,6 @@ final class JsonWire implements Wire {
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-  private final PendingBytes pending = new PendingBytes();
   private final boolean isStream;
   private boolean hasMessage;
 
@@ -49,16 +47,6 @@ final class JsonWire implements Wire {
   /** Creates the framing of a call whose response is a stream, or one message. */
   JsonWire(boolean isStream) {
     this.isStream = isStream;
-  }
-
-  @Override
-  public void append(Buffer bytes) {
-    pending.append(bytes);
-  }
-
-  @Override
-  public int pendingBytes() {
-    return pending.size();
   }
 
   @Override
@@ -148,11 +136,6 @@ final class JsonWire implements Wire {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a response has no JSON form", e);
     }
-  }
-
-  @Override
-  public Buffer encode(Message head, Buffer rest) {
-    return encode(Wire.merged(head, rest));
   }
 
   @Override
