@@ -9,6 +9,7 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.internal.v1.UseApiKeyRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.RoleNames;
@@ -111,7 +112,8 @@ record ApiKeySignIn(
         roles,
         key.getKeyId(),
         key.getGeneration(),
-        endsAtSeconds);
+        endsAtSeconds,
+        TokenBasis.getDefaultInstance());
   }
 
   /** Records the key's last use in the background; after a failure, the next use retries. */

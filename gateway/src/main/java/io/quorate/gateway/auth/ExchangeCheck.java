@@ -1,10 +1,10 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.audit.AuditTrail;
-import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.issuer.ExternalIdentity;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.ExternalAccess;
 import io.vertx.core.Future;
@@ -36,8 +36,8 @@ record ExchangeCheck(CatalogClient catalog, int generation) {
             });
   }
 
-  Session withBasis(Session session, ExternalIdentity user) {
-    return session.basedOn(
-        ExternalAccess.basis(session.username(), session.tenantId(), user.grants(), generation));
+  TokenBasis basisOf(ExternalIdentity user) {
+    int tenantId = user.tenant().getTenantId();
+    return ExternalAccess.basis(user.username(), tenantId, user.grants(), generation);
   }
 }

@@ -30,10 +30,10 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
             known ->
                 journal
                     .accepted(origin.actor(known.tenant().getName(), known.username()))
-                    .map(noted -> check.withBasis(session(known), known)));
+                    .map(noted -> session(known, check)));
   }
 
-  private Session session(ExternalIdentity known) {
+  private Session session(ExternalIdentity known, ExchangeCheck check) {
     long endsAtSeconds = clock.millis() / 1_000 + TokenClaims.ACCESS_SECONDS;
     return new Session(
         known.tenant().getName(),
@@ -42,6 +42,7 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
         known.roles(),
         SignIn.newSessionId(),
         1,
-        Math.min(endsAtSeconds, known.expiresAtSeconds()));
+        Math.min(endsAtSeconds, known.expiresAtSeconds()),
+        check.basisOf(known));
   }
 }

@@ -34,6 +34,7 @@ record SessionTokens(
    *
    * @param id the session id or API key id
    * @param endsAtSeconds the latest expiry of any token
+   * @param basis empty for a session that does not depend on an issuer
    */
   record Session(
       String tenant,
@@ -44,30 +45,6 @@ record SessionTokens(
       int generation,
       long endsAtSeconds,
       TokenBasis basis) {
-
-    /** A session that does not depend on an issuer. */
-    Session(
-        String tenant,
-        int tenantId,
-        String username,
-        List<String> roles,
-        String id,
-        int generation,
-        long endsAtSeconds) {
-      this(
-          tenant,
-          tenantId,
-          username,
-          roles,
-          id,
-          generation,
-          endsAtSeconds,
-          TokenBasis.getDefaultInstance());
-    }
-
-    Session basedOn(TokenBasis other) {
-      return new Session(tenant, tenantId, username, roles, id, generation, endsAtSeconds, other);
-    }
 
     static Session of(String tenant, SessionRecord record) {
       return new Session(

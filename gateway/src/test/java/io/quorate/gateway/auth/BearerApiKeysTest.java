@@ -10,6 +10,7 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.internal.v1.TokenBasis;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.access.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
@@ -67,7 +68,15 @@ final class BearerApiKeysTest {
 
   private static Future<Session> session(String role, int generation, long endsAtSeconds) {
     return Future.succeededFuture(
-        new Session("default", 2, "bot", List.of(role), "2k0", generation, endsAtSeconds));
+        new Session(
+            "default",
+            2,
+            "bot",
+            List.of(role),
+            "2k0",
+            generation,
+            endsAtSeconds,
+            TokenBasis.getDefaultInstance()));
   }
 
   private Future<?> prepare() {
