@@ -8,11 +8,6 @@ import org.jspecify.annotations.Nullable;
 final class ErrorCodes {
   private ErrorCodes() {}
 
-  /** Whether a retry of an idempotent request can succeed after this error. */
-  static boolean isTransient(ErrorCode code) {
-    return code.retryable() || code == ErrorCode.OUTCOME_UNKNOWN;
-  }
-
   /** Falls back to the status for an unknown name, which a newer server may send. */
   static ErrorCode of(@Nullable String name, int status) {
     return Optional.ofNullable(name).flatMap(ErrorCode::named).orElseGet(() -> ofStatus(status));

@@ -108,7 +108,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
     return switch (effect) {
       case NONE -> error.code().retryable();
       case NOT_IDEMPOTENT -> error.code().retryable() && !applied;
-      case REPEATABLE -> ErrorCodes.isTransient(error.code());
+      case REPEATABLE -> error.code().isTransient();
     };
   }
 

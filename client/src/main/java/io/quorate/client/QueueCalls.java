@@ -96,7 +96,7 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
 
   /** Whether to retry: the error is transient. Retries stop when the lease is lost. */
   private static boolean isPassing(QuorateException e) {
-    return ErrorCodes.isTransient(e.code()) && !Thread.currentThread().isInterrupted();
+    return e.code().isTransient() && !Thread.currentThread().isInterrupted();
   }
 
   private boolean pause(int failures, Lease lease) {

@@ -124,7 +124,7 @@ final class WatchFeed implements Emitter.Source {
                   cancel();
                 }
               } else if (AsyncChain.unwrapped(error) instanceof QuorateException refusal
-                  && ErrorCodes.isTransient(refusal.code())) {
+                  && refusal.code().isTransient()) {
                 failures.incrementAndGet();
                 reopen();
               } else {

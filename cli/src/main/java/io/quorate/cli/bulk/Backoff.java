@@ -1,6 +1,5 @@
 package io.quorate.cli.bulk;
 
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,18 +18,13 @@ final class Backoff {
     deadlineNanos = System.nanoTime() + retryFor.toNanos();
   }
 
-  /** Whether an idempotent request can succeed after this error. */
-  static boolean isTransient(ErrorCode code) {
-    return code.retryable() || code == ErrorCode.OUTCOME_UNKNOWN;
-  }
-
   /** Sends a request until it succeeds, fails permanently, or the time has run out. */
   <T> T retry(Supplier<T> request) throws InterruptedException {
     while (true) {
       try {
         return request.get();
       } catch (QuorateException e) {
-        if (!isTransient(e.code())) {
+        if (!e.code().isTransient()) {
           throw e;
         }
         pause(e);

@@ -60,7 +60,7 @@ public record BatchSender(Kv kv, Duration retryFor) {
       if (error == null) {
         continue;
       }
-      if (Backoff.isTransient(error)) {
+      if (error.isTransient()) {
         again.add(i);
       } else if (ExitCode.of(error) == ExitCode.NOT_ALLOWED) {
         // Every other line would be denied too.

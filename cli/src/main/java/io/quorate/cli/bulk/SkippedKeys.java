@@ -66,7 +66,7 @@ final class SkippedKeys {
       areAllMissing = !keys.isEmpty();
     } catch (QuorateException e) {
       // A role may lack the right to read, and the key of a rejected line may be invalid.
-      if (Backoff.isTransient(e.code())
+      if (e.code().isTransient()
           || (e.code() != ErrorCode.PERMISSION_DENIED && state.rejected() == 0)) {
         throw e;
       }

@@ -42,8 +42,7 @@ final class CutRequests {
         .call(nodeId, Methods.CUTS_TAKE, request, timeoutMs)
         .recover(
             failure -> {
-              ErrorCode code = Problems.codeOf(failure);
-              if (code != ErrorCode.OUTCOME_UNKNOWN && !code.retryable()) {
+              if (!Problems.codeOf(failure).isTransient()) {
                 return Future.failedFuture(failure);
               }
               turn = tried + 1;

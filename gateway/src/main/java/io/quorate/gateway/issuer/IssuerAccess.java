@@ -22,7 +22,8 @@ public record IssuerAccess(
     Optional<Path> authority,
     Optional<Path> secrets,
     Optional<HostPort> proxy) {
-  public static final IssuerAccess NONE = new IssuerAccess(Set.of(), false, Optional.empty());
+  public static final IssuerAccess NONE =
+      new IssuerAccess(Set.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
 
   public IssuerAccess {
     hosts = Set.copyOf(hosts);
@@ -34,10 +35,5 @@ public record IssuerAccess(
     return hosts.contains(host)
         ? Optional.empty()
         : Optional.of(host + " is not among auth.issuer_hosts of this gateway");
-  }
-
-  /** Without client secrets and without a proxy. */
-  public IssuerAccess(Set<String> hosts, boolean privateAddresses, Optional<Path> authority) {
-    this(hosts, privateAddresses, authority, Optional.empty(), Optional.empty());
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
-import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.guard.PortGuard;
 import io.vertx.core.DeploymentOptions;
@@ -17,7 +16,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -97,7 +95,7 @@ public final class Gateway {
     catalog.start();
     return new PortGuard(PortGuard.Bounds.OPERATORS)
         .listen(operatorServer, connection -> {}, operatorRouter())
-        .recover(e -> notBound("gateway.metrics_listen", config.metricsListen(), e))
+        .recover(e -> PortGuard.notBound("gateway.metrics_listen", config.metricsListen(), e))
         .onSuccess(
             bound -> {
               if (config.tls().metrics()) {
@@ -114,7 +112,7 @@ public final class Gateway {
             ignored ->
                 vertx.deployVerticle(
                     this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
-        .recover(e -> notBound("gateway.listen", config.listen(), e))
+        .recover(e -> PortGuard.notBound("gateway.listen", config.listen(), e))
         .onSuccess(
             ignored ->
                 log.info(
@@ -141,15 +139,7 @@ public final class Gateway {
               }
               return null;
             })
-        .recover(e -> notBound("etcd.listen", address, e));
-  }
-
-  static <T> Future<T> notBound(String key, HostPort address, Throwable error) {
-    return Future.failedFuture(
-        error instanceof IOException
-            ? ConfigException.unavailable(
-                key + ": can't listen on " + address + ": " + error.getMessage(), error)
-            : error);
+        .recover(e -> PortGuard.notBound("etcd.listen", address, e));
   }
 
   public int port() {

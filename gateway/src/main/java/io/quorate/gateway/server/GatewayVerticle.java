@@ -223,7 +223,7 @@ final class GatewayVerticle extends VerticleBase {
                 port.handle(request);
               }
             })
-        .recover(failure -> Gateway.notBound("etcd.listen", config.listen(), failure))
+        .recover(failure -> PortGuard.notBound("etcd.listen", config.listen(), failure))
         .onSuccess(bound -> shared.certificates().follow(bound, options));
   }
 

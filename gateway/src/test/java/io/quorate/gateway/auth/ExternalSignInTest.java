@@ -95,7 +95,11 @@ final class ExternalSignInTest {
                 1,
                 10,
                 new IssuerAccess(
-                    Set.of(issuer.host()), true, Optional.of(TestIssuer.file("issuer.pem"))),
+                    Set.of(issuer.host()),
+                    true,
+                    Optional.of(TestIssuer.file("issuer.pem")),
+                    Optional.empty(),
+                    Optional.empty()),
                 MasterKeySource.NONE,
                 AuthConfig.TokenLifetimes.LONGEST),
             access,

@@ -98,7 +98,8 @@ final class GuardedFetchTest {
     GuardedFetch fetch =
         new GuardedFetch(
             vertx,
-            new IssuerAccess(Set.of(issuer.host()), true, AUTHORITY),
+            new IssuerAccess(
+                Set.of(issuer.host()), true, AUTHORITY, Optional.empty(), Optional.empty()),
             host ->
                 new InetAddress[] {
                   InetAddress.getByAddress(new byte[] {127, 0, 0, 2}),
@@ -111,7 +112,10 @@ final class GuardedFetchTest {
   void anErrorDoesNotQuoteTheResponse() {
     issuer.answer = "eyJaToken";
     GuardedFetch fetch =
-        new GuardedFetch(vertx, new IssuerAccess(Set.of(issuer.host()), true, AUTHORITY));
+        new GuardedFetch(
+            vertx,
+            new IssuerAccess(
+                Set.of(issuer.host()), true, AUTHORITY, Optional.empty(), Optional.empty()));
     assertThatThrownBy(() -> keys(fetch, issuer.host()))
         .hasMessageContaining("not JSON")
         .hasMessageNotContaining("eyJ");

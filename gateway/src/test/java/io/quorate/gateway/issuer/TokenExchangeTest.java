@@ -43,7 +43,10 @@ final class TokenExchangeTest {
 
   @BeforeEach
   void allow() {
-    exchange = exchange(new IssuerAccess(Set.of(issuer.host()), true, authority()));
+    exchange =
+        exchange(
+            new IssuerAccess(
+                Set.of(issuer.host()), true, authority(), Optional.empty(), Optional.empty()));
     catalog.view =
         CatalogView.newBuilder()
             .addTenants(TenantRecord.newBuilder().setTenantId(2).setName("a"))
@@ -385,13 +388,18 @@ final class TokenExchangeTest {
     for (IssuerAccess access :
         List.of(
             IssuerAccess.NONE,
-            new IssuerAccess(Set.of("localhost"), true, authority()),
-            new IssuerAccess(Set.of(issuer.host()), false, authority()))) {
+            new IssuerAccess(
+                Set.of("localhost"), true, authority(), Optional.empty(), Optional.empty()),
+            new IssuerAccess(
+                Set.of(issuer.host()), false, authority(), Optional.empty(), Optional.empty()))) {
       exchange = exchange(access);
       assertRefused(ErrorCode.ISSUER_UNAVAILABLE, token);
     }
     assertThat(issuer.requests).isEmpty();
-    exchange = exchange(new IssuerAccess(Set.of(issuer.host()), true, Optional.empty()));
+    exchange =
+        exchange(
+            new IssuerAccess(
+                Set.of(issuer.host()), true, Optional.empty(), Optional.empty(), Optional.empty()));
     assertRefused(ErrorCode.ISSUER_UNAVAILABLE, token); // nobody has signed its certificate
     assertThat(issuer.requests).isEmpty();
   }
@@ -404,12 +412,18 @@ final class TokenExchangeTest {
 
     issuer.location = "";
     issuer.answer = "x".repeat(GuardedFetch.MAX_BYTES + 1);
-    exchange = exchange(new IssuerAccess(Set.of(issuer.host()), true, authority()));
+    exchange =
+        exchange(
+            new IssuerAccess(
+                Set.of(issuer.host()), true, authority(), Optional.empty(), Optional.empty()));
     assertRefused(ErrorCode.ISSUER_UNAVAILABLE, issuer.token(claims()));
 
     issuer.answer = "";
     issuer.claimedUrl = "https://other.example.com";
-    exchange = exchange(new IssuerAccess(Set.of(issuer.host()), true, authority()));
+    exchange =
+        exchange(
+            new IssuerAccess(
+                Set.of(issuer.host()), true, authority(), Optional.empty(), Optional.empty()));
     assertRefused(ErrorCode.ISSUER_UNAVAILABLE, issuer.token(claims()));
   }
 

@@ -199,6 +199,11 @@ public enum ErrorCode {
     return retryable;
   }
 
+  /** Whether a retry of an idempotent request can succeed after this error. */
+  public boolean isTransient() {
+    return retryable || this == OUTCOME_UNKNOWN;
+  }
+
   /**
    * Whether a write can be rejected with this code before it is deduplicated. Such an error of a
    * retry says nothing about the outcome of an earlier attempt.

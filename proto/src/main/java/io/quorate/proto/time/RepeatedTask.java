@@ -1,5 +1,8 @@
 package io.quorate.proto.time;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,5 +22,10 @@ public record RepeatedTask(String name, Runnable task) implements Runnable {
     } catch (RuntimeException | Error e) {
       LOG.error("{} failed, and is tried again at its next time", name, e);
     }
+  }
+
+  /** Runs this task until the scheduler is shut down, with a fixed delay between its runs. */
+  public void start(ScheduledExecutorService scheduler, long firstAfterMs, long delayMs) {
+    var unused = scheduler.scheduleWithFixedDelay(this, firstAfterMs, delayMs, MILLISECONDS);
   }
 }

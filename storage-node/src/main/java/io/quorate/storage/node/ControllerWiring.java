@@ -43,7 +43,6 @@ import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.service.internal.AutopilotService;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Wires the control plane: the catalog, cuts and backups, the reconciler, and the node's reports.
@@ -163,12 +162,8 @@ final class ControllerWiring {
             process.feed,
             replicas,
             () -> config.archiveMs() > 0 && !local.isDiskFull());
-    var unused =
-        process.scheduler.scheduleWithFixedDelay(
-            new RepeatedTask("recording a cut", recorder::tick),
-            0,
-            CutRecorder.INTERVAL_MS,
-            TimeUnit.MILLISECONDS);
+    new RepeatedTask("recording a cut", recorder::tick)
+        .start(process.scheduler, 0, CutRecorder.INTERVAL_MS);
     NodeBackups backups =
         new NodeBackups(
             process.config,

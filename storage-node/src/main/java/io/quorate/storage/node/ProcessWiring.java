@@ -63,9 +63,7 @@ final class ProcessWiring {
   }
 
   void everySecond(String what, long firstAfterSeconds, Runnable task) {
-    var unused =
-        scheduler.scheduleWithFixedDelay(
-            new RepeatedTask(what, task), firstAfterSeconds, 1, TimeUnit.SECONDS);
+    new RepeatedTask(what, task).start(scheduler, firstAfterSeconds * 1_000, 1_000);
   }
 
   /** Builds this node's record from its configuration. */

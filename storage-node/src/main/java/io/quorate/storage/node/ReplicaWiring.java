@@ -236,12 +236,8 @@ final class ReplicaWiring implements ReplicaFactory {
         new IncrementSchedule(process.config.raft().snapshotLogBytes(), MonotonicClock::nowMs);
     Runnable tick =
         () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean(), isRestoring());
-    var unused =
-        incrementThread.scheduleWithFixedDelay(
-            new RepeatedTask("writing increments", tick),
-            INCREMENT_CHECK_MS,
-            INCREMENT_CHECK_MS,
-            TimeUnit.MILLISECONDS);
+    new RepeatedTask("writing increments", tick)
+        .start(incrementThread, INCREMENT_CHECK_MS, INCREMENT_CHECK_MS);
   }
 
   private boolean isRestoring() {

@@ -3,7 +3,7 @@ package io.quorate.storage.node;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.proto.config.ConfigException;
-import io.quorate.proto.config.HostPort;
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
 import io.quorate.storage.cluster.rpc.RpcServer;
@@ -30,7 +30,6 @@ import io.quorate.storage.service.internal.ScrubService;
 import io.quorate.storage.service.internal.UsageService;
 import io.quorate.storage.service.rates.RateShares;
 import io.vertx.core.Future;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -126,9 +125,10 @@ public final class StorageNode {
     Future<?> bound =
         server
             .start(internalServices(), publicServices())
-            .recover(e -> notBound("node.listen", config.node().listen(), e))
+            .recover(e -> PortGuard.notBound("node.listen", config.node().listen(), e))
             .compose(port -> status.metricsServer.start())
-            .recover(e -> notBound("node.metrics_listen", config.node().metricsListen(), e));
+            .recover(
+                e -> PortGuard.notBound("node.metrics_listen", config.node().metricsListen(), e));
     try {
       bound.toCompletionStage().toCompletableFuture().get();
     } catch (ExecutionException e) {
@@ -181,14 +181,6 @@ public final class StorageNode {
         .raft
         .transport()
         .refusalAsDuplicate(node.getNodeId(), state.getProcessId(), node.getAddress());
-  }
-
-  private static Future<Integer> notBound(String key, HostPort address, Throwable error) {
-    return Future.failedFuture(
-        error instanceof IOException
-            ? ConfigException.unavailable(
-                key + ": can't listen on " + address + ": " + error.getMessage(), error)
-            : error);
   }
 
   private void opened(Group group) {

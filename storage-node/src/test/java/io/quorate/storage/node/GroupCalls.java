@@ -1,5 +1,6 @@
 package io.quorate.storage.node;
 
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
@@ -20,7 +21,8 @@ record GroupCalls(NodeCalls calls, String address) {
   Reply<Outcome> write(String groupId, Operation... operations) {
     ByteWriter out = new ByteWriter(256);
     List<byte[]> encoded = java.util.Arrays.stream(operations).map(GroupCalls::encode).toList();
-    WriteFrames.writeRequest(groupId, encoded, out);
+    WriteFrames.beginRequest(groupId, encoded.size(), out);
+    encoded.forEach(out::bytes);
     Buffer reply =
         calls.call(address, Methods.DATA_WRITE, Buffer.buffer(out.toByteArray()), Map.of());
     return WriteFrames.readReply(reply.getBytes());
@@ -31,7 +33,7 @@ record GroupCalls(NodeCalls calls, String address) {
     ReadFrames.writeRequest(new ReadFrames.Request(groupId, stale, List.of(operations)), out);
     Buffer reply =
         calls.call(address, Methods.DATA_READ, Buffer.buffer(out.toByteArray()), Map.of());
-    return ReadFrames.readReply(reply.getBytes());
+    return ReadFrames.readReply(new ByteReader(reply.getBytes()));
   }
 
   private static byte[] encode(Operation operation) {

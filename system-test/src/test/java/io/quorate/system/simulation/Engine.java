@@ -6,6 +6,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeySink;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.data.replica.GroupSnapshots;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
@@ -30,7 +31,7 @@ final class Engine {
   Engine(Path home, boolean usesMapDb) {
     this.home = home;
     this.usesMapDb = usesMapDb;
-    this.stores = usesMapDb ? new MapDbStores() : new InMemoryStores();
+    this.stores = usesMapDb ? new MapDbStores(BackgroundRateLimit.UNLIMITED) : new InMemoryStores();
   }
 
   Path home(String groupId) {

@@ -3,6 +3,7 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -167,7 +168,8 @@ final class GatewayCalls implements NodeClient {
   }
 
   private Buffer withoutLast(Buffer answer) {
-    if (!(ReadFrames.readReply(answer.getBytes()) instanceof Reply.Results<ReadResult> results)
+    if (!(ReadFrames.readReply(new ByteReader(answer.getBytes()))
+            instanceof Reply.Results<ReadResult> results)
         || !(results.results().get(0) instanceof ReadResult.Changed changed)
         || changed.changes().isEmpty()
         || !world.chance(100)) {
@@ -183,7 +185,7 @@ final class GatewayCalls implements NodeClient {
   }
 
   private static Buffer pinned(Buffer answer, long revision) {
-    Reply<ReadResult> reply = ReadFrames.readReply(answer.getBytes());
+    Reply<ReadResult> reply = ReadFrames.readReply(new ByteReader(answer.getBytes()));
     if (revision == 0
         || !(reply instanceof Reply.Results<ReadResult> results)
         || !(results.results().get(0) instanceof ReadResult.Page page)) {

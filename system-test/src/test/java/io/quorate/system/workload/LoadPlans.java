@@ -8,6 +8,8 @@ import java.time.Duration;
 
 /** Plans of loads on one thread. */
 public final class LoadPlans {
+  private static final Mix INSERTS = new Mix(0, 0, 0, 100);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private LoadPlans() {}
@@ -32,7 +34,7 @@ public final class LoadPlans {
   public static LoadPlan filling(Workload workload, int links) {
     Workload inserts =
         new Workload(
-            Mix.INSERTS,
+            INSERTS,
             Distribution.UNIFORM,
             workload.keys(),
             workload.keySpace(),

@@ -7,7 +7,6 @@ public record Mix(int puts, int gets, int scans, int inserts) {
   public static final Mix PUTS = new Mix(100, 0, 0, 0);
   public static final Mix GETS = new Mix(0, 100, 0, 0);
   public static final Mix SCANS = new Mix(0, 0, 100, 0);
-  public static final Mix INSERTS = new Mix(0, 0, 0, 100);
 
   public Mix {
     if (puts < 0 || gets < 0 || scans < 0 || inserts < 0 || puts + gets + scans + inserts != 100) {

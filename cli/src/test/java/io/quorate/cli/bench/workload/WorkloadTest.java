@@ -13,6 +13,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class WorkloadTest {
+  private static final Mix INSERTS = new Mix(0, 0, 0, 100);
+
   private static final KeySpace FLAT = new KeySpace("bench/", 0);
   private static final KeySpace BUCKETS = new KeySpace("bench/", 100);
 
@@ -72,8 +74,7 @@ class WorkloadTest {
   @Test
   void loopsInsertDifferentKeysAndTogetherAllOfThem() {
     Workload filling =
-        new Workload(
-            Mix.INSERTS, Distribution.UNIFORM, 1_000, new KeySpace("k/", 0), 16, 1, 0, false);
+        new Workload(INSERTS, Distribution.UNIFORM, 1_000, new KeySpace("k/", 0), 16, 1, 0, false);
     Set<Long> keys = new HashSet<>();
     LoadOperation operation = new LoadOperation();
     for (int share = 0; share < 3; share++) {
@@ -89,7 +90,7 @@ class WorkloadTest {
 
   @Test
   void insertsBeginBehindTheStoredKeys() {
-    OperationStream stream = of(Mix.INSERTS).stream(0, 1);
+    OperationStream stream = of(INSERTS).stream(0, 1);
     LoadOperation operation = new LoadOperation();
     stream.next(operation);
     assertThat(operation.key()).isEqualTo(1_000);

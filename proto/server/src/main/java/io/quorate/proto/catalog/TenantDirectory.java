@@ -104,7 +104,8 @@ public final class TenantDirectory {
     tenant.getAllowedGroupsList().forEach(group -> add(reservations, group, sign));
   }
 
-  private static int shards(ShardRangeRecord route) {
+  /** The number of shards in a route. */
+  public static int shards(ShardRangeRecord route) {
     return route.getLastShard() - route.getFirstShard() + 1;
   }
 

@@ -115,10 +115,6 @@ public final class ReadFrames {
     WriteFrames.writeReply(reply, ReadFrames::writeResult, out);
   }
 
-  public static Reply<ReadResult> readReply(byte[] frame) {
-    return readReply(new ByteReader(frame));
-  }
-
   public static Reply<ReadResult> readReply(ByteReader frame) {
     return WriteFrames.readReply(frame, "results", ReadFrames::readResult);
   }

@@ -33,11 +33,6 @@ public final class WriteFrames {
   /** A parsed request whose operations are still encoded. */
   public record Request(String groupId, List<byte[]> operations) {}
 
-  public static void writeRequest(String groupId, List<byte[]> operations, ByteWriter out) {
-    beginRequest(groupId, operations.size(), out);
-    operations.forEach(out::bytes);
-  }
-
   /** Writes the request's header. The caller appends the operations, each length-prefixed. */
   public static void beginRequest(String groupId, int operations, ByteWriter out) {
     out.u8(VERSION).string(groupId).varint(operations);

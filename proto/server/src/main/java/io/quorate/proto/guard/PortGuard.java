@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -11,6 +13,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +97,15 @@ public final class PortGuard {
                       Vertx.currentContext())
                   .map(bound);
             });
+  }
+
+  /** Reports an I/O error while binding an address as a failure of the setting {@code key}. */
+  public static <T> Future<T> notBound(String key, HostPort address, Throwable error) {
+    return Future.failedFuture(
+        error instanceof IOException
+            ? ConfigException.unavailable(
+                key + ": can't listen on " + address + ": " + error.getMessage(), error)
+            : error);
   }
 
   /** Returns whether the connection is still open. */

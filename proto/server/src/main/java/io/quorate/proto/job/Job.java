@@ -25,8 +25,6 @@ public sealed interface Job
     return new MembershipJob(record);
   }
 
-  JobRecord record();
-
   /** The resources that the job holds in its current step. */
   List<Claim> claims();
 

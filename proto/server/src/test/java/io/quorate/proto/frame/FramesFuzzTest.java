@@ -28,14 +28,18 @@ class FramesFuzzTest {
               frame,
               out -> {
                 WriteFrames.Request request = WriteFrames.readRequest(new ByteReader(frame));
-                WriteFrames.writeRequest(request.groupId(), request.operations(), out);
+                WriteFrames.beginRequest(request.groupId(), request.operations().size(), out);
+                request.operations().forEach(out::bytes);
               });
       case 1 ->
           identical(
               frame,
               out -> ReadFrames.writeRequest(ReadFrames.readRequest(new ByteReader(frame)), out));
       case 2 -> likewise(frame, out -> WriteFrames.writeReply(WriteFrames.readReply(frame), out));
-      default -> likewise(frame, out -> ReadFrames.writeReply(ReadFrames.readReply(frame), out));
+      default ->
+          likewise(
+              frame,
+              out -> ReadFrames.writeReply(ReadFrames.readReply(new ByteReader(frame)), out));
     }
   }
 

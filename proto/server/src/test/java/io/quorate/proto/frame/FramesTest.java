@@ -195,7 +195,8 @@ class FramesTest {
   private static Map<String, byte[]> frames() {
     Map<String, byte[]> frames = new LinkedHashMap<>();
     ByteWriter out = new ByteWriter(16);
-    WriteFrames.writeRequest("g1", List.of(KEY, VALUE, new byte[0]), out);
+    WriteFrames.beginRequest("g1", 3, out);
+    List.of(KEY, VALUE, new byte[0]).forEach(out::bytes);
     frames.put("write-request", take(out));
     WriteFrames.writeReply(outcomes(), out);
     frames.put("write-reply", take(out));
@@ -252,14 +253,14 @@ class FramesTest {
           entry("write-reply-nested", WriteFrames::readReply),
           entry("read-request-continued", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-request-tenant", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
-          entry("read-reply-tenant", ReadFrames::readReply),
+          entry("read-reply-tenant", bytes -> ReadFrames.readReply(new ByteReader(bytes))),
           entry("read-request-lease", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
-          entry("read-reply-lease", ReadFrames::readReply),
+          entry("read-reply-lease", bytes -> ReadFrames.readReply(new ByteReader(bytes))),
           entry("read-request", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
-          entry("read-reply", ReadFrames::readReply),
-          entry("read-failed", ReadFrames::readReply),
+          entry("read-reply", bytes -> ReadFrames.readReply(new ByteReader(bytes))),
+          entry("read-failed", bytes -> ReadFrames.readReply(new ByteReader(bytes))),
           entry("read-request-changes", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
-          entry("read-reply-changed", ReadFrames::readReply));
+          entry("read-reply-changed", bytes -> ReadFrames.readReply(new ByteReader(bytes))));
 
   @Test
   void theVersionsOfAKeyKeepTheirBytes() {
@@ -280,7 +281,7 @@ class FramesTest {
     assertThat(ReadFrames.readRequest(new ByteReader(requestBytes.toByteArray())))
         .usingRecursiveComparison()
         .isEqualTo(request);
-    assertThat(ReadFrames.readReply(replyBytes.toByteArray()))
+    assertThat(ReadFrames.readReply(new ByteReader(replyBytes.toByteArray())))
         .usingRecursiveComparison()
         .isEqualTo(reply);
   }
@@ -299,7 +300,7 @@ class FramesTest {
     assertThat(replyBytes.toByteArray()).asHexString().endsWith("010809AC0205");
     assertThat(ReadFrames.readRequest(new ByteReader(requestBytes.toByteArray())))
         .isEqualTo(request);
-    assertThat(ReadFrames.readReply(replyBytes.toByteArray())).isEqualTo(reply);
+    assertThat(ReadFrames.readReply(new ByteReader(replyBytes.toByteArray()))).isEqualTo(reply);
   }
 
   @Test

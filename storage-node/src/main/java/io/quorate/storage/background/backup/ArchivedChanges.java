@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
@@ -50,7 +51,7 @@ final class ArchivedChanges {
       start = cut.get().getGroupsOrThrow(part.groupId());
     } else {
       legacy = archive.legacy().after(savedRevision, store.savedMs(backup, part));
-      start = Segment.point(legacy.revision(), 0);
+      start = MoveCodec.point(legacy.revision(), 0);
     }
     markMs = Instant.parse(backup.createdAt()).toEpochMilli();
     chain = SegmentChain.after(archive, start, markMs);

@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.MoveCodec;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class BackupCuts {
     Cut.Builder cut = Cut.newBuilder().setAtMs(Instant.parse(stateAt).toEpochMilli());
     for (BackupInfo.History group : backup.history()) {
       long historyId = HexFormat.fromHexDigitsToLong(group.historyId());
-      cut.putGroups(group.groupId(), Segment.point(group.revision(), historyId));
+      cut.putGroups(group.groupId(), MoveCodec.point(group.revision(), historyId));
     }
     return Optional.of(cut.build());
   }

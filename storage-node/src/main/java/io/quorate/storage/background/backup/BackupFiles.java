@@ -15,7 +15,9 @@ interface BackupFiles {
   List<String> directories() throws IOException;
 
   /** The names of a directory's files; none when it does not exist. */
-  List<String> list(String directory) throws IOException;
+  default List<String> list(String directory) throws IOException {
+    return list(directory, "", Integer.MAX_VALUE);
+  }
 
   /**
    * One page of a directory's names, in ascending order. Memory is bounded by the limit, not by the

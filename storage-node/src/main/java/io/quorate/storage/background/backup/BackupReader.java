@@ -10,6 +10,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.key.XxHash64;
@@ -222,7 +223,7 @@ public final class BackupReader {
                 // A job that an earlier version began has no cut, and its files have no history
                 // ids.
                 cut.putGroups(
-                    groupId, work.getCut().getGroupsOrDefault(groupId, Segment.point(until, 0)));
+                    groupId, work.getCut().getGroupsOrDefault(groupId, MoveCodec.point(until, 0)));
               }
             });
     new ArchiveReplay(store, narrowed(backup))

@@ -10,6 +10,7 @@ import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import io.quorate.storage.data.snapshot.SnapshotReader;
 import io.quorate.storage.platform.config.BackupConfig;
+import io.quorate.storage.platform.file.UncheckedIo;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -48,16 +49,6 @@ public final class BackupStore implements StoredBackups {
   /** Cache of manifests: they never change, and a listing reads them all. */
   private final Cache<String, BackupInfo> listed =
       Caffeine.newBuilder().maximumSize(KNOWN_BACKUPS).build();
-
-  /** A file operation with a result. */
-  interface FileWork<T> {
-    T run() throws IOException;
-  }
-
-  /** A file operation without a result. */
-  interface FileAction {
-    void run() throws IOException;
-  }
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
@@ -147,7 +138,7 @@ public final class BackupStore implements StoredBackups {
   }
 
   /** Runs a cleanup. A failure is only logged, since it loses nothing. */
-  void cleanUp(FileAction action) {
+  void cleanUp(UncheckedIo.Action action) {
     try {
       run(action);
     } catch (QuorateException e) {
@@ -298,7 +289,7 @@ public final class BackupStore implements StoredBackups {
   }
 
   /** Runs a file operation, and maps its failures to error codes. */
-  <T> T access(FileWork<T> work) {
+  <T> T access(UncheckedIo.Call<T> work) {
     try {
       return work.run();
     } catch (SnapshotDamagedException e) {
@@ -313,7 +304,7 @@ public final class BackupStore implements StoredBackups {
   }
 
   /** {@link #access} for work without a result. */
-  void run(FileAction action) {
+  void run(UncheckedIo.Action action) {
     var unused =
         access(
             () -> {

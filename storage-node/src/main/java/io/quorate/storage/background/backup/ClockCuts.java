@@ -2,6 +2,7 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.legacy.LegacyArchive;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class ClockCuts {
                 part.revision(),
                 store.savedMs(backup, part),
                 ms);
-        cut.putGroups(part.groupId(), Segment.point(reached.revision(), 0))
+        cut.putGroups(part.groupId(), MoveCodec.point(reached.revision(), 0))
             .setAtMs(Math.min(cut.getAtMs(), reached.ms()));
       } else if (isUpgraded) {
         Segment last = later.get(later.size() - 1);

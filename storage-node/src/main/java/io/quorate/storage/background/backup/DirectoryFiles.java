@@ -32,11 +32,6 @@ record DirectoryFiles(Path root) implements BackupFiles {
     }
   }
 
-  @Override
-  public List<String> list(String directory) throws IOException {
-    return list(directory, "", Integer.MAX_VALUE);
-  }
-
   /** Reads the whole directory, because a file system returns its entries in no useful order. */
   @Override
   public List<String> list(String directory, String after, int limit) throws IOException {

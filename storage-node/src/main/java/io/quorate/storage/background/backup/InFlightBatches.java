@@ -119,7 +119,7 @@ final class InFlightBatches {
   }
 
   private static void requireRetryable(ErrorCode code) {
-    if (!code.retryable() && code != ErrorCode.OUTCOME_UNKNOWN) {
+    if (!code.isTransient()) {
       throw code.error("the group rejected a restored key: " + code.title());
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.TimeMark;
 import java.util.HexFormat;
@@ -32,17 +33,15 @@ record Segment(long startMs, long endMs, HistoryPoint from, HistoryPoint to) {
         new Segment(
             Long.parseLong(parts.group(2)),
             Long.parseLong(parts.group(1)),
-            point(Long.parseLong(parts.group(3)), HexFormat.fromHexDigitsToLong(parts.group(4))),
-            point(Long.parseLong(parts.group(5)), HexFormat.fromHexDigitsToLong(parts.group(6)))));
-  }
-
-  static HistoryPoint point(long revision, long historyId) {
-    return HistoryPoint.newBuilder().setRevision(revision).setHistoryId(historyId).build();
+            MoveCodec.point(
+                Long.parseLong(parts.group(3)), HexFormat.fromHexDigitsToLong(parts.group(4))),
+            MoveCodec.point(
+                Long.parseLong(parts.group(5)), HexFormat.fromHexDigitsToLong(parts.group(6)))));
   }
 
   /** The point that a replica had at a revision, which must not be compacted. */
   static HistoryPoint pointAt(StateView view, long revision) {
-    return point(revision, TimeMark.historyIdAt(view, revision));
+    return MoveCodec.point(revision, TimeMark.historyIdAt(view, revision));
   }
 
   /** Whether a replica's history, as far as it is not compacted, passes through a point. */

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -85,9 +84,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   public void start() {
-    var unused =
-        thread.scheduleWithFixedDelay(
-            new RepeatedTask("scrubbing", this::round), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+    new RepeatedTask("scrubbing", this::round).start(thread, TICK_MS, TICK_MS);
   }
 
   /**

@@ -77,7 +77,7 @@ public final class LeaderSearch {
     } catch (ExecutionException e) {
       candidates.put(node, reason(e));
       if (e.getCause() instanceof QuorateException response) {
-        if (!response.code().retryable() && response.code() != ErrorCode.OUTCOME_UNKNOWN) {
+        if (!response.code().isTransient()) {
           throw response;
         }
         addMembersKnownTo(node);

@@ -205,9 +205,9 @@ final class ShardBalance {
         continue;
       }
       List<ShardRangeRecord> routes = ranges(tenant, source);
-      int all = routes.stream().mapToInt(ShardBalance::length).sum();
+      int all = routes.stream().mapToInt(TenantDirectory::shards).sum();
       for (ShardRangeRecord route : routes) {
-        for (int count = length(route); count > 0; count /= 2) {
+        for (int count = TenantDirectory.shards(route); count > 0; count /= 2) {
           pieces.add(new Piece(source, tenant, route, count, share, (double) count / all));
         }
       }
@@ -316,10 +316,6 @@ final class ShardBalance {
 
   private int shards(PlacedGroup group) {
     return tenants.shardsByGroup().getOrDefault(group.id(), 0);
-  }
-
-  private static int length(ShardRangeRecord route) {
-    return route.getLastShard() - route.getFirstShard() + 1;
   }
 
   private double weight(PlacedGroup group) {

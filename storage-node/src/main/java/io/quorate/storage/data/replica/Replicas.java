@@ -1,6 +1,7 @@
 package io.quorate.storage.data.replica;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.platform.clock.MonotonicClock;
@@ -90,6 +91,14 @@ public final class Replicas implements Groups, AutoCloseable {
   public Optional<Group> serving(String groupId) {
     Replica replica = replicas.get(groupId);
     return replica == null ? Optional.empty() : replica.serving();
+  }
+
+  /** Returns the id of a group, or fails if this node has no replica of it. */
+  public String requireHosted(String groupId) {
+    if (find(groupId).isEmpty()) {
+      throw ErrorCode.NOT_FOUND.error(whyNotServing(groupId));
+    }
+    return groupId;
   }
 
   @Override

@@ -83,7 +83,8 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
   }
 
   private ListSnapshotsResponse listSnapshots(ListSnapshotsRequest request) {
-    return snapshots(request.getGroupId().isEmpty() ? "" : hosted(request.getGroupId()));
+    return snapshots(
+        request.getGroupId().isEmpty() ? "" : replicas.requireHosted(request.getGroupId()));
   }
 
   private ListSnapshotsResponse snapshots(String groupId) {
@@ -91,11 +92,11 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
   }
 
   private SnapshotInfo verifySnapshot(SnapshotRequest request) {
-    return archives.verify(hosted(request.getGroupId()), request.getSnapshotId());
+    return archives.verify(replicas.requireHosted(request.getGroupId()), request.getSnapshotId());
   }
 
   private SnapshotPiece readSnapshot(SnapshotRequest request) {
-    String groupId = hosted(request.getGroupId());
+    String groupId = replicas.requireHosted(request.getGroupId());
     ByteString piece =
         archives.read(
             groupId, request.getSnapshotId(), request.getCreatedAtMs(), request.getOffset());
@@ -103,16 +104,8 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
   }
 
   private ListSnapshotsResponse deleteSnapshots(SnapshotRequest request) {
-    archives.deleteAllBut(hosted(request.getGroupId()), request.getKeep());
+    archives.deleteAllBut(replicas.requireHosted(request.getGroupId()), request.getKeep());
     return snapshots(request.getGroupId());
-  }
-
-  /** Returns the id of a group that has a replica here; fails with NOT_FOUND for others. */
-  private String hosted(String groupId) {
-    if (replicas.find(groupId).isEmpty()) {
-      throw ErrorCode.NOT_FOUND.error(replicas.whyNotServing(groupId));
-    }
-    return groupId;
   }
 
   private Group requireLeading(String groupId) {
@@ -125,7 +118,7 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
 
   private Group requireServing(String groupId) {
     return replicas
-        .serving(hosted(groupId))
+        .serving(replicas.requireHosted(groupId))
         .orElseThrow(() -> ErrorCode.REPLICA_FAILED.error(replicas.whyNotServing(groupId)));
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.storage.service.internal;
 
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.scrub.Scrubber;
 import io.quorate.storage.cluster.rpc.InboundCall;
@@ -20,10 +19,7 @@ public record ScrubService(Replicas replicas, Scrubber scrubber) implements Serv
   }
 
   private ScrubStatus scrub(ScrubRequest request) {
-    String groupId = request.getGroupId();
-    if (replicas.find(groupId).isEmpty()) {
-      throw ErrorCode.NOT_FOUND.error(replicas.whyNotServing(groupId));
-    }
+    String groupId = replicas.requireHosted(request.getGroupId());
     if (request.getStart()) {
       scrubber.request(groupId);
     }

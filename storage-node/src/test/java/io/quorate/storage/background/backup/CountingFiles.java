@@ -1,5 +1,6 @@
 package io.quorate.storage.background.backup;
 
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.platform.file.NewFile;
 import java.io.IOException;
@@ -46,18 +47,14 @@ final class CountingFiles implements BackupFiles {
         LongStream.iterate(
                 firstMs, ms -> directory.equals(crowded) && ms < untilMs, ms -> ms + 1_000)
             .limit(limit)
-            .mapToObj(ms -> new Segment(ms, ms, Segment.point(0, ms), Segment.point(1, ms)).name());
+            .mapToObj(
+                ms -> new Segment(ms, ms, MoveCodec.point(0, ms), MoveCodec.point(1, ms)).name());
     List<String> names =
         Stream.concat(pretended, counted().list(directory, after, limit).stream())
             .limit(limit)
             .toList();
     listedNames += names.size();
     return names;
-  }
-
-  @Override
-  public List<String> list(String directory) throws IOException {
-    return list(directory, "", Integer.MAX_VALUE);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
@@ -487,7 +488,10 @@ class PointInTimeTest {
     String name = "1798718460000.1798718400000.7.00000000000000ff.4294967296.8000000000000000.qseg";
     Segment segment =
         new Segment(
-            START, START + 60_000, Segment.point(7, 255), Segment.point(1L << 32, Long.MIN_VALUE));
+            START,
+            START + 60_000,
+            MoveCodec.point(7, 255),
+            MoveCodec.point(1L << 32, Long.MIN_VALUE));
     assertThat(segment.name()).isEqualTo(name);
     assertThat(Segment.parse(name)).contains(segment);
     assertThat(Segment.parse(name + ".tmp")).isEmpty();

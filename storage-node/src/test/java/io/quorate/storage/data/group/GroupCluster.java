@@ -3,6 +3,7 @@ package io.quorate.storage.data.group;
 import io.quorate.storage.Await;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.saving.SnapshotFiles;
+import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.data.raft.RaftReplica.Member;
 import io.quorate.storage.data.raft.jraft.JRaftEngine;
@@ -115,7 +116,11 @@ final class GroupCluster implements AutoCloseable {
       }
       GroupStateMachine machine =
           GroupStateMachine.open(
-              GROUP, stores(id), new MapDbStores(), snapshots.apply(id), workers);
+              GROUP,
+              stores(id),
+              new MapDbStores(BackgroundRateLimit.UNLIMITED),
+              snapshots.apply(id),
+              workers);
       group =
           new Group(
               engine.open(GROUP, members, machine, directory.resolve(id).resolve(GROUP)),

@@ -12,6 +12,7 @@ import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -212,7 +213,7 @@ final class SnapshotFileTest {
   /** A key that is often rewritten: all its versions together may not fit in memory. */
   @Test
   void largeVersionsOfOneKeyComeInSeveralRows() throws IOException {
-    MapDbStores stores = new MapDbStores();
+    MapDbStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
     MvccStore store = stores.create(directory.resolve("one"));
     Mutator write = new Mutator(store);
     write.next();

@@ -105,8 +105,7 @@ public final class TenantCreation {
     long epoch = CatalogNumbers.nextEpoch(catalog);
     for (ShardRangeRecord route :
         Placement.place(tenant, groups, maxGroups, shardsByGroup, epoch)) {
-      shardsByGroup.merge(
-          route.getGroupId(), route.getLastShard() - route.getFirstShard() + 1, Integer::sum);
+      shardsByGroup.merge(route.getGroupId(), TenantDirectory.shards(route), Integer::sum);
       catalog.put(CatalogKeys.route(route.getTenantId(), route.getFirstShard()), route);
     }
   }

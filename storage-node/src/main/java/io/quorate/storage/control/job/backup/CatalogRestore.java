@@ -8,6 +8,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.RestoredCatalog;
 import io.quorate.storage.control.admin.access.ApiKeys;
@@ -120,14 +121,12 @@ final class CatalogRestore {
     CatalogNumbers.noteTenantId(tenant.getTenantId(), catalog);
     List<ShardRangeRecord> routes =
         catalog.listWritten(CatalogKeys.routes(tenant.getTenantId()), ShardRangeRecord.parser());
-    int placed =
-        routes.stream().mapToInt(one -> one.getLastShard() - one.getFirstShard() + 1).sum();
+    int placed = routes.stream().mapToInt(TenantDirectory::shards).sum();
     if (placed != restored.getShards()) {
       // Drop the routes of the bootstrap tenant, whose shard count may differ.
       for (ShardRangeRecord one : routes) {
         catalog.delete(CatalogKeys.route(one.getTenantId(), one.getFirstShard()));
-        shardsByGroup.merge(
-            one.getGroupId(), one.getFirstShard() - one.getLastShard() - 1, Integer::sum);
+        shardsByGroup.merge(one.getGroupId(), -TenantDirectory.shards(one), Integer::sum);
       }
       TenantCreation.place(
           restored, catalog.dataGroupIds(), restored.getShards(), shardsByGroup, catalog);

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.group.Group;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,7 @@ final class StepProgress {
     for (var route : catalog.getRoutesList()) {
       if (work.getTenant().getShards() == 0
           || route.getTenantId() == work.getTenant().getTenantId()) {
-        int shards = route.getLastShard() - route.getFirstShard() + 1;
+        int shards = TenantDirectory.shards(route);
         all += shards;
         own += route.getGroupId().equals(groupId) ? shards : 0;
       }

@@ -51,10 +51,6 @@ public final class MapDbStores implements MvccStores {
             return thread;
           });
 
-  public MapDbStores() {
-    this(BackgroundRateLimit.UNLIMITED);
-  }
-
   /**
    * Creates stores that share a rate limit.
    *

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.storage.data.mvcc.StoreFailedException;
-import java.io.IOException;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +50,7 @@ final class StoreGuard {
     return tree;
   }
 
-  interface Mutation {
-    void run() throws IOException;
-  }
-
-  void mutate(Mutation mutation) {
+  void mutate(UncheckedIo.Action mutation) {
     requireUsable();
     try {
       mutation.run();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.InMemorySnapshots;
+import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,11 @@ final class KilledReplicaTest {
   @Test
   void aStopBeforeTheComparisonWithTheLogLeavesNoTrustedStore() {
     GroupStateMachine.open(
-            "g1", home.resolve("state"), new MapDbStores(), new InMemorySnapshots(), Runnable::run)
+            "g1",
+            home.resolve("state"),
+            new MapDbStores(BackgroundRateLimit.UNLIMITED),
+            new InMemorySnapshots(),
+            Runnable::run)
         .close();
     replica.start(29);
     assertRebuiltFromTheLog();

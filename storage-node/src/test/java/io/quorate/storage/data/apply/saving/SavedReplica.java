@@ -14,6 +14,7 @@ import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.data.raft.StateMachine.SnapshotDone;
 import io.quorate.storage.data.replica.GroupSnapshots;
@@ -51,7 +52,7 @@ public final class SavedReplica implements AutoCloseable {
   private int snapshots;
 
   public SavedReplica(Path home) {
-    this(home, new MapDbStores(), 1, 0);
+    this(home, new MapDbStores(BackgroundRateLimit.UNLIMITED), 1, 0);
   }
 
   /** Starts with a log that has the given range of entries. */

@@ -9,6 +9,7 @@ import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.data.mvcc.mapdb.BackgroundRateLimit;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class StoreScrubTest {
 
   @Test
   void aLostWriteIsFoundAlthoughEveryRecordIsIntact() {
-    try (MvccStore store = new MapDbStores().create(directory)) {
+    try (MvccStore store = new MapDbStores(BackgroundRateLimit.UNLIMITED).create(directory)) {
       Version written = new Version(1, 1, 1, 0, 0, new byte[] {1});
       store.put(KEY, null, written);
       store.publish(after(written));

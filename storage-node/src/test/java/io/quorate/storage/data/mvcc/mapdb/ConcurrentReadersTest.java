@@ -57,7 +57,7 @@ final class ConcurrentReadersTest {
 
   @Test
   void everyReaderFindsTheWholeSum() throws InterruptedException, ExecutionException {
-    readersOf(new MapDbStores().create(directory.resolve("g")));
+    readersOf(new MapDbStores(BackgroundRateLimit.UNLIMITED).create(directory.resolve("g")));
   }
 
   @Test
@@ -221,7 +221,8 @@ final class ConcurrentReadersTest {
   @Test
   void readersOfAClosingStoreFailTyped() throws InterruptedException, ExecutionException {
     for (int round = 0; round < 5; round++) {
-      MvccStore store = new MapDbStores().create(directory.resolve("r" + round));
+      MvccStore store =
+          new MapDbStores(BackgroundRateLimit.UNLIMITED).create(directory.resolve("r" + round));
       Mutator write = new Mutator(store);
       write.next();
       for (int i = 0; i < 2_000; i++) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DamageTest {
   @TempDir Path temporary;
 
-  private final MvccStores stores = new MapDbStores();
+  private final MvccStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
   private final Random random = new Random(11);
   private Path sound;
   private Path older;

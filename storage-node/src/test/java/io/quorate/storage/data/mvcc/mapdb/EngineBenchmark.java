@@ -44,7 +44,7 @@ final class EngineBenchmark {
     archiving(directory);
     for (int i = 1; i < arguments.length; i++) {
       int keys = Integer.parseInt(arguments[i]);
-      MapDbStores stores = new MapDbStores();
+      MapDbStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
       MvccStore store = stores.create(directory);
       new EngineBenchmark(store, keys).run();
       time("close", 1, store::close);

@@ -6,6 +6,6 @@ import io.quorate.storage.data.mvcc.MvccStores;
 final class MapDbStoresTest extends MvccStoreContract {
   @Override
   protected MvccStores stores() {
-    return new MapDbStores();
+    return new MapDbStores(BackgroundRateLimit.UNLIMITED);
   }
 }

@@ -37,7 +37,7 @@ final class ModelTest {
   @TempDir Path directory;
 
   private Random random = new Random(0);
-  private final MvccStores realStores = new MapDbStores();
+  private final MvccStores realStores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
   private final InMemoryStores modelStores = new InMemoryStores();
   private MvccStore real;
   private MvccStore model;

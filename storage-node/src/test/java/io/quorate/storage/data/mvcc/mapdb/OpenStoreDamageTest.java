@@ -45,7 +45,7 @@ final class OpenStoreDamageTest {
 
   @BeforeEach
   void create() {
-    store = new MapDbStores().create(directory);
+    store = new MapDbStores(BackgroundRateLimit.UNLIMITED).create(directory);
     expected.clear();
     write(new Random(1));
     write(new Random(2));

@@ -30,7 +30,7 @@ final class StoreKillTest {
   @Test
   void aKilledStoreIsRolledBackToAPublishedState() throws Exception {
     Path directory = temporary.resolve("store");
-    MvccStores stores = new MapDbStores();
+    MvccStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
     Random random = new Random(7);
     int rolledBack = 0;
     MvccStore model = null;

@@ -15,7 +15,7 @@ final class StorePinTest {
   /** A scrub pins a store from its own thread, and takes a difference for damage. */
   @Test
   void aViewThatIsPinnedDuringWritesHasTheRowsOfItsPosition(@TempDir Path directory) {
-    try (MvccStore store = new MapDbStores().create(directory)) {
+    try (MvccStore store = new MapDbStores(BackgroundRateLimit.UNLIMITED).create(directory)) {
       Mutator write = new Mutator(store);
       CompletableFuture<Void> writes =
           CompletableFuture.runAsync(

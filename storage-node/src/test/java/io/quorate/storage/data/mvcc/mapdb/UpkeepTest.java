@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class UpkeepTest {
   @TempDir Path directory;
 
-  private final MvccStores stores = new MapDbStores();
+  private final MvccStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
 
   private long count(String prefix) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
