@@ -87,12 +87,12 @@ public final class Dispatcher {
     return send(origin, (tenantId, shards, epoch) -> operation.withEpoch(epoch), deadlineNanos);
   }
 
-  /** Runs a transaction in the shard that holds its keys. */
+  /** Runs a transaction in the groups that hold its keys. */
   public Future<Outcome> transact(WriteOrigin origin, Txn txn, long deadlineNanos) {
     return send(
         origin,
         (tenantId, shards, epoch) ->
-            new Operation.Transact(tenantId, txn.shard(shards), epoch, txn),
+            routing().table().transaction(tenantId, shards, txn).withEpoch(epoch),
         deadlineNanos);
   }
 
@@ -210,9 +210,12 @@ public final class Dispatcher {
     return batchers.values().expected(tenantId);
   }
 
-  /** Reads a range in the given group; a stale epoch is the caller's to handle. */
+  /**
+   * Reads a range, or relates a revision to transactions, in the given group; a stale epoch is the
+   * caller's to handle.
+   */
   public Future<ReadResult> scan(
-      GroupRoute group, ReadOperation.Scan scan, boolean stale, long deadlineNanos) {
+      GroupRoute group, ReadOperation scan, boolean stale, long deadlineNanos) {
     ReadBatches type = stale ? ReadBatches.STALE_SCANS : ReadBatches.SCANS;
     return submit(group, type, scan.tenantId(), scan, deadlineNanos);
   }

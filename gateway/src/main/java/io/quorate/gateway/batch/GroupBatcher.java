@@ -6,11 +6,13 @@ import io.quorate.gateway.trace.BatchTiming;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
@@ -20,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * and goes to the presumed leader after a backoff. If it may have been applied, its writes without
  * a request id fail with an unknown outcome. Nothing waits past its deadline, so a group without a
  * leader delays only its own callers.
+ *
+ * <p>An operation that must wait at the leader, for a lock or for a two-phase commit, is sent in a
+ * frame of its own, which does not count as a batch in flight. So it delays no other operation.
  *
  * <p>On its event loop only.
  */
@@ -70,7 +76,8 @@ final class GroupBatcher<O, R> {
       List<PendingOperation<O, R>> operations,
       long sinceNanos,
       long queuedNanos,
-      long sentNanos) {}
+      long sentNanos,
+      boolean waits) {}
 
   private static final long LEAST_ATTEMPT_NANOS = 50_000_000;
 
@@ -91,6 +98,10 @@ final class GroupBatcher<O, R> {
   private final Rerouter<O, R> rerouter;
   private final BatchQueue<O, R> queue;
   private final Set<Frame<O, R>> inFlight = new LinkedHashSet<>();
+
+  /** The frames that wait at the leader. {@link TenantLoad} bounds their number. */
+  private final Set<Frame<O, R>> waiting = new LinkedHashSet<>();
+
   private final BatchCoalescer.Member coalescer;
   private GroupRoute group;
   private int reportedWaiting;
@@ -124,6 +135,10 @@ final class GroupBatcher<O, R> {
   void submit(GroupRoute route, PendingOperation<O, R> pending) {
     group = route;
     pending.queuedNanos = timer.nanoTime();
+    if (pending.spansGroups) {
+      sendWaiting(pending);
+      return;
+    }
     for (PendingOperation<O, R> shed : queue.add(pending)) {
       shared.metrics().queueRefused(traits.queueKind());
       shed.fail(
@@ -134,7 +149,7 @@ final class GroupBatcher<O, R> {
   }
 
   boolean idle() {
-    return queue.size() == 0 && inFlight.isEmpty();
+    return queue.size() == 0 && inFlight.isEmpty() && waiting.isEmpty();
   }
 
   /** Releases an idle batcher. */
@@ -146,7 +161,7 @@ final class GroupBatcher<O, R> {
   void sweep(long nowNanos) {
     // Dequeue first, then fail: a completion handler may resubmit at once.
     queue.takeOverdue(nowNanos).forEach(this::expire);
-    for (Frame<O, R> frame : inFlight) {
+    for (Frame<O, R> frame : Stream.concat(inFlight.stream(), waiting.stream()).toList()) {
       for (PendingOperation<O, R> pending : frame.operations()) {
         if (pending.overdue(nowNanos)) {
           pending.fail(
@@ -228,7 +243,7 @@ final class GroupBatcher<O, R> {
       queued = Math.min(queued, pending.queuedNanos);
       latest = Math.max(latest, pending.deadlineNanos);
     }
-    Frame<O, R> frame = new Frame<>(target(now), operations, since, queued, now);
+    Frame<O, R> frame = new Frame<>(target(now), operations, since, queued, now, false);
     inFlight.add(frame);
     coalescer.sent(operations.size());
     Buffer bytes = type.encode(group.groupId(), operations);
@@ -241,6 +256,34 @@ final class GroupBatcher<O, R> {
     call.onComplete(response -> completed(frame, response.result(), response.cause()));
   }
 
+  /** The wait ends before the deadline, so that the caller learns that nothing was applied. */
+  private void sendWaiting(PendingOperation<O, R> pending) {
+    if (pending.done()
+        || WriteOrder.sendable(List.of(pending), timer, this::sendWaiting).isEmpty()) {
+      return;
+    }
+    long now = timer.nanoTime();
+    int leftMs = (int) Math.max(1, (pending.deadlineNanos - now) / 1_000_000);
+    Frame<O, R> frame =
+        new Frame<>(
+            target(now), List.of(pending), pending.sinceNanos, pending.queuedNanos, now, true);
+    waiting.add(frame);
+    Buffer bytes =
+        Buffer.buffer(
+                WriteFrames.writeWait(Math.max(1, leftMs * 3 / 4), new ByteWriter(8)).toByteArray())
+            .appendBuffer(type.encode(group.groupId(), frame.operations()));
+    shared
+        .nodes()
+        .call(frame.nodeId(), traits.method(), bytes, leftMs)
+        .onComplete(response -> completed(frame, response.result(), response.cause()));
+  }
+
+  /** Whether the group has rejected an operation only because a shared frame must not wait. */
+  private static boolean mustWait(Frame<?, ?> frame, @Nullable ErrorCode refusal) {
+    return !frame.waits()
+        && (refusal == ErrorCode.KEY_LOCKED || refusal == ErrorCode.CROSS_SHARD_TXN);
+  }
+
   private String target(long now) {
     if (!traits.anyReplica()) {
       return leader.target(group.replicas(), now);
@@ -251,9 +294,13 @@ final class GroupBatcher<O, R> {
 
   private void completed(
       Frame<O, R> frame, @Nullable Buffer response, @Nullable Throwable failure) {
-    inFlight.remove(frame);
-    long now = timer.nanoTime();
-    coalescer.answered(frame.operations().size(), now - frame.sentNanos(), now);
+    if (frame.waits()) {
+      waiting.remove(frame);
+    } else {
+      inFlight.remove(frame);
+      long now = timer.nanoTime();
+      coalescer.answered(frame.operations().size(), now - frame.sentNanos(), now);
+    }
     if (response != null) {
       read(frame, response);
     } else if (failure instanceof QuorateException error) {
@@ -325,9 +372,14 @@ final class GroupBatcher<O, R> {
       if (responseBytes >= 0) {
         responseSizes.came(pending.tenantId, responseBytes);
       }
-      if (!traits.isAlone() && refusal == ErrorCode.STALE_EPOCH) {
+      if (mustWait(frame, refusal)) {
+        sendWaiting(pending);
+      } else if (refusal == ErrorCode.KEY_LOCKED
+          && pending.deadlineNanos - timer.nanoTime() > LEAST_ATTEMPT_NANOS) {
+        leftOut.add(pending);
+      } else if (!traits.isAlone() && refusal == ErrorCode.STALE_EPOCH) {
         stale.add(pending);
-      } else if (refusal == ErrorCode.OVERLOADED && !traits.writes()) {
+      } else if (refusal == ErrorCode.OVERLOADED && !traits.writes() && !frame.waits()) {
         // The result did not fit into the reply. The first result of a reply always fits.
         leftOut.add(pending);
       } else if (refusal != null && refusal.precedesDeduplication() && pending.maybeApplied) {
@@ -404,7 +456,9 @@ final class GroupBatcher<O, R> {
   /** Requeues a frame's pending operations, which must be safe to resend. */
   private void retry(Frame<O, R> frame, boolean atOnce) {
     putBack(frame.operations());
-    if (atOnce) {
+    // The failure of a waiting frame may concern another group, so the next batch looks for the
+    // leader.
+    if (atOnce || frame.waits()) {
       return;
     }
     if (attempt >= 3) {

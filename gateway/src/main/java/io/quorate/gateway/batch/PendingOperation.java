@@ -2,6 +2,7 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.trace.TracedRequest;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
@@ -55,6 +56,9 @@ final class PendingOperation<O, R> {
   /** Set for a write that was sent without a reply: it may be applied even if a retry fails. */
   boolean maybeApplied;
 
+  /** Whether it is a transaction that needs a two-phase commit, by its last route. */
+  boolean spansGroups;
+
   private final TenantLoad load;
   private final BooleanSupplier isWanted;
   private final Promise<R> promise = Promise.promise();
@@ -100,12 +104,16 @@ final class PendingOperation<O, R> {
     return false;
   }
 
-  /** Returns the group of a shard, unless the operation is bound to other routes. */
+  /**
+   * Returns the group of a shard, unless the operation is bound to other routes. A transaction over
+   * several groups goes to its tenant's home group.
+   */
   GroupRoute groupOf(TenantRoute tenant, int shard) {
     if (tenantEpoch != 0 && tenantEpoch != tenant.epoch()) {
       throw ErrorCode.STALE_EPOCH.error("the tenant's shards have moved; retry");
     }
-    return tenant.groupOf(shard);
+    spansGroups = operation instanceof Operation write && tenant.spansGroups(write);
+    return tenant.groupOf(spansGroups ? TenantRoute.HOME_SHARD : shard);
   }
 
   boolean overdue(long nowNanos) {

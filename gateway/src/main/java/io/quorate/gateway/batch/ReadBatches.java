@@ -88,6 +88,7 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       return OVERHEAD_BYTES + polls.start().length + polls.end().length;
     }
     if (operation instanceof ReadOperation.RevisionAt
+        || operation instanceof ReadOperation.Commits
         || operation instanceof ReadOperation.TenantState) {
       return OVERHEAD_BYTES;
     }

@@ -37,7 +37,8 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
       }
       case DELETE -> OVERHEAD_BYTES + ((Operation.Delete) operation).key().length;
       case DELETE_RANGE -> OVERHEAD_BYTES + Limits.MAX_KEY_BYTES;
-      case TRANSACT -> OVERHEAD_BYTES + ((Operation.Transact) operation).txn().bytes();
+      case TRANSACT, TRANSACT_SHARDS ->
+          OVERHEAD_BYTES + ((Operation.OfTxn) operation).txn().bytes();
       case INGEST -> OVERHEAD_BYTES + ((Operation.Ingest) operation).block().encodedBytes();
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE, REVISE -> OVERHEAD_BYTES;
       case IDEMPOTENT -> bytesOf(((Operation.Idempotent) operation).operation());

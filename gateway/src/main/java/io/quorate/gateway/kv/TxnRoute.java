@@ -85,7 +85,7 @@ public final class TxnRoute {
                       PriorState.ofTransaction(
                           receivedMs,
                           plane.dispatcher().routing().table().find(tenantId),
-                          committed.revision()),
+                          committed),
                   txn,
                   committed);
               if (!plane.hasRoom(tenantId, valueBytes(committed))) {
@@ -124,7 +124,7 @@ public final class TxnRoute {
             } else if (result instanceof StepResult.Rows rows) {
               rows(out, json, rows, ((TxnStep.Range) steps.get(i)).query());
             } else {
-              done(json, result, committed.revision());
+              done(json, result, committed.revisionOf(i));
             }
             json.writeEndObject();
           }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,11 +139,24 @@ public final class Scanner {
       merge.pin(groupId -> layout.clamp(groupId, pinned(resumed, groupId)));
       merge.skipFolderOf(resumed.lastKey());
     }
+    if (point instanceof ReadPoint.Snapshot && needsNoCut()) {
+      asOf = Instant.ofEpochMilli(System.currentTimeMillis());
+      return Future.succeededFuture();
+    }
     return point == null
         ? Future.succeededFuture()
         : point
             .choose(dispatcher, tenantId, merge.groups(), deadlineNanos)
             .compose(chosen -> pin(chosen, deadlineNanos));
+  }
+
+  /**
+   * A cut of a participant alone could miss a transaction that is visible elsewhere. A read can't.
+   */
+  private boolean needsNoCut() {
+    return layout.groups().size() == 1
+        && dispatcher.routing().table().tenant(tenantId).groups().size() > 1
+        && dispatcher.routing().table().hasTransactions();
   }
 
   private Future<?> pin(ReadPoint.Chosen chosen, long deadlineNanos) {
@@ -155,8 +169,22 @@ public final class Scanner {
       route();
       return pin(deadlineNanos);
     }
-    merge.pin(groupId -> layout.clamp(groupId, chosen.revisionOf().applyAsLong(groupId)));
-    return Future.succeededFuture();
+    ToLongFunction<String> revisionOf =
+        groupId -> layout.clamp(groupId, chosen.revisionOf().applyAsLong(groupId));
+    if (point instanceof ReadPoint.Snapshot
+        || layout.groups().size() == 1
+        || !dispatcher.routing().table().hasTransactions()) {
+      merge.pin(revisionOf);
+      return Future.succeededFuture();
+    }
+    return new WholePosition(dispatcher, tenantId, layout, deadlineNanos)
+        .before(new ReadPoint.Chosen(revisionOf, asOf))
+        .map(
+            whole -> {
+              asOf = whole.asOf();
+              merge.pin(whole.revisionOf());
+              return whole;
+            });
   }
 
   /** Starts a scan at the beginning of its range; used by streams. */
@@ -291,7 +319,7 @@ public final class Scanner {
       rounds++;
       inFlight = drained.size();
       for (GroupCursor cursor : drained) {
-        ReadOperation.Scan scan = cursor.fetch(Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);
+        ReadOperation scan = cursor.fetch(Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);
         dispatcher
             .scan(cursor.group(), scan, stale, deadline)
             .onComplete(result -> fetched(cursor, result), promise::tryFail);

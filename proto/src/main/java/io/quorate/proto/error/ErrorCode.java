@@ -46,6 +46,10 @@ public enum ErrorCode {
   INTERNAL(22, 500, GrpcStatus.INTERNAL, "Internal error"),
   /** This replica stopped serving because of corruption or a broken invariant. */
   REPLICA_FAILED(23, 503, GrpcStatus.UNAVAILABLE, true, "Replica failed"),
+  /**
+   * Not all nodes can run a transaction over several shards. Between servers: it needs a two-phase
+   * commit.
+   */
   CROSS_SHARD_TXN(24, 422, GrpcStatus.INVALID_ARGUMENT, "Keys of several shards"),
   COMPARE_INVALID(25, 400, GrpcStatus.INVALID_ARGUMENT, "Invalid comparison"),
   OPERATION_UNKNOWN(26, 400, GrpcStatus.INVALID_ARGUMENT, "Unknown operation"),
@@ -102,6 +106,9 @@ public enum ErrorCode {
   NOT_A_CANDIDATE(59, 404, GrpcStatus.NOT_FOUND, "Not a candidate"),
   /** A recovery has lost the shard's keys, and nobody has restored them or accepted the loss. */
   SHARD_LOST(60, 503, GrpcStatus.UNAVAILABLE, "Shard lost"),
+  /** A transaction over several groups held a lock on the key until the request's deadline. */
+  KEY_LOCKED(61, 503, GrpcStatus.UNAVAILABLE, true, "Key locked"),
+
   NODE_NOT_FOUND(100, 404, GrpcStatus.NOT_FOUND, "No such node"),
   /** A node that must receive a copy of the state is unreachable. */
   NODE_UNREACHABLE(101, 503, GrpcStatus.UNAVAILABLE, true, "Node unreachable"),

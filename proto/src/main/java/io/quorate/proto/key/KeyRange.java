@@ -13,6 +13,11 @@ public record KeyRange(byte[] start, byte[] end) {
     return new KeyRange(prefix, KeyPrefix.end(prefix));
   }
 
+  public boolean contains(byte[] key) {
+    return Arrays.compareUnsigned(start, key) <= 0
+        && (end.length == 0 || Arrays.compareUnsigned(key, end) < 0);
+  }
+
   public boolean isEmpty() {
     return end.length > 0 && Arrays.compareUnsigned(start, end) >= 0;
   }

@@ -15,7 +15,9 @@ public sealed interface Compare {
   enum Kind {
     VALUE,
     NUMBER,
-    RANGE
+    RANGE,
+    COUNTER,
+    KEYS
   }
 
   Kind kind();
@@ -87,6 +89,50 @@ public sealed interface Compare {
     public Kind kind() {
       return Kind.RANGE;
     }
+  }
+
+  /**
+   * Compares the record's value, as a decimal integer of 64 bits, with this number. An absent key
+   * counts as 0, as for an increment. The comparison fails for any other value.
+   */
+  record OfCounter(byte[] key, Relation relation, long number) implements Compare {
+    @Override
+    public Kind kind() {
+      return Kind.COUNTER;
+    }
+  }
+
+  /**
+   * Compares a sum over all keys of a range with this number, so it notices added and deleted keys.
+   *
+   * @param key the start of the range, inclusive; it may be empty
+   * @param end exclusive; empty: no end
+   */
+  record OfKeys(byte[] key, byte[] end, Sum sum, Relation relation, long number)
+      implements Compare {
+    public OfKeys {
+      if (sum == Sum.DIGEST && relation != Relation.EQUAL && relation != Relation.NOT_EQUAL) {
+        throw new QuorateException(
+            ErrorCode.COMPARE_INVALID, "invalid op: digest can only be compared with = or !=");
+      }
+    }
+
+    /** The comparison that the rest of the range must pass, given the sum of one part. */
+    public OfKeys without(long part) {
+      return new OfKeys(key, end, sum, relation, number - part);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.KEYS;
+    }
+  }
+
+  /** What is added up over the keys of a range. */
+  enum Sum {
+    COUNT,
+    /** See {@link RangeDigest}. */
+    DIGEST
   }
 
   /** The numeric fields of a record. */

@@ -1,10 +1,13 @@
 package io.quorate.proto.op;
 
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.key.Shards;
 import io.quorate.proto.key.XxHash64;
+import java.util.BitSet;
 
 /**
- * A write to one shard of one tenant. The log stores the same bytes that the gateway sends.
+ * A write of one tenant, which is routed by one of its shards. The log stores the same bytes that
+ * the gateway sends.
  *
  * <p>{@link #epoch()} is the routing epoch under which it was sent. When the group applies the
  * operation, it compares that with the epoch at which it acquired the shard. Arrays are not copied:
@@ -17,6 +20,7 @@ public sealed interface Operation {
     DELETE,
     DELETE_RANGE,
     TRANSACT,
+    TRANSACT_SHARDS,
     INGEST,
     GRANT_LEASE,
     KEEP_LEASE,
@@ -42,9 +46,21 @@ public sealed interface Operation {
     return switch (kind()) {
       case PUT, INGEST, GRANT_LEASE -> true;
       case DELETE, DELETE_RANGE, KEEP_LEASE, REVOKE_LEASE, REVISE -> false;
-      case TRANSACT -> ((Transact) this).txn().steps().anyMatch(TxnStep::adds);
+      case TRANSACT, TRANSACT_SHARDS -> ((OfTxn) this).txn().steps().anyMatch(TxnStep::adds);
       case IDEMPOTENT -> ((Idempotent) this).operation().adds();
     };
+  }
+
+  /** This operation without the {@link Idempotent} around it. */
+  default Operation plain() {
+    return this instanceof Idempotent idempotent ? idempotent.operation() : this;
+  }
+
+  /** The shard of one of its keys. */
+  default int shardOf(byte[] key) {
+    return plain() instanceof TransactShards several
+        ? Shards.shardOf(key, several.shardCount())
+        : shard();
   }
 
   /** The number of keys of a sorted block, and 1 for any other operation. */
@@ -110,8 +126,54 @@ public sealed interface Operation {
     }
   }
 
-  /** A transaction. The caller ensures that all its keys are in the shard. */
-  record Transact(int tenantId, int shard, long epoch, Txn txn) implements Operation {
+  /** A transaction. */
+  sealed interface OfTxn extends Operation {
+    Txn txn();
+
+    /**
+     * The operation for a transaction.
+     *
+     * @param shardCount how many shards the tenant has
+     * @param maySpanShards whether the cluster has the format level {@code TRANSACTIONS}
+     * @throws io.quorate.proto.error.QuorateException as {@link Txn#shard} does
+     */
+    static OfTxn of(int tenantId, int shardCount, long epoch, Txn txn, boolean maySpanShards) {
+      BitSet shards = txn.shards(shardCount);
+      if (shards.cardinality() > 1 && maySpanShards) {
+        return new TransactShards(tenantId, shards.nextSetBit(0), epoch, shardCount, txn);
+      }
+      int only = shards.cardinality() == 1 ? shards.nextSetBit(0) : txn.shard(shardCount);
+      return new Transact(tenantId, only, epoch, txn);
+    }
+  }
+
+  /**
+   * A transaction whose keys are in several shards. It names no groups, so its fingerprint survives
+   * moves. A group that lacks one of the shards rejects it with {@code CROSS_SHARD_TXN}; it then
+   * needs a two-phase commit.
+   *
+   * @param shard the lowest shard that it touches
+   * @param shardCount how many shards the tenant has
+   */
+  record TransactShards(int tenantId, int shard, long epoch, int shardCount, Txn txn)
+      implements OfTxn {
+    public BitSet shards() {
+      return txn.shards(shardCount);
+    }
+
+    @Override
+    public TransactShards withEpoch(long other) {
+      return new TransactShards(tenantId, shard, other, shardCount, txn);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.TRANSACT_SHARDS;
+    }
+  }
+
+  /** A transaction in one shard. The caller ensures that all its keys are in the shard. */
+  record Transact(int tenantId, int shard, long epoch, Txn txn) implements OfTxn {
     @Override
     public Transact withEpoch(long other) {
       return new Transact(tenantId, shard, other, txn);

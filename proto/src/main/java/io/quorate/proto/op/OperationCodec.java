@@ -24,6 +24,7 @@ import java.util.List;
  * revoke(9)   = leaseId:varint
  * ingest(10)  = mode block                                           (see {@link SortedBlock})
  * revise(11)  = (0 (track) | 1 (compact) | 2 (raise)) revision:varint
+ * txn  (12)   = log2Shards:u8 txn                                    (of several shards)
  * mode        = 0 (overwrite) | 1 (if absent) | 2 revision:varint (if unchanged)
  *             | 3 revision:varint (if untouched)
  * condition   = 0 (always) | 1 (absent) | 2 (exists) | 3 count:varint revision:varint{count}
@@ -46,6 +47,11 @@ public final class OperationCodec {
   private static final int REVOKE_LEASE = 9;
   private static final int INGEST = 10;
   private static final int REVISE = 11;
+  private static final int TRANSACT_SHARDS = 12;
+
+  /** The bytes that precede the plain operation in an idempotent one. */
+  private static final int IDEMPOTENT_BYTES = 1 + 3 * Long.BYTES;
+
   private static final List<Action> ACTIONS = List.of(Action.TRACK, Action.COMPACT, Action.RAISE);
 
   private OperationCodec() {}
@@ -73,6 +79,12 @@ public final class OperationCodec {
       }
       case TRANSACT ->
           TxnCodec.write(((Operation.Transact) operation).txn(), header(TRANSACT, operation, out));
+      case TRANSACT_SHARDS -> {
+        Operation.TransactShards several = (Operation.TransactShards) operation;
+        header(TRANSACT_SHARDS, several, out)
+            .u8(Integer.numberOfTrailingZeros(several.shardCount()));
+        yield TxnCodec.write(several.txn(), out);
+      }
       case INGEST -> {
         Operation.Ingest ingest = (Operation.Ingest) operation;
         yield ingest.block().write(mode(ingest, header(INGEST, ingest, out)));
@@ -97,6 +109,12 @@ public final class OperationCodec {
         yield write(idempotent.operation(), out.i64(idempotent.fingerprint()));
       }
     };
+  }
+
+  /** Whether encoded bytes are a transaction of several shards, without decoding them. */
+  public static boolean isOfSeveralShards(byte[] encoded) {
+    int at = encoded.length > 0 && encoded[0] == IDEMPOTENT ? IDEMPOTENT_BYTES : 0;
+    return at < encoded.length && encoded[at] == TRANSACT_SHARDS;
   }
 
   /** Reads one operation that fills the reader; anything else is a {@link MalformedException}. */
@@ -132,6 +150,10 @@ public final class OperationCodec {
               in.bytes("end", Limits.MAX_KEY_BYTES + 1),
               in.boundedVarint("limit", Limits.MAX_DELETE_STEP));
       case TRANSACT -> new Operation.Transact(tenantId, shard, epoch, TxnCodec.read(in));
+      case TRANSACT_SHARDS -> {
+        int log2 = in.boundedVarint("shards", Integer.numberOfTrailingZeros(Shards.MAX_SHARDS));
+        yield new Operation.TransactShards(tenantId, shard, epoch, 1 << log2, TxnCodec.read(in));
+      }
       case INGEST -> ingest(tenantId, shard, epoch, in);
       case GRANT_LEASE ->
           new Operation.GrantLease(

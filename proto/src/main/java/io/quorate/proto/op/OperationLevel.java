@@ -6,13 +6,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes the operations that need the format level {@code ETCD_API}. A replica of an earlier
- * release would stop at them, so they must not reach a log before that level is active. Pure.
+ * Recognizes the operations that need a format level. A replica of an earlier release would stop at
+ * them, so they must not reach a log before that level is active. Pure.
  */
 public final class OperationLevel {
   private OperationLevel() {}
 
-  /** Why a cluster below that level rejects an operation; null if it can apply it. */
+  /** Whether an operation needs the level {@code TRANSACTIONS}. */
+  public static boolean needsTransactions(Operation operation) {
+    return operation.plain() instanceof Operation.TransactShards
+        || (operation.plain() instanceof Operation.Transact transact
+            && transact
+                .txn()
+                .allCompares()
+                .anyMatch(
+                    compare ->
+                        compare instanceof Compare.OfCounter || compare instanceof Compare.OfKeys));
+  }
+
+  /**
+   * Why a cluster below the level {@code ETCD_API} rejects an operation; null if it can apply it.
+   */
   public static @Nullable ErrorCode refusalBelowEtcdApi(Operation operation) {
     return switch (operation.kind()) {
       case PUT -> ofValue(((Operation.Put) operation).value().length);
@@ -26,7 +40,7 @@ public final class OperationLevel {
             .findFirst()
             .orElse(null);
       }
-      case REVISE -> ErrorCode.OPERATION_UNKNOWN;
+      case REVISE, TRANSACT_SHARDS -> ErrorCode.OPERATION_UNKNOWN;
       case IDEMPOTENT -> refusalBelowEtcdApi(((Operation.Idempotent) operation).operation());
       case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> null;
     };
@@ -36,7 +50,7 @@ public final class OperationLevel {
     return switch (compare.kind()) {
       case VALUE -> ofValue(((Compare.OfValue) compare).value().length);
       case NUMBER -> null;
-      case RANGE -> ErrorCode.OPERATION_UNKNOWN;
+      case RANGE, COUNTER, KEYS -> ErrorCode.OPERATION_UNKNOWN;
     };
   }
 

@@ -104,8 +104,28 @@ public sealed interface Outcome {
    * @param revision the revision of its changes, or the tenant's current one when it changed
    *     nothing
    * @param results one per step of that branch
+   * @param transactionId of a transaction over several groups; else 0. Its {@code revision} is then
+   *     that of its first step that wrote a key.
+   * @param stepRevisions of such a transaction, the revision of the key that each step wrote, or 0;
+   *     else empty
    */
-  record Committed(boolean succeeded, long revision, List<StepResult> results) implements Outcome {
+  record Committed(
+      boolean succeeded,
+      long revision,
+      List<StepResult> results,
+      long transactionId,
+      List<Long> stepRevisions)
+      implements Outcome {
+    /** A transaction within one group. */
+    public Committed(boolean succeeded, long revision, List<StepResult> results) {
+      this(succeeded, revision, results, 0, List.of());
+    }
+
+    /** The mod revision of the key that a step wrote. */
+    public long revisionOf(int step) {
+      return stepRevisions.isEmpty() ? revision : stepRevisions.get(step);
+    }
+
     @Override
     public Kind kind() {
       return Kind.COMMITTED;

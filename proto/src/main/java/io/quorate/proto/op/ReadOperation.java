@@ -86,6 +86,17 @@ public sealed interface ReadOperation {
    */
   record RevisionAt(int tenantId, long epoch, long timeMs) implements ReadOperation {}
 
+  /**
+   * Relates a revision to the tenant's transactions over several groups, which all groups apply in
+   * the order of their commit numbers. The shard is one that the group owns.
+   *
+   * @param revision not 0
+   * @param upTo 0 to describe that revision. Otherwise, it finds the nearest revision that has all
+   *     transactions up to this number, and no later one.
+   */
+  record Commits(int tenantId, int shard, long epoch, long revision, long upTo)
+      implements ReadOperation {}
+
   /** Reads the versions and deletions of a key up to a revision, newest first. */
   record Versions(int tenantId, int shard, long epoch, long revision, int limit, byte[] key)
       implements ReadOperation {

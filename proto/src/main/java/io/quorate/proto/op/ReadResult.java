@@ -16,8 +16,25 @@ public sealed interface ReadResult {
    *
    * @param revision the group's revision at which the rows were read; read the next page at it
    * @param more whether rows may follow after the last one
+   * @param lastCommit of a linearizable scan's first page, the highest commit number of the
+   *     tenant's transactions over several groups that the revision includes; else 0
    */
-  record Page(long revision, boolean more, List<Entry> entries) implements ReadResult {}
+  record Page(long revision, boolean more, List<Entry> entries, long lastCommit)
+      implements ReadResult {
+    public Page(long revision, boolean more, List<Entry> entries) {
+      this(revision, more, entries, 0);
+    }
+  }
+
+  /**
+   * The result of a {@link ReadOperation.Commits}.
+   *
+   * @param last the highest commit number that the revision includes; 0 if there is none
+   * @param next of a described revision, the number that the group applied next; 0 if there is none
+   * @param untilMs if the revision is below the requested one, a Unix time before the next write;
+   *     else 0
+   */
+  record CommitPoint(long revision, long last, long next, long untilMs) implements ReadResult {}
 
   /**
    * The revision of a past time.

@@ -28,6 +28,15 @@ public record RequestId(long high, long low) {
     }
   }
 
+  /** An id for a further record about the same write, which no client's key yields. */
+  public RequestId derived(long part) {
+    ByteBuffer hash =
+        ByteBuffer.wrap(
+            Sha256.digest()
+                .digest(ByteBuffer.allocate(24).putLong(high).putLong(low).putLong(part).array()));
+    return new RequestId(hash.getLong(), hash.getLong());
+  }
+
   /**
    * The id of one write of a request.
    *

@@ -2,23 +2,17 @@ package io.quorate.proto.op;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.Shards;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * A transaction: if all comparisons hold, the steps of {@code success} run, otherwise those of
- * {@code failure}. They apply atomically at one revision. All keys are in one shard.
+ * {@code failure}. They apply atomically, at one revision in each group.
  */
 public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> failure) {
   private static final int OVERHEAD_BYTES = 16;
-  private static final int SHOWN_SHARDS = 4;
-  private static final int SHOWN_KEY_CHARACTERS = 40;
 
   public Txn {
     compares = List.copyOf(compares);
@@ -109,7 +103,8 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
   private static int bytes(Compare compare) {
     return switch (compare.kind()) {
       case VALUE -> compare.key().length + ((Compare.OfValue) compare).value().length;
-      case NUMBER -> compare.key().length;
+      case NUMBER, COUNTER -> compare.key().length;
+      case KEYS -> compare.key().length + ((Compare.OfKeys) compare).end().length;
       case RANGE ->
           bytes(((Compare.OfRange) compare).each()) + ((Compare.OfRange) compare).end().length;
     };
@@ -135,6 +130,30 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
   }
 
   /**
+   * The shards that may hold its keys. A range without a common tag touches all shards.
+   *
+   * @param shards how many shards the tenant has
+   */
+  public BitSet shards(int shards) {
+    BitSet touched = new BitSet();
+    if (shards == 1 && size() > 0) {
+      touched.set(0);
+      return touched;
+    }
+    allCompares().forEach(compare -> note(touched, TxnShards.of(compare, shards), shards));
+    steps().forEach(step -> note(touched, TxnShards.of(step, shards), shards));
+    return touched;
+  }
+
+  private static void note(BitSet touched, int shard, int shards) {
+    if (shard == TxnShards.ALL) {
+      touched.set(0, shards);
+    } else if (shard != TxnShards.NONE) {
+      touched.set(shard);
+    }
+  }
+
+  /**
    * The shard that holds all its keys.
    *
    * @param shards how many shards the tenant has
@@ -142,61 +161,13 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
    *     no key
    */
   public int shard(int shards) {
-    if (shards == 1 && size() > 0) {
-      return 0;
-    }
-    Map<Integer, byte[]> keyOfShard = new LinkedHashMap<>();
-    allCompares().forEach(compare -> note(keyOfShard, compare, shards));
-    steps().forEach(step -> note(keyOfShard, step, shards));
-    if (keyOfShard.isEmpty()) {
+    BitSet touched = shards(shards);
+    if (touched.isEmpty()) {
       throw QuorateException.invalid("a transaction needs a comparison or an operation");
+    } else if (touched.cardinality() > 1) {
+      throw ErrorCode.CROSS_SHARD_TXN.error(
+          "the keys of this transaction are in several shards, which needs all storage nodes to be upgraded; finish the upgrade, or give the keys a common {tag}");
     }
-    if (keyOfShard.size() > 1) {
-      throw new QuorateException(
-          ErrorCode.CROSS_SHARD_TXN,
-          "the keys of a transaction must be in one shard, but are in several: "
-              + keyOfShard.entrySet().stream()
-                  .limit(SHOWN_SHARDS)
-                  .map(entry -> shown(entry.getValue()) + " in shard " + entry.getKey())
-                  .collect(Collectors.joining(", "))
-              + (keyOfShard.size() > SHOWN_SHARDS ? ", …" : "")
-              + ". Keys with the same {tag} share a shard");
-    }
-    return keyOfShard.keySet().iterator().next();
-  }
-
-  private static void note(Map<Integer, byte[]> keyOfShard, Compare compare, int shards) {
-    if (compare instanceof Compare.OfRange range) {
-      note(keyOfShard, range.key(), range.end(), shards);
-    } else {
-      keyOfShard.putIfAbsent(Shards.shardOf(compare.key(), shards), compare.key());
-    }
-  }
-
-  private static void note(Map<Integer, byte[]> keyOfShard, TxnStep step, int shards) {
-    if (step instanceof TxnStep.OnKey onKey) {
-      keyOfShard.putIfAbsent(Shards.shardOf(onKey.key(), shards), onKey.key());
-    } else if (step instanceof TxnStep.DeleteRange range) {
-      note(keyOfShard, range.start(), range.end(), shards);
-    } else if (step instanceof TxnStep.Range range) {
-      note(keyOfShard, range.query().start(), range.query().end(), shards);
-    }
-  }
-
-  private static void note(Map<Integer, byte[]> keyOfShard, byte[] start, byte[] end, int shards) {
-    int shard = Shards.shardOfRange(start, end, shards);
-    if (shard < 0) {
-      throw new QuorateException(
-          ErrorCode.CROSS_SHARD_TXN,
-          "a range in a transaction must be in one shard: its bounds need a common {tag}");
-    }
-    keyOfShard.putIfAbsent(shard, start);
-  }
-
-  private static String shown(byte[] key) {
-    String text = new String(key, StandardCharsets.UTF_8);
-    return text.length() <= SHOWN_KEY_CHARACTERS
-        ? '"' + text + '"'
-        : '"' + text.substring(0, SHOWN_KEY_CHARACTERS) + "…\"";
+    return touched.nextSetBit(0);
   }
 }

@@ -17,6 +17,8 @@ import java.util.List;
  * compare  = 0 relation:u8 key:bytes value:bytes                      (of the value)
  *          | 1 to 4 relation:u8 key:bytes number:varint               (version, create, mod, lease)
  *          | 5 end:bytes compare                                      (of a range; not nested)
+ *          | 6 relation:u8 key:bytes number:i64                       (of the value as a counter)
+ *          | 7 to 8 relation:u8 start:bytes end:bytes number:i64      (count, digest)
  * relation = 0 (=) | 1 (!=) | 2 (&lt;) | 3 (&lt;=) | 4 (&gt;) | 5 (&gt;=)
  * step     = 0 key:bytes withoutValue:u8 (get)   | 1 key:bytes value:bytes (put)
  *          | 2 key:bytes (delete)                | 3 start:bytes end:bytes (delete range)
@@ -33,6 +35,9 @@ import java.util.List;
 final class TxnCodec {
   private static final int OF_VALUE = 0;
   private static final int OF_RANGE = 5;
+  private static final int OF_COUNTER = 6;
+  private static final int OF_COUNT = 7;
+  private static final int OF_DIGEST = 8;
   private static final int GET = 0;
   private static final int PUT = 1;
   private static final int DELETE = 2;
@@ -91,21 +96,47 @@ final class TxnCodec {
         Compare.OfRange range = (Compare.OfRange) compare;
         yield write(range.each(), out.u8(OF_RANGE).bytes(range.end()));
       }
+      case COUNTER -> {
+        Compare.OfCounter of = (Compare.OfCounter) compare;
+        yield out.u8(OF_COUNTER).u8(of.relation().code()).bytes(of.key()).i64(of.number());
+      }
+      case KEYS -> {
+        Compare.OfKeys of = (Compare.OfKeys) compare;
+        out.u8(of.sum() == Compare.Sum.COUNT ? OF_COUNT : OF_DIGEST).u8(of.relation().code());
+        yield out.bytes(of.key()).bytes(of.end()).i64(of.number());
+      }
     };
   }
 
   private static Compare compare(ByteReader in) {
-    int field = in.boundedVarint("field of a comparison", OF_RANGE);
-    if (field != OF_RANGE) {
-      return compareKey(field, in);
-    }
-    byte[] end = bound("end", in);
-    return new Compare.OfRange(
-        compareKey(in.boundedVarint("field of a comparison", OF_RANGE - 1), in), end);
+    int field = in.boundedVarint("field of a comparison", OF_DIGEST);
+    return switch (field) {
+      case OF_RANGE -> {
+        byte[] end = bound("end", in);
+        yield new Compare.OfRange(
+            compareKey(in.boundedVarint("field of a comparison", OF_RANGE - 1), in), end);
+      }
+      case OF_COUNTER -> {
+        Compare.Relation relation = relation(MAX_RELATION, in);
+        yield new Compare.OfCounter(key(in), relation, in.i64());
+      }
+      case OF_COUNT -> compareKeys(Compare.Sum.COUNT, relation(MAX_RELATION, in), in);
+      case OF_DIGEST ->
+          compareKeys(Compare.Sum.DIGEST, relation(Compare.Relation.NOT_EQUAL.code(), in), in);
+      default -> compareKey(field, in);
+    };
+  }
+
+  private static Compare.Relation relation(int maxCode, ByteReader in) {
+    return Compare.Relation.ofCode(in.boundedVarint("relation", maxCode));
+  }
+
+  private static Compare compareKeys(Compare.Sum sum, Compare.Relation relation, ByteReader in) {
+    return new Compare.OfKeys(bound("start", in), bound("end", in), sum, relation, in.i64());
   }
 
   private static Compare compareKey(int field, ByteReader in) {
-    Compare.Relation relation = Compare.Relation.ofCode(in.boundedVarint("relation", MAX_RELATION));
+    Compare.Relation relation = relation(MAX_RELATION, in);
     byte[] key = key(in);
     if (field == OF_VALUE) {
       return new Compare.OfValue(key, relation, in.bytes("value", Limits.MAX_VALUE_BYTES));

@@ -9,15 +9,18 @@ import io.quorate.storage.background.scrub.LogScrub;
 import io.quorate.storage.background.scrub.PeerScrubs;
 import io.quorate.storage.background.scrub.Scrubber;
 import io.quorate.storage.cluster.client.PeerCalls;
+import io.quorate.storage.cluster.client.TxnCalls;
 import io.quorate.storage.cluster.health.DiskSpace;
 import io.quorate.storage.control.job.membership.ReplicaCopyPace;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.commit.TxnCoordinator;
 import io.quorate.storage.data.group.Expirer;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.GroupClock;
 import io.quorate.storage.data.group.GroupLimits;
 import io.quorate.storage.data.group.HistoryBudget;
 import io.quorate.storage.data.group.Housekeeping;
+import io.quorate.storage.data.group.TaskTimer;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.data.quota.TenantRules;
@@ -47,6 +50,7 @@ import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import io.quorate.storage.platform.throttle.CpuLoad;
 import io.quorate.storage.platform.throttle.NodeLoad;
 import io.quorate.storage.platform.throttle.WorkClock;
+import io.quorate.storage.service.internal.TxnService;
 import io.quorate.storage.service.metrics.GroupMetrics;
 import io.quorate.storage.service.metrics.HistoryMetrics;
 import java.nio.file.Path;
@@ -77,6 +81,7 @@ final class ReplicaWiring implements ReplicaFactory {
   final SnapshotArchives archives;
   final Replicas replicas;
   final Scrubber scrubber;
+  final TxnService transactions;
   final DamageCounts damage = new DamageCounts();
 
   private final ProcessWiring process;
@@ -85,6 +90,7 @@ final class ReplicaWiring implements ReplicaFactory {
   private final MvccStores stores;
   private final HistoryBudget historyBudget;
   private final PeerScrubs peerScrubs;
+  private final TxnCalls txnCalls;
   private final TenantRules tenantRules = new TenantRules(usage);
   private final ExecutorService readThreads;
   private final Executor reads;
@@ -132,6 +138,13 @@ final class ReplicaWiring implements ReplicaFactory {
     this.replicas = new Replicas(process.nodeId, this, integrity.repairsPerDay(), damage);
     PeerCalls calls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     this.peerScrubs = new PeerScrubs(process.nodeId, calls, process.feed);
+    this.transactions = new TxnService(replicas, process.feed);
+    this.txnCalls =
+        new TxnCalls(
+            process.nodeId,
+            new PeerCalls(process.vertx, network.newClient(), network.addresses::of),
+            process.feed,
+            transactions::call);
     this.scrubber =
         new Scrubber(
             replicas,
@@ -196,6 +209,7 @@ final class ReplicaWiring implements ReplicaFactory {
     Group group =
         new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
     group.admitBy(tenantRules);
+    TxnCoordinator.attach(group, txnCalls);
     onOpened.accept(group);
     HistoryMetrics history = new HistoryMetrics(process.registry, groupId);
     Housekeeping housekeeping =
@@ -207,7 +221,7 @@ final class ReplicaWiring implements ReplicaFactory {
             tenantRules::historyWindowMs,
             MonotonicClock::nowMs);
     housekeeping.start(process.scheduler);
-    Expirer expirer = new Expirer(group, Expirer.Timer.of(process.scheduler));
+    Expirer expirer = new Expirer(group, TaskTimer.of(process.scheduler));
     expirer.start();
     GroupMetrics metrics = new GroupMetrics(process.registry, group);
     return new ReplicaState.Serving(

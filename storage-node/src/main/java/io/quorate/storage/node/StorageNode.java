@@ -153,6 +153,7 @@ public final class StorageNode {
         new RatesService(feed, replicas, new RateShares(System::nanoTime)),
         controller.cuts,
         controller.moves,
+        local.transactions,
         new RevertService(replicas, feed),
         status.service,
         new ReplicaService(replicas, local.archives),

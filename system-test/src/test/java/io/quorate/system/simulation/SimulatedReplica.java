@@ -65,10 +65,14 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
             ? () -> world.nowNanos() + node.clockLeapsMs() * MS
             : world::nowNanos;
     GroupClock clock =
-        new GroupClock(SimulatedRaft.ELECTION_NANOS / MS, node::clockMs, monotonicNanos);
+        new GroupClock(
+            SimulatedRaft.ELECTION_NANOS / MS,
+            node::clockMs,
+            monotonicNanos,
+            (delayMs, task) -> after(site, delayMs, task));
     Group group =
         new Group(raft, machine, LIMITS, MemoryBudget.ofHeap(), reads, clock, node::isDiskFull);
-    new Expirer(group, (delayMs, task) -> after(site, delayMs, task)).start();
+    new Expirer(group, clock.timer()).start();
     // Odd seeds compact single tenants, and even ones only whole groups, as during an upgrade.
     // Runs with a mistake do the latter, so that rare mistakes show at their known seeds.
     boolean isByTenant = site.mistake() == Mistake.NONE && world.seed() % 2 != 0;

@@ -72,6 +72,8 @@ public final class Authorizer {
   private static void require(Principal caller, Compare compare) {
     if (compare instanceof Compare.OfRange range) {
       requireRead(caller, range.key(), range.end());
+    } else if (compare instanceof Compare.OfKeys keys) {
+      requireRead(caller, keys.key(), keys.end());
     } else {
       requireRead(caller, compare.key());
     }

@@ -68,7 +68,7 @@ public final class KeyRanges {
       return true;
     }
     KeyRange last = lastFrom(key);
-    return last != null && (last.end().length == 0 || Arrays.compareUnsigned(key, last.end()) < 0);
+    return last != null && last.contains(key);
   }
 
   /**
@@ -87,6 +87,22 @@ public final class KeyRanges {
             || (end.length > 0
                 && Arrays.compareUnsigned(start, last.end()) < 0
                 && Arrays.compareUnsigned(end, last.end()) <= 0));
+  }
+
+  /** Whether a key is in both sets. It searches the larger set for each range of the smaller. */
+  public boolean overlaps(KeyRanges other) {
+    if (other.ranges.size() < ranges.size()) {
+      return other.overlaps(this);
+    }
+    for (KeyRange range : ranges) {
+      int found = Collections.binarySearch(other.ranges, range, BY_START);
+      int next = found < 0 ? -found - 1 : found;
+      if ((next < other.ranges.size() && range.contains(other.ranges.get(next).start()))
+          || (next > 0 && other.ranges.get(next - 1).contains(range.start()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The last range that starts at or before the key: the only one that can contain it. */

@@ -2,6 +2,7 @@ package io.quorate.proto.audit;
 
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditRecord;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.watch.Positions;
 import java.time.Instant;
@@ -30,10 +31,12 @@ public record PriorState(long receivedMs, Map<String, Long> revisions) {
    * The state before a transaction. Its revision determines that only for a tenant in one group.
    */
   public static PriorState ofTransaction(
-      long receivedMs, @Nullable TenantRoute tenant, long revision) {
-    List<TenantRoute.GroupShards> groups = tenant == null ? List.of() : tenant.groups();
+      long receivedMs, @Nullable TenantRoute tenant, Outcome.Committed committed) {
+    List<TenantRoute.GroupShards> groups =
+        tenant == null || committed.transactionId() != 0 ? List.of() : tenant.groups();
     return new PriorState(
-        receivedMs, groups.size() == 1 ? Map.of(groups.get(0).groupId(), revision - 1) : Map.of());
+        receivedMs,
+        groups.size() == 1 ? Map.of(groups.get(0).groupId(), committed.revision() - 1) : Map.of());
   }
 
   /**

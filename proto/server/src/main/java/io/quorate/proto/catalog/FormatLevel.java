@@ -44,10 +44,15 @@ public enum FormatLevel {
    * Changes of single grants, disabled users of issuers, sessions in further tenants, and cluster
    * restores with the catalog of their time.
    */
-  ACCESS_CONTROL(11);
+  ACCESS_CONTROL(11),
+
+  /**
+   * Transactions over several shards and groups, and comparisons of counters and of whole ranges.
+   */
+  TRANSACTIONS(12);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = ACCESS_CONTROL;
+  public static final FormatLevel SUPPORTED = TRANSACTIONS;
 
   private final int number;
 

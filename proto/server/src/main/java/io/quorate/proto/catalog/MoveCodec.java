@@ -55,7 +55,8 @@ public final class MoveCodec {
         archiveEnd(decision),
         point(decision.getTargetRevision(), decision.getTargetHistoryId()),
         decision.getKeys(),
-        decision.getBytes());
+        decision.getBytes(),
+        decision.getLastCommit());
   }
 
   public static HistoryPoint archiveEnd(MoveDecision decision) {
@@ -97,6 +98,7 @@ public final class MoveCodec {
         .setTargetHistoryId(copy.sealedAt().getHistoryId())
         .setKeys(copy.keys())
         .setBytes(copy.bytes())
+        .setLastCommit(copy.lastCommit())
         .build();
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.proto.frame;
 
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
@@ -16,6 +18,8 @@ import io.quorate.proto.op.Outcome;
  *          | 4 succeeded:u8 revision:varint count:varint step{count}
  *          | 5 succeeded:u8 step:varint error:u8 | 6 revision:varint ttlMs:varint
  *          | 7 revision:varint written:varint skipped:varint | 8 revision:varint
+ *          | 9 succeeded:u8 revision:varint count:varint step{count} transaction:varint
+ *            count:varint revision:varint{count}
  * step     = 0 (got nothing) | 1 entry (got) | 2 create:varint version:varint (written)
  *          | 3 count:varint (deleted) | 4 value:i64 create:varint version:varint (counted)
  *          | 5 count:varint more:u8 rows:varint entry{rows} (range)
@@ -32,6 +36,7 @@ public final class Outcomes {
   private static final int LEASED = 6;
   private static final int INGESTED = 7;
   private static final int REVISED = 8;
+  private static final int COMMITTED_IN_GROUPS = 9;
 
   private Outcomes() {}
 
@@ -62,8 +67,13 @@ public final class Outcomes {
           out.u8(CONDITION_FAILED).varint(((Outcome.ConditionFailed) outcome).modRevision());
       case COMMITTED -> {
         Outcome.Committed committed = (Outcome.Committed) outcome;
-        out.u8(COMMITTED).u8(committed.succeeded() ? 1 : 0).varint(committed.revision());
-        yield StepResults.write(committed.results(), out);
+        boolean isInGroups = committed.transactionId() != 0;
+        out.u8(isInGroups ? COMMITTED_IN_GROUPS : COMMITTED).u8(committed.succeeded() ? 1 : 0);
+        StepResults.write(committed.results(), out.varint(committed.revision()));
+        yield isInGroups
+            ? out.varint(committed.transactionId())
+                .list(committed.stepRevisions(), (revision, to) -> to.varint(revision))
+            : out;
       }
       case STEP_REFUSED -> {
         Outcome.StepRefused refused = (Outcome.StepRefused) outcome;
@@ -72,6 +82,27 @@ public final class Outcomes {
       }
       case REFUSED -> out.u8(REFUSED).u8(((Outcome.Refused) outcome).code().id());
     };
+  }
+
+  public static ByteString encode(Outcome outcome) {
+    return ByteString.copyFrom(write(outcome, new ByteWriter(64)).toByteArray());
+  }
+
+  /** The reply to a step of a two-phase commit that has one outcome. */
+  public static TxnReply reply(Outcome outcome) {
+    return TxnReply.newBuilder().addOutcomes(encode(outcome)).build();
+  }
+
+  public static TxnReply refusal(ErrorCode code) {
+    return reply(new Outcome.Refused(code));
+  }
+
+  /** Reads an outcome that fills the bytes. */
+  public static Outcome decode(ByteString encoded) {
+    ByteReader in = new ByteReader(encoded.toByteArray());
+    Outcome outcome = read(in);
+    in.end();
+    return outcome;
   }
 
   /** Reads one outcome. Bytes may remain in the reader. */
@@ -83,6 +114,13 @@ public final class Outcomes {
       case CONDITION_FAILED -> new Outcome.ConditionFailed(in.varint());
       case REFUSED -> new Outcome.Refused(ErrorCode.ofId(in.u8()));
       case COMMITTED -> new Outcome.Committed(in.flag(), in.varint(), StepResults.read(in));
+      case COMMITTED_IN_GROUPS ->
+          new Outcome.Committed(
+              in.flag(),
+              in.varint(),
+              StepResults.read(in),
+              in.varint(),
+              in.list("revisions", Limits.MAX_TXN_OPERATIONS, ByteReader::varint));
       case STEP_REFUSED ->
           new Outcome.StepRefused(
               in.flag(),

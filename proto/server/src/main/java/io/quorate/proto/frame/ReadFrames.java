@@ -20,7 +20,7 @@ import java.util.List;
  * Encoding of a batch of reads for one group, and of its reply.
  *
  * <pre>
- * request   = version:u8=1 group:string stale:u8 count:varint operation{count}
+ * request   = [wait] version:u8=1 group:string stale:u8 count:varint operation{count}
  * operation = 1 tenant:varint shard:varint epoch:varint revision:varint withoutValue:u8 key:bytes
  *           | 2 tenant:varint epoch:varint revision:varint count:varint shard:varint{count}
  *             start:bytes end:bytes limit:varint maxBytes:varint flags:u8 (1 keys only, 2 reverse)
@@ -37,6 +37,7 @@ import java.util.List;
  *           | 10 tenant:varint epoch:varint start:bytes end:bytes
  *           | 11 operation (1, 2, 4 or 7; as 8, and it continues a request)
  *           | 12 tenant:varint shard:varint epoch:varint revision:varint limit:varint key:bytes
+ *           | 13 tenant:varint shard:varint epoch:varint revision:varint upTo:varint
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
@@ -47,6 +48,8 @@ import java.util.List;
  *           | 11 tracked:u8 revision:varint compactRevision:varint emptyAt:varint bytes:varint
  *             oldest:varint count:varint key:bytes{count}
  *           | 12 more:u8 count:varint (timeMs:varint entry){count}
+ *           | 13 revision:varint last:varint next:varint untilMs:varint
+ *           | 14 revision:varint more:u8 count:varint entry{count} lastCommit:varint
  * entry     = key:bytes record
  * record    = value:bytes mod:varint create:varint version:varint end
  * end       = 0 (never) | n:varint [lease:varint when n is odd]
@@ -69,6 +72,7 @@ public final class ReadFrames {
   private static final int END_POLLS = 10;
   private static final int CONTINUED = 11;
   private static final int VERSIONS = 12;
+  private static final int COMMITS = 13;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -82,6 +86,8 @@ public final class ReadFrames {
   private static final int AT_REVISION = 10;
   private static final int STATE_FOUND = 11;
   private static final int VERSION_PAGE = 12;
+  private static final int COMMIT_POINT = 13;
+  private static final int PAGE_AFTER_COMMIT = 14;
 
   /** The bytes of an entry's lengths and revisions. */
   private static final int USUAL_ENTRY_OVERHEAD = 24;
@@ -92,21 +98,30 @@ public final class ReadFrames {
    * A request for one group.
    *
    * @param stale reads this replica's applied state, leader or not; otherwise linearizable
+   * @param waitMs as in {@link WriteFrames}
    */
-  public record Request(String groupId, boolean stale, List<ReadOperation> operations) {}
+  public record Request(String groupId, boolean stale, List<ReadOperation> operations, int waitMs) {
+    public Request(String groupId, boolean stale, List<ReadOperation> operations) {
+      this(groupId, stale, operations, 0);
+    }
+  }
 
   public static void writeRequest(Request request, ByteWriter out) {
-    out.u8(1).string(request.groupId()).u8(request.stale() ? 1 : 0);
+    WriteFrames.writeWait(request.waitMs(), out)
+        .u8(1)
+        .string(request.groupId())
+        .u8(request.stale() ? 1 : 0);
     out.list(request.operations(), ReadFrames::writeOperation);
   }
 
   public static Request readRequest(ByteReader in) {
-    WriteFrames.version(in);
+    int waitMs = WriteFrames.readWait(in);
     Request request =
         new Request(
             in.string("group", 64),
             in.flag(),
-            in.list("operations", Limits.MAX_FRAME_OPERATIONS, ReadFrames::readOperation));
+            in.list("operations", Limits.MAX_FRAME_OPERATIONS, ReadFrames::readOperation),
+            waitMs);
     in.end();
     return request;
   }
@@ -155,6 +170,8 @@ public final class ReadFrames {
       TenantFrames.write(polls, out.u8(END_POLLS));
     } else if (operation instanceof ReadOperation.Versions versions) {
       TenantFrames.write(versions, out.u8(VERSIONS));
+    } else if (operation instanceof ReadOperation.Commits commits) {
+      TenantFrames.write(commits, out.u8(COMMITS));
     }
   }
 
@@ -207,6 +224,7 @@ public final class ReadFrames {
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);
       case VERSIONS -> TenantFrames.versions(in);
+      case COMMITS -> TenantFrames.commits(in);
       case END_POLLS -> TenantFrames.endPolls(in);
       default -> throw new MalformedException("unknown read kind " + kind);
     };
@@ -275,8 +293,15 @@ public final class ReadFrames {
         bytes += entry.bytes() + USUAL_ENTRY_OVERHEAD;
       }
       out.reserve(bytes);
-      out.u8(PAGE).varint(page.revision()).u8(page.more() ? 1 : 0);
+      out.u8(page.lastCommit() == 0 ? PAGE : PAGE_AFTER_COMMIT)
+          .varint(page.revision())
+          .u8(page.more() ? 1 : 0);
       out.list(page.entries(), ReadFrames::writeEntry);
+      if (page.lastCommit() != 0) {
+        out.varint(page.lastCommit());
+      }
+    } else if (result instanceof ReadResult.CommitPoint point) {
+      TenantFrames.write(point, out.u8(COMMIT_POINT));
     } else if (result instanceof ReadResult.Changed changed) {
       out.u8(CHANGED).varint(changed.upTo()).list(changed.changes(), ReadFrames::writeChange);
     } else if (result instanceof ReadResult.Compacted compacted) {
@@ -311,9 +336,13 @@ public final class ReadFrames {
     return switch (kind) {
       case FOUND -> new ReadResult.Found(readEntry(in));
       case ABSENT -> new ReadResult.Absent(in.varint());
-      case PAGE ->
+      case PAGE, PAGE_AFTER_COMMIT ->
           new ReadResult.Page(
-              in.varint(), in.flag(), in.list("rows", Limits.MAX_SCAN_ROWS, ReadFrames::readEntry));
+              in.varint(),
+              in.flag(),
+              in.list("rows", Limits.MAX_SCAN_ROWS, ReadFrames::readEntry),
+              kind == PAGE ? 0 : in.varint());
+      case COMMIT_POINT -> TenantFrames.commitPoint(in);
       case CHANGED ->
           new ReadResult.Changed(
               in.varint(), in.list("changes", Limits.MAX_REPLY_CHANGES, ReadFrames::readChange));

@@ -99,6 +99,23 @@ final class TenantFrames {
             from -> new ReadResult.TimedVersion(from.varint(), ReadFrames.readEntry(from))));
   }
 
+  static void write(ReadOperation.Commits read, ByteWriter out) {
+    out.varint(read.tenantId()).varint(read.shard()).varint(read.epoch());
+    out.varint(read.revision()).varint(read.upTo());
+  }
+
+  static ReadOperation commits(ByteReader in) {
+    return new ReadOperation.Commits(tenant(in), shard(in), in.varint(), in.varint(), in.varint());
+  }
+
+  static void write(ReadResult.CommitPoint point, ByteWriter out) {
+    out.varint(point.revision()).varint(point.last()).varint(point.next()).varint(point.untilMs());
+  }
+
+  static ReadResult commitPoint(ByteReader in) {
+    return new ReadResult.CommitPoint(in.varint(), in.varint(), in.varint(), in.varint());
+  }
+
   static int tenant(ByteReader in) {
     return in.boundedVarint("tenant", Integer.MAX_VALUE);
   }

@@ -15,7 +15,8 @@ import java.util.function.Function;
  * ({@link io.quorate.proto.op.OperationCodec}), since they are appended to the log unchanged.
  *
  * <pre>
- * request  = version:u8=1 group:string count:varint (length:varint operation){count}
+ * request  = [wait] version:u8=1 group:string count:varint (length:varint operation){count}
+ * wait     = 128 waitMs:varint
  * response = version:u8=1 (0 count:varint outcome{count} | 255 count:varint outcome{count} times
  *            | error:u8 detail:string leader:string)
  * outcome  = see {@link Outcomes}
@@ -25,13 +26,35 @@ import java.util.function.Function;
 public final class WriteFrames {
   private static final int VERSION = 1;
 
+  /** Marks a request that may wait, in the place of the version. */
+  private static final int WAIT = 128;
+
+  private static final int MAX_WAIT_MS = 60_000;
+
   /** Marks a reply with timings, in the error byte. Error ids are lower. */
   private static final int TIMED = 255;
 
   private WriteFrames() {}
 
-  /** A parsed request whose operations are still encoded. */
-  public record Request(String groupId, List<byte[]> operations) {}
+  /**
+   * A parsed request whose operations are still encoded.
+   *
+   * @param waitMs how long it may wait for locks, or for the groups of a transaction; 0: it may not
+   */
+  public record Request(String groupId, List<byte[]> operations, int waitMs) {}
+
+  /** Begins a request that may wait. It needs the format level {@code TRANSACTIONS}. */
+  public static ByteWriter writeWait(int waitMs, ByteWriter out) {
+    return waitMs == 0 ? out : out.u8(WAIT).varint(Math.min(waitMs, MAX_WAIT_MS));
+  }
+
+  /** Reads a request up to its version, and returns how long it may wait. */
+  static int readWait(ByteReader in) {
+    int first = in.u8();
+    int waitMs = first == WAIT ? in.boundedVarint("wait", MAX_WAIT_MS) : 0;
+    requireVersion(first == WAIT ? in.u8() : first);
+    return waitMs;
+  }
 
   /** Writes the request's header. The caller appends the operations, each length-prefixed. */
   public static void beginRequest(String groupId, int operations, ByteWriter out) {
@@ -39,14 +62,15 @@ public final class WriteFrames {
   }
 
   public static Request readRequest(ByteReader in) {
-    version(in);
+    int waitMs = readWait(in);
     Request request =
         new Request(
             in.string("group", 64),
             in.list(
                 "operations",
                 Limits.MAX_FRAME_OPERATIONS,
-                operation -> operation.bytes("operation", Limits.MAX_FRAME_BYTES)));
+                operation -> operation.bytes("operation", Limits.MAX_FRAME_BYTES)),
+            waitMs);
     in.end();
     return request;
   }
@@ -59,8 +83,7 @@ public final class WriteFrames {
     return readReply(new ByteReader(frame), "outcomes", Outcomes::read);
   }
 
-  static void version(ByteReader in) {
-    int version = in.u8();
+  private static void requireVersion(int version) {
     if (version != VERSION) {
       throw new MalformedException("frame version " + version + " is not known");
     }
@@ -79,7 +102,7 @@ public final class WriteFrames {
   }
 
   static <T> Reply<T> readReply(ByteReader in, String what, Function<ByteReader, T> result) {
-    version(in);
+    requireVersion(in.u8());
     int error = in.u8();
     Reply<T> reply =
         error == 0 || error == TIMED

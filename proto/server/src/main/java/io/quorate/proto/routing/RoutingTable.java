@@ -12,6 +12,9 @@ import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationLevel;
+import io.quorate.proto.op.Txn;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -180,6 +183,26 @@ public final class RoutingTable {
   /** Whether all nodes have the format level {@link FormatLevel#MOVE_CONTINUITY}. */
   public boolean hasMoveContinuity() {
     return FormatLevel.MOVE_CONTINUITY.isActiveIn(directory.view());
+  }
+
+  /** Whether all nodes have the format level {@link FormatLevel#TRANSACTIONS}. */
+  public boolean hasTransactions() {
+    return FormatLevel.TRANSACTIONS.isActiveIn(directory.view());
+  }
+
+  /**
+   * The operation for a transaction of a tenant.
+   *
+   * @throws QuorateException if it has no keys, or if not all nodes can run it
+   */
+  public Operation.OfTxn transaction(int tenantId, int shardCount, Txn txn) {
+    Operation.OfTxn operation =
+        Operation.OfTxn.of(tenantId, shardCount, epoch(), txn, hasTransactions());
+    if (!hasTransactions() && OperationLevel.needsTransactions(operation)) {
+      throw ErrorCode.OPERATION_UNKNOWN.error(
+          "comparisons of a number, count or digest need all storage nodes to be upgraded; finish the upgrade");
+    }
+    return operation;
   }
 
   public boolean hasGroup(String groupId) {

@@ -150,6 +150,26 @@ public final class ShardLayout {
     return Long.MAX_VALUE;
   }
 
+  /**
+   * A revision of a group, raised to where it last gave shards away. A transaction within that
+   * group may have written both those shards and the ones that it has kept.
+   */
+  public long afterMoves(String groupId, long revision) {
+    return moves.subList(0, passed).stream()
+        .map(PastMove::handover)
+        .filter(move -> move.getSource().equals(groupId))
+        .mapToLong(Handover::getSourceRevision)
+        .reduce(revision, Math::max);
+  }
+
+  /** The highest commit number that every position of this layout includes. */
+  public long lastMovedCommit() {
+    return moves.subList(0, passed).stream()
+        .mapToLong(move -> move.handover().getLastCommit())
+        .max()
+        .orElse(0);
+  }
+
   /** The nearest revision at which a group had its shards of this layout. */
   public long clamp(String groupId, long revision) {
     long first = 0;

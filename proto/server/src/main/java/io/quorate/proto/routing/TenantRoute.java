@@ -3,6 +3,7 @@ package io.quorate.proto.routing;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The mapping of one tenant's shards to groups. Immutable. */
 public final class TenantRoute {
+  /**
+   * The shard whose group decides the tenant's transactions over several groups: its home group.
+   */
+  public static final int HOME_SHARD = 0;
+
   private final int tenantId;
   private final long epoch;
   private final @Nullable GroupRoute[] groupOfShard;
@@ -70,6 +76,16 @@ public final class TenantRoute {
       throw unrouted(shard);
     }
     return group;
+  }
+
+  /** Whether a write is a transaction whose keys are in several groups. */
+  public boolean spansGroups(Operation write) {
+    if (groups.size() == 1 || !(write.plain() instanceof Operation.TransactShards several)) {
+      return false;
+    }
+    GroupRoute first = groupOf(several.shard());
+    return several.shards().stream()
+        .anyMatch(shard -> !groupOf(shard).groupId().equals(first.groupId()));
   }
 
   /**

@@ -47,6 +47,8 @@ import io.quorate.internal.v1.TrafficReply;
 import io.quorate.internal.v1.TrafficRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.internal.v1.TransferLeaderResponse;
+import io.quorate.internal.v1.TxnCall;
+import io.quorate.internal.v1.TxnReply;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.internal.v1.UserRecord;
@@ -76,6 +78,8 @@ public final class Methods {
   private static final ServiceName RATES = ServiceName.create("quorate.internal.v1.Rates");
   private static final ServiceName CUTS = ServiceName.create("quorate.internal.v1.Cuts");
   private static final ServiceName MOVES = ServiceName.create("quorate.internal.v1.Moves");
+  private static final ServiceName TRANSACTIONS =
+      ServiceName.create("quorate.internal.v1.Transactions");
   private static final ServiceName REVERTS = ServiceName.create("quorate.internal.v1.Reverts");
   private static final ServiceName HEALTH = ServiceName.create("grpc.health.v1.Health");
   private static final ServiceName NODE = ServiceName.create("quorate.internal.v1.Node");
@@ -112,6 +116,8 @@ public final class Methods {
   public static final Method<MoveCall, MoveReply> MOVES_CALL =
       protobuf(MOVES, "Call", MoveCall.parser(), MoveReply.parser());
 
+  public static final Method<TxnCall, TxnReply> TRANSACTIONS_CALL =
+      protobuf(TRANSACTIONS, "Call", TxnCall.parser(), TxnReply.parser());
   public static final Method<RevertRead, RevertRows> REVERTS_READ =
       protobuf(REVERTS, "Read", RevertRead.parser(), RevertRows.parser());
 

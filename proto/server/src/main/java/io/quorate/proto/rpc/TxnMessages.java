@@ -156,8 +156,8 @@ public final class TxnMessages {
         TxnResponse.newBuilder()
             .setSucceeded(committed.succeeded())
             .setRevision(committed.revision());
-    for (StepResult result : committed.results()) {
-      response.addResults(result(result, committed.revision()));
+    for (int i = 0; i < committed.results().size(); i++) {
+      response.addResults(result(committed.results().get(i), committed.revisionOf(i)));
     }
     return response.build();
   }

@@ -23,6 +23,7 @@ public final class GroupCursor {
   private final int tenantId;
   private long epoch;
   private final GroupShards part;
+  private final ScanRange range;
   private ScanRange rest;
   private long revision;
   private boolean pinned;
@@ -32,11 +33,20 @@ public final class GroupCursor {
   private int next;
   private int maxRows = Integer.MAX_VALUE;
 
+  /** The highest commit number of a transaction over several groups in the first page. */
+  private long lastCommit;
+
+  /**
+   * The number that the revision must be advanced to before rows are taken; 0 if it need not be.
+   */
+  private long missingCommit;
+
   /** Creates a cursor before the first row. */
   GroupCursor(int tenantId, long epoch, GroupShards part, ScanRange range) {
     this.tenantId = tenantId;
     this.epoch = epoch;
     this.part = part;
+    this.range = range;
     this.rest = range;
     // A new scan always fetches, even for an empty range: the reply pins the revision.
     this.more = true;
@@ -56,6 +66,19 @@ public final class GroupCursor {
 
   long revision() {
     return revision;
+  }
+
+  boolean hasRevision() {
+    return pinned;
+  }
+
+  long lastCommit() {
+    return lastCommit;
+  }
+
+  /** Makes the scan include a transaction that another group's first page has. */
+  void include(long commit) {
+    missingCommit = commit > lastCommit && revision > 0 ? commit : 0;
   }
 
   /** The next row, null when it has to be fetched or there is none. */
@@ -91,20 +114,23 @@ public final class GroupCursor {
   }
 
   boolean needsFetch() {
-    return next == rows.size() && more;
+    return missingCommit != 0 || (next == rows.size() && more);
   }
 
   /** Whether the last page had no rows, although the group reported more. */
   public boolean stalled() {
-    return rows.isEmpty() && more;
+    return hasFetched && rows.isEmpty() && more;
   }
 
   boolean exhausted() {
     return next == rows.size() && !more;
   }
 
-  /** Returns the read for the next page. */
-  public ReadOperation.Scan fetch(int limit, int maxBytes) {
+  /** Returns the read for the next page, or for the revision that has a missing transaction. */
+  public ReadOperation fetch(int limit, int maxBytes) {
+    if (missingCommit != 0) {
+      return new ReadOperation.Commits(tenantId, part.shards()[0], epoch, revision, missingCommit);
+    }
     return new ReadOperation.Scan(
         tenantId,
         part.shards(),
@@ -124,6 +150,10 @@ public final class GroupCursor {
    * @throws QuorateException if the group rejected the read
    */
   public void fetched(ReadResult result) {
+    if (missingCommit != 0) {
+      advanceTo(Refusals.expect(ReadResult.CommitPoint.class, result).revision());
+      return;
+    }
     if (hasFetched
         && epoch != ReadOperation.FORMER_OWNER
         && result instanceof ReadResult.Refused refused
@@ -139,6 +169,7 @@ public final class GroupCursor {
     }
     pinned = true;
     hasFetched = true;
+    lastCommit = page.lastCommit();
     revision = page.revision();
     rows = page.entries();
     next = 0;
@@ -147,6 +178,16 @@ public final class GroupCursor {
     if (!rows.isEmpty()) {
       rest = rest.after(rows.get(rows.size() - 1).key());
       more = more && !rest.empty();
+    }
+  }
+
+  private void advanceTo(long whole) {
+    missingCommit = 0;
+    if (whole != revision) {
+      rest = range;
+      rows = List.of();
+      hasFetched = false;
+      pin(whole);
     }
   }
 }

@@ -13,12 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A k-way merge of the pages of several groups, in key order. It does no I/O: the caller fetches a
- * page for each {@linkplain #drained drained} cursor, takes rows, and repeats. Not thread-safe.
+ * page for each {@linkplain #drained drained} cursor, takes rows, and repeats.
+ *
+ * <p>Groups apply a transaction at different moments. If the first pages differ in their last
+ * transaction over several groups, the groups that lag are read again at the revision that has it.
+ * Not thread-safe.
  */
 public final class MergedScan {
   private final List<GroupCursor> cursors;
   private final boolean reverse;
   private final Folders folders;
+  private boolean isAligned;
 
   /**
    * Creates a scan that returns only the first row of each folder. With folders, it must ascend.
@@ -50,7 +55,16 @@ public final class MergedScan {
 
   /** The cursors that need their next page before another row can be taken. */
   public List<GroupCursor> drained() {
+    align();
     return cursors.stream().filter(GroupCursor::needsFetch).toList();
+  }
+
+  private void align() {
+    if (!isAligned && cursors.stream().allMatch(GroupCursor::hasRevision)) {
+      isAligned = true;
+      long newest = cursors.stream().mapToLong(GroupCursor::lastCommit).max().orElse(0);
+      cursors.forEach(cursor -> cursor.include(newest));
+    }
   }
 
   /** The number of groups that may have more rows; 0 at the end of the scan. */
@@ -67,6 +81,7 @@ public final class MergedScan {
    * @return the bytes of the appended keys and values
    */
   public long take(List<Entry> rows, long maxRows, long maxBytes) {
+    align();
     long bytes = 0;
     while (rows.size() < maxRows && bytes < maxBytes) {
       GroupCursor first = first();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MoveCodecTest {
   private static final VerifiedCopy COPY =
-      new VerifiedCopy(MoveCodec.point(2, 6), MoveCodec.point(3, 7), 4, 5);
+      new VerifiedCopy(MoveCodec.point(2, 6), MoveCodec.point(3, 7), 4, 5, 0);
   private static final String SOURCE_HISTORY = "310600000000000000";
   private static final String SIZE_AND_HISTORIES =
       "20042805" + SOURCE_HISTORY + "390700000000000000";

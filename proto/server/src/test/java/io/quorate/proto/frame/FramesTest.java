@@ -312,7 +312,9 @@ class FramesTest {
   void whatIsWrittenIsRead() {
     Map<String, Object> expected =
         Map.ofEntries(
-            entry("write-request", new WriteFrames.Request("g1", List.of(KEY, VALUE, new byte[0]))),
+            entry(
+                "write-request",
+                new WriteFrames.Request("g1", List.of(KEY, VALUE, new byte[0]), 0)),
             entry("write-reply", outcomes()),
             entry("write-failed", failed()),
             entry("write-reply-txn", transactions()),

@@ -32,7 +32,8 @@ import java.util.function.LongSupplier;
  * starts when all have replied, and confirms by linearizable reads that the keys have not changed
  * since. So all groups had those states at the instant between the rounds. If keys have changed,
  * the next attempt asks the leaders to hold back proposals between the rounds, each time for
- * longer.
+ * longer. If transactions over several groups were in flight, an earlier round pauses their
+ * commits.
  *
  * <p>Thread-safe and non-blocking. Each round makes one call per node.
  */
@@ -97,6 +98,7 @@ public final class CutCoordinator implements Cuts {
     private int number;
     private int holdMs;
     private long holdId;
+    private boolean pausesCommits;
 
     Attempts(Collection<String> groupIds, int tenantId, Patience patience) {
       this.groupIds = new TreeSet<>(groupIds);
@@ -112,7 +114,13 @@ public final class CutCoordinator implements Cuts {
           expected.keySet().equals(groupIds)
               ? CompletableFuture.completedStage(
                   RoundReply.newBuilder().putAllPoints(expected).build())
-              : round(byNode, patience.callMs() + holdMs, this::observe);
+              : paused(byNode)
+                  .thenCompose(
+                      paused ->
+                          round(
+                              byNode,
+                              patience.callMs() + holdMs,
+                              (node, led) -> observe(node, led, false)));
       return roundOne.thenCompose(
           observed -> {
             long atMs = wallClockMs.getAsLong();
@@ -127,9 +135,16 @@ public final class CutCoordinator implements Cuts {
           });
     }
 
-    private CompletionStage<RoundReply> observe(String nodeId, List<String> led) {
+    /** Its failures are ignored, because round one meets them too. */
+    private CompletionStage<RoundReply> paused(Map<String, List<String>> byNode) {
+      return pausesCommits && holdMs > 0
+          ? round(byNode, patience.callMs(), (node, led) -> observe(node, led, true))
+          : CompletableFuture.completedStage(RoundReply.getDefaultInstance());
+    }
+
+    private CompletionStage<RoundReply> observe(String nodeId, List<String> led, boolean isPause) {
       ObserveRequest.Builder request = ObserveRequest.newBuilder().addAllGroups(led);
-      request.setTenantId(tenantId).setHoldMs(holdMs).setHoldId(holdId);
+      request.setTenantId(tenantId).setHoldMs(holdMs).setHoldId(holdId).setPause(isPause);
       return rounds.observe(nodeId, request.build(), patience.callMs() + holdMs);
     }
 
@@ -137,6 +152,7 @@ public final class CutCoordinator implements Cuts {
         String nodeId, List<String> led, RoundReply observed) {
       ConfirmRequest.Builder request =
           ConfirmRequest.newBuilder().setTenantId(tenantId).setHoldId(holdId);
+      request.addAllCutGroups(observed.getPointsMap().keySet());
       led.forEach(id -> request.putRevisions(id, observed.getPointsOrThrow(id).getRevision()));
       return rounds.confirm(nodeId, request.build(), patience.callMs());
     }
@@ -157,6 +173,7 @@ public final class CutCoordinator implements Cuts {
       } else if (isLate) {
         return CompletableFuture.failedStage(failure(result));
       }
+      pausesCommits |= result.getHasTransactions();
       boolean isStalled = result.getFailedCount() > 0 || result.getHoldRefused();
       if (result.getFailedCount() > 0 && !patience.leavesOut()) {
         // No group is held while another one elects a leader.

@@ -4,6 +4,9 @@ import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
+import io.quorate.internal.v1.TxnParticipant;
+import io.quorate.internal.v1.TxnRecord;
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -11,6 +14,10 @@ import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.group.Hold;
+import io.quorate.storage.data.group.LockQueue;
+import io.quorate.storage.data.group.LockWait;
+import io.quorate.storage.data.group.TaskTimer;
+import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.RevisionException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Serves both rounds of a cut for the groups that this node leads. Round one may report a stale
@@ -32,11 +40,17 @@ public final class CutParticipant {
   /** Round two replies for the other groups when one has found no quorum for this long. */
   static final int CONFIRM_TIMEOUT_MS = 400;
 
+  /** How long a pause waits for the committed transactions to be applied in all their groups. */
+  static final int PAUSE_DRAIN_MS = 50;
+
   private final Groups groups;
   private final HoldLimiter limiter = new HoldLimiter(System.nanoTime());
 
   /** Completing a value ends its hold. The rate limit bounds their number. */
   private final Map<HeldGroup, CompletableFuture<Boolean>> holds = new ConcurrentHashMap<>();
+
+  /** The pauses of commits, which end with the holds. Each ends by itself too. */
+  private final Map<HeldGroup, LockQueue.Ticket> pauses = new ConcurrentHashMap<>();
 
   private record HeldGroup(long holdId, String groupId) {}
 
@@ -58,7 +72,9 @@ public final class CutParticipant {
   }
 
   private CompletionStage<RoundReply> observe(Group group, ObserveRequest request) {
-    if (request.getHoldMs() <= 0) {
+    if (request.getPause()) {
+      return pause(group, request);
+    } else if (request.getHoldMs() <= 0) {
       return CompletableFuture.completedStage(observed(group).build());
     }
     String groupId = group.groupId();
@@ -86,6 +102,23 @@ public final class CutParticipant {
     return hold.drained().thenApply(drained -> observed(group).build());
   }
 
+  /** A hold would stop the participants too, so the pause has a round of its own before it. */
+  private CompletionStage<RoundReply> pause(Group group, ObserveRequest request) {
+    HeldGroup key = new HeldGroup(request.getHoldId(), group.groupId());
+    LockQueue.Ticket pause = group.locks().enter(LockWait.pause(request.getTenantId()));
+    pauses.put(key, pause);
+    TaskTimer timer = group.clock().timer();
+    timer.after(
+        PAUSE_DRAIN_MS + Math.min(request.getHoldMs(), MAX_HOLD_MS),
+        () -> {
+          pauses.remove(key);
+          pause.leave();
+        });
+    return pause
+        .turn()
+        .applyToEither(timer.delay(PAUSE_DRAIN_MS), isDrained -> observed(group).build());
+  }
+
   private static RoundReply.Builder observed(Group group) {
     long revision = group.machine().position().revision();
     return RoundReply.newBuilder()
@@ -100,19 +133,20 @@ public final class CutParticipant {
         .forEach(
             (groupId, revision) ->
                 replies.add(
-                    confirm(groupId, revision, request.getTenantId())
+                    confirm(groupId, revision, request)
                         .whenComplete((reply, error) -> release(request.getHoldId(), groupId))));
     return merged(replies);
   }
 
-  private CompletionStage<RoundReply> confirm(String groupId, long revision, int tenantId) {
+  private CompletionStage<RoundReply> confirm(
+      String groupId, long revision, ConfirmRequest request) {
     Optional<Group> led = groups.led(groupId);
     if (led.isEmpty()) {
       return CompletableFuture.completedStage(notLed(groupId));
     }
     RoundReply late = failed(groupId, "its leader did not reach a quorum in time").build();
     return led.get()
-        .readOwn(keys -> confirmed(groupId, keys.view(), revision, tenantId))
+        .readOwn(keys -> confirmed(groupId, keys.view(), revision, request))
         .exceptionally(
             error ->
                 failed(groupId, String.valueOf(GrpcFailure.unwrap(error).getMessage())).build())
@@ -120,13 +154,17 @@ public final class CutParticipant {
         .completeOnTimeout(late, CONFIRM_TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
-  private static RoundReply confirmed(String groupId, StateView view, long revision, int tenantId) {
+  private static RoundReply confirmed(
+      String groupId, StateView view, long revision, ConfirmRequest request) {
+    int tenantId = request.getTenantId();
     boolean hasChanged =
         tenantId == 0
             ? view.position().revision() != revision
             : view.mayHaveChanged(List.of(StoreKeys.rangeOf(tenantId)), revision);
     RoundReply changed = RoundReply.newBuilder().addChanged(groupId).build();
-    if (hasChanged) {
+    if (mayBeTorn(view, revision, request)) {
+      return changed.toBuilder().setHasTransactions(true).build();
+    } else if (hasChanged) {
       return changed;
     }
     try {
@@ -140,7 +178,34 @@ public final class CutParticipant {
     }
   }
 
+  /**
+   * A transaction can be applied in only some groups while its home group has the record. A record
+   * that names a group outside the cut does not count, because its tenant can't use the cut anyway.
+   */
+  private static boolean mayBeTorn(StateView view, long revision, ConfirmRequest request) {
+    int tenantId = request.getTenantId();
+    byte[] prefix =
+        tenantId == 0
+            ? StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.COMMIT_RECORDS, new byte[0])
+            : StoreKeys.ownOfTenant(StoreKeys.COMMIT_RECORDS, tenantId);
+    Stream<TxnRecord> records =
+        tenantId == 0
+            ? view.transactions().records().values().stream().flatMap(List::stream)
+            : view.transactions().recordsOf(tenantId).stream();
+    return records.anyMatch(
+            record ->
+                record.getParticipantsList().stream()
+                    .map(TxnParticipant::getGroupId)
+                    .allMatch(request.getCutGroupsList()::contains))
+        || view.mayHaveChanged(
+            List.of(new MvccStore.KeyRange(prefix, KeyPrefix.end(prefix))), revision);
+  }
+
   private void release(long holdId, String groupId) {
+    LockQueue.Ticket pause = pauses.remove(new HeldGroup(holdId, groupId));
+    if (pause != null) {
+      pause.leave();
+    }
     CompletableFuture<Boolean> ended = holds.get(new HeldGroup(holdId, groupId));
     if (ended != null) {
       ended.complete(true);

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.apply;
 
 import io.quorate.internal.v1.MoveStatus;
+import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
@@ -10,16 +11,15 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.handover.LeaseHandover;
 import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.state.HistoryHold;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
-import io.quorate.storage.data.apply.state.RequestRow.AppliedRequest;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds;
 import io.quorate.storage.data.apply.state.TenantRevision;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.apply.state.UsageCounts;
-import io.quorate.storage.data.apply.txn.TxnBudget;
-import io.quorate.storage.data.apply.txn.TxnOverlay;
-import io.quorate.storage.data.apply.txn.TxnRun;
+import io.quorate.storage.data.apply.txn.TxnApplier;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
 import io.quorate.storage.data.apply.write.ExpirationIndex;
 import io.quorate.storage.data.apply.write.IngestRun;
@@ -64,6 +64,7 @@ final class Applier {
   private final TenantRemoval removal;
   private final TimeMarkWriter marks;
   private final TenantRevisions tenants;
+  private final TxnApplier transactions;
   private final UsageCounts usage;
   private final Checkpoints checkpoints = new Checkpoints();
   private volatile StoredHolds holds;
@@ -73,7 +74,7 @@ final class Applier {
   private long revision;
   private long compactRevision;
   private long stampMs;
-  private int readBudgetBytes;
+
   private long insertBlockBytes;
 
   /**
@@ -93,6 +94,7 @@ final class Applier {
     this.movedLeases = new LeaseHandover(store, writer, leases);
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.marks = new TimeMarkWriter(writer);
+    this.transactions = new TxnApplier(store, writer, leases, requests, tenants);
     this.holds = StoredHolds.read(store);
     this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
     Position position = store.position();
@@ -126,6 +128,10 @@ final class Applier {
 
   Ownership ownership() {
     return ownership;
+  }
+
+  OpenTransactions transactions() {
+    return transactions.open();
   }
 
   /** The group time of the next expiration, {@link ExpirationIndex#NEVER} when there is none. */
@@ -170,7 +176,7 @@ final class Applier {
     appliedIndex = index;
     appliedTerm = term;
     stampMs = Math.max(stampMs, entry.stampMs());
-    readBudgetBytes = Limits.MAX_ENTRY_READ_BYTES;
+    transactions.beginEntry(term, stampMs);
     List<CommandResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
       results.add(apply(command));
@@ -196,6 +202,7 @@ final class Applier {
       case REMOVE_TENANT -> remove((Command.RemoveTenant) command);
       case ASSIGN_SHARDS -> assign((Command.AssignShards) command);
       case MOVE -> move((Command.Move) command);
+      case COMMIT_STEP -> step((Command.CommitStep) command);
       case RAISE_REVISION -> raise((Command.RaiseRevision) command);
       case COMPACT -> {
         long wanted =
@@ -220,6 +227,10 @@ final class Applier {
     if (!ownership.accepts(operation)) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
+    if (operation.plain() instanceof Operation.TransactShards several
+        && !ownership.ownsAll(several.tenantId(), several.shards(), several.epoch())) {
+      return new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN);
+    }
     return apply(operation, false);
   }
 
@@ -231,32 +242,35 @@ final class Applier {
 
   /** A retry of an applied request returns its first outcome. */
   private Outcome idempotent(Operation.Idempotent idempotent) {
-    AppliedRequest first = requests.find(idempotent.tenantId(), idempotent.requestId());
+    Outcome first =
+        requests.outcomeOf(idempotent.tenantId(), idempotent.requestId(), idempotent.fingerprint());
     if (first != null) {
-      return first.fingerprint() == idempotent.fingerprint()
-          ? first.outcome()
-          : new Outcome.Refused(ErrorCode.IDEMPOTENCY_KEY_REUSED);
+      return first;
     }
     Outcome outcome = apply(idempotent.operation(), true);
-    if (isFinal(outcome)) {
+    if (DeduplicationTable.isFinal(outcome)) {
       requests.add(
           idempotent.tenantId(), idempotent.requestId(), idempotent.fingerprint(), outcome);
     }
     return outcome;
   }
 
-  /** Whether retries must get this outcome too; a transient rejection may succeed on retry. */
-  private static boolean isFinal(Outcome outcome) {
-    return !(outcome instanceof Outcome.Refused)
-        && !(outcome instanceof Outcome.StepRefused refused && refused.code().retryable());
+  /** A retry gets its first outcome despite locks, and the lease table checks revocations. */
+  private boolean isLocked(Operation operation) {
+    return transactions.open().hasIntents(operation.tenantId())
+        && !(operation instanceof Operation.Idempotent || operation instanceof Operation.OfLease)
+        && transactions.open().blocks(operation.tenantId(), KeyLocks.of(operation));
   }
 
   private Outcome apply(Operation operation, boolean isIdempotent) {
+    if (isLocked(operation)) {
+      return new Outcome.Refused(ErrorCode.KEY_LOCKED);
+    }
     return switch (operation.kind()) {
       case PUT -> put((Operation.Put) operation);
       case DELETE -> delete((Operation.Delete) operation);
       case DELETE_RANGE -> deleteRange((Operation.DeleteRange) operation);
-      case TRANSACT -> transact((Operation.Transact) operation, isIdempotent);
+      case TRANSACT, TRANSACT_SHARDS -> transact((Operation.OfTxn) operation, isIdempotent);
       case INGEST -> ingest((Operation.Ingest) operation);
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> lease((Operation.OfLease) operation);
       case REVISE -> revise((Operation.Revise) operation);
@@ -312,22 +326,16 @@ final class Applier {
     return new Outcome.Deleted(revision, count, keys.size() > count);
   }
 
-  private Outcome transact(Operation.Transact operation, boolean isIdempotent) {
-    int most = isIdempotent ? Limits.MAX_IDEMPOTENT_READ_BYTES : Limits.MAX_TXN_READ_BYTES;
-    TxnBudget budget = new TxnBudget(most, readBudgetBytes);
-    TxnRun run =
-        new TxnRun(new TxnOverlay(store, writer, operation), leases, budget, revision + 1, stampMs);
-    Outcome outcome = run.evaluate(tenants.of(operation.tenantId()).current(revision));
-    readBudgetBytes -= budget.visitedBytes();
-    if (outcome instanceof Outcome.Committed committed) {
-      run.write();
-      if (committed.revision() > revision) {
-        revision = committed.revision();
-        tenants.touched(operation.tenantId());
-      }
-      readBudgetBytes -= budget.readBytes();
-    }
+  private Outcome transact(Operation.OfTxn operation, boolean isIdempotent) {
+    Outcome outcome = transactions.transact(operation, isIdempotent, revision);
+    revision = transactions.revision();
     return outcome;
+  }
+
+  private CommandResult step(Command.CommitStep step) {
+    TxnReply reply = transactions.apply(step, ownership, revision);
+    revision = transactions.revision();
+    return new CommandResult.Stepped(reply);
   }
 
   private Outcome revise(Operation.Revise operation) {
@@ -365,7 +373,7 @@ final class Applier {
     List<byte[]> due = writer.expirations().due(upToMs, expire.limit());
     int deleted = 0;
     for (byte[] storeKey : due) {
-      if (moves.mayExpire(storeKey)) {
+      if (moves.mayExpire(storeKey) && !transactions.open().isLocked(storeKey)) {
         writer.delete(storeKey, next);
         deleted++;
       } else {
@@ -409,6 +417,7 @@ final class Applier {
       revision++;
       tenants.remove(writer, remove.tenantId(), revision);
       removeMove(remove.tenantId());
+      transactions.removeTenant(remove.tenantId(), revision);
       ownership = removal.step(remove.tenantId(), remove.limit(), ownership, revision);
     }
     return new CommandResult.Removed(
@@ -461,7 +470,8 @@ final class Applier {
   }
 
   private CommandResult move(Command.Move move) {
-    MoveRun run = new MoveRun(movedLeases, requests, tenants, ownership, position());
+    MoveRun run =
+        new MoveRun(movedLeases, requests, tenants, ownership, transactions.open(), position());
     MoveStatus status = run.apply(move.step());
     ownership = run.ownership();
     revision = run.revision();

@@ -5,6 +5,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
+import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.saving.SnapshotFiles;
 import io.quorate.storage.data.apply.saving.StateLoader;
 import io.quorate.storage.data.apply.saving.StateSaver;
@@ -13,6 +14,7 @@ import io.quorate.storage.data.apply.saving.StoreOpener;
 import io.quorate.storage.data.apply.saving.StoreOwner;
 import io.quorate.storage.data.apply.saving.StoreUpkeep;
 import io.quorate.storage.data.apply.saving.UsageFile;
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreHandle;
@@ -187,6 +189,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.ownership();
   }
 
+  /** The unfinished transactions over several groups, as of the last applied entry. */
+  public OpenTransactions transactions() {
+    return published.transactions();
+  }
+
   public StoredHolds storedHolds() {
     return applier.storedHolds();
   }
@@ -228,7 +235,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       }
       PublishedState now = published;
       if (now.handle().acquire()) {
-        return new StateView(now.handle(), now.position(), now.ownership());
+        return new StateView(now.handle(), now.position(), now.ownership(), now.transactions());
       }
       if (closed) {
         throw ErrorCode.UNAVAILABLE.error("this replica is closed");
@@ -299,10 +306,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       if (command instanceof Command.Move move) {
         MoveCommand step = move.step();
         operations += step.hasClean() ? Limits.MAX_DELETE_STEP : step.getStage().getKeysCount();
-        if (step.hasFreeze()
-            || step.getStage().getLast()
-            || step.hasResolveSource()
-            || step.hasResolveTarget()) {
+        if (MoveRun.pauses(step) || step.hasResolveSource() || step.hasResolveTarget()) {
           listener.rerouted(step.getMove().getTenantId());
         }
       }

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.apply;
 
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.TimeMark;
@@ -21,6 +22,7 @@ record PublishedState(
     StoreHandle handle,
     Position position,
     Ownership ownership,
+    OpenTransactions transactions,
     Map<Integer, Usage> moving,
     long nextExpiryMs,
     @Nullable Checkpoint lastCheckpoint,
@@ -31,6 +33,7 @@ record PublishedState(
         handle,
         applier.position(),
         applier.ownership(),
+        applier.transactions(),
         applier.ownership().usageOfMoving(handle.usage()),
         applier.nextExpiryMs(),
         applier.lastCheckpoint(),

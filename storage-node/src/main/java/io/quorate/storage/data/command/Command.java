@@ -1,7 +1,9 @@
 package io.quorate.storage.data.command;
 
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.internal.v1.TxnPart;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
@@ -11,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One step of a group's state machine. A log entry carries a batch of them under one timestamp. */
 public sealed interface Command {
@@ -25,7 +28,8 @@ public sealed interface Command {
     REMOVE_TENANT(7),
     RAISE_REVISION(8),
     COMPACT_KEYSPACE(9),
-    MOVE(10);
+    MOVE(10),
+    COMMIT_STEP(11);
 
     private static final Kind[] ALL = values();
 
@@ -96,6 +100,34 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * A step of the two-phase commit of a transaction over several groups. It needs the format level
+   * {@code TRANSACTIONS}.
+   *
+   * @param part that of a prepare or a decide, decoded; null for the other steps
+   */
+  record CommitStep(CommitCommand step, @Nullable GroupPart part) implements Command {
+    public CommitStep {
+      if (step.getStepCase() == CommitCommand.StepCase.STEP_NOT_SET
+          || step.getTenantId() < 1
+          || (part != null && part.operation().tenantId() != step.getTenantId())) {
+        throw new IllegalArgumentException(
+            "step " + step.getStepCase() + " of tenant " + step.getTenantId());
+      }
+    }
+
+    public static CommitStep of(CommitCommand step) {
+      TxnPart part = step.hasPrepare() ? step.getPrepare().getPart() : step.getDecide().getPart();
+      return new CommitStep(
+          step, step.hasPrepare() || step.hasDecide() ? GroupPart.read(part) : null);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.COMMIT_STEP;
+    }
+  }
+
   /** Raises the compact revision, at most to the current revision. It never lowers it. */
   record Compact(long revision) implements Command {
     @Override
@@ -118,15 +150,18 @@ public sealed interface Command {
 
     /**
      * Whether a keyspace can be compacted by itself: a tenant, or the group's records for
-     * deduplication, expiry and leases (kinds 2 to 5) and for tenants' revisions (kind 8). The
-     * history of its other records describes the history of all tenants.
+     * deduplication, expiry and leases (kinds 2 to 5), for tenants' revisions (kind 8) and for open
+     * transactions (kinds 11 and 12). The history of its other records describes the history of all
+     * tenants.
      */
     public static boolean isAllowedFor(long keyspace) {
       int tenantId = Keyspaces.tenantOf(keyspace);
       return tenantId > 0
           ? keyspace == Keyspaces.ofTenant(tenantId)
           : (keyspace >= Keyspaces.ofOwn(2) && keyspace <= Keyspaces.ofOwn(5))
-              || keyspace == Keyspaces.ofOwn(8);
+              || keyspace == Keyspaces.ofOwn(8)
+              || keyspace == Keyspaces.ofOwn(11)
+              || keyspace == Keyspaces.ofOwn(12);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.command;
 
 import io.quorate.internal.v1.MoveStatus;
+import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.op.Outcome;
 
 /** The result of a {@link Command}. The same log gives the same results on every replica. */
@@ -40,6 +41,9 @@ public sealed interface CommandResult {
 
   /** The result of a {@link Command.Move}: the tenant's last move, which may be another one. */
   record Moved(MoveStatus status) implements CommandResult {}
+
+  /** The result of a {@link Command.CommitStep}. */
+  record Stepped(TxnReply reply) implements CommandResult {}
 
   /** The result of all other commands, which cannot be rejected. */
   record Done() implements CommandResult {}

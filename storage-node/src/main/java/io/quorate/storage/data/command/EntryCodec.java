@@ -1,6 +1,7 @@
 package io.quorate.storage.data.command;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
@@ -29,6 +30,7 @@ import java.util.List;
  * raise      (8) = floor:varint certainUpTo:varint
  * keyspace   (9) = keyspace:varint revision:varint
  * move      (10) = the protobuf message MoveCommand
+ * commit    (11) = the protobuf message CommitCommand
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -78,6 +80,7 @@ public final class EntryCodec {
             yield out.varint(assign.epoch()).u8(assign.owned() ? 1 : 0);
           }
           case MOVE -> out.raw(((Command.Move) command).step().toByteArray());
+          case COMMIT_STEP -> out.raw(((Command.CommitStep) command).step().toByteArray());
           case COMPACT -> out.varint(((Command.Compact) command).revision());
           case COMPACT_KEYSPACE -> {
             Command.CompactKeyspace compact = (Command.CompactKeyspace) command;
@@ -112,6 +115,7 @@ public final class EntryCodec {
             case DATA -> new Command.Data(OperationCodec.read(in));
             case ASSIGN_SHARDS -> assign(in);
             case MOVE -> new Command.Move(MoveCommand.parseFrom(in.rest()));
+            case COMMIT_STEP -> Command.CommitStep.of(CommitCommand.parseFrom(in.rest()));
             case COMPACT -> new Command.Compact(in.varint());
             case COMPACT_KEYSPACE -> new Command.CompactKeyspace(in.varint(), in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());

@@ -2,10 +2,6 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.data.command.Command;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,31 +24,9 @@ public final class Expirer implements AutoCloseable {
 
   private static final long RETRY_MS = 500;
 
-  /** Schedules delayed tasks. */
-  public interface Timer {
-
-    /** Runs the task once after the delay; the returned action cancels it. */
-    Runnable after(long delayMs, Runnable task);
-
-    static Timer of(ScheduledExecutorService scheduler) {
-      return (delayMs, task) -> {
-        try {
-          ScheduledFuture<?> future = scheduler.schedule(task, delayMs, TimeUnit.MILLISECONDS);
-          return () -> future.cancel(false);
-        } catch (RejectedExecutionException e) {
-          if (!scheduler.isShutdown()) {
-            throw e;
-          }
-          // The node is stopping, and the next leader continues.
-          return () -> {};
-        }
-      };
-    }
-  }
-
   private final Group group;
   private final GroupClock clock;
-  private final Timer timer;
+  private final TaskTimer timer;
 
   /**
    * The next expiration time at the last check; a batch that leaves it unchanged needs no check.
@@ -64,7 +38,7 @@ public final class Expirer implements AutoCloseable {
   private boolean isInFlight;
   private boolean isClosed;
 
-  public Expirer(Group group, Timer timer) {
+  public Expirer(Group group, TaskTimer timer) {
     this.group = group;
     this.clock = group.clock();
     this.timer = timer;

@@ -1,9 +1,11 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
@@ -18,6 +20,7 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.watch.ChangePages;
@@ -27,6 +30,7 @@ import io.quorate.storage.platform.memory.MemoryAccount;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +67,8 @@ public final class Group implements AutoCloseable {
   private final RevisionHold hold;
   private final HistoryHolds historyHolds;
   private final TenantOperations load;
+  private final LockQueue locks;
+  private volatile @Nullable Coordinator coordinator;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
   private final AtomicBoolean isMarking = new AtomicBoolean();
@@ -112,6 +119,11 @@ public final class Group implements AutoCloseable {
             clock::nanoTime,
             reads::codeOf);
     this.changeReads = new ChangeReads(replica, machine, reads, watches);
+    this.locks =
+        new LockQueue(
+            machine::transactions,
+            clock.timer(),
+            memory.account(MemoryUse.WRITES, replica.groupId()));
     machine.listen(new Events());
     writes.countLeases();
   }
@@ -137,7 +149,7 @@ public final class Group implements AutoCloseable {
     return clock.nowMs(machine.position());
   }
 
-  GroupClock clock() {
+  public GroupClock clock() {
     return clock;
   }
 
@@ -165,7 +177,7 @@ public final class Group implements AutoCloseable {
    * Wraps a callback: adds the leader hint to failures, and catches exceptions so that other
    * requests of the same entry or round still get their replies.
    */
-  private <T> Consumer<Reply<T>> replies(Consumer<Reply<T>> callback) {
+  <T> Consumer<Reply<T>> replies(Consumer<Reply<T>> callback) {
     return reply -> {
       try {
         callback.accept(
@@ -224,6 +236,35 @@ public final class Group implements AutoCloseable {
     PendingCommand pending = new PendingCommand(command, new CompletableFuture<>());
     proposer.submit(pending);
     return pending.result();
+  }
+
+  /**
+   * Proposes a step of a two-phase commit. A part passes admission control like any write, but
+   * nothing rejects the steps that end a transaction. Fails as {@link #propose} does.
+   */
+  public CompletionStage<TxnReply> step(Command.CommitStep step) {
+    GroupPart part = step.part();
+    ErrorCode refused =
+        part == null
+            ? null
+            : writes.refusalOfPart(part.operation(), step.step().getSerializedSize(), admission);
+    if (refused != null) {
+      return CompletableFuture.completedStage(Outcomes.refusal(refused));
+    }
+    return propose(step).thenApply(result -> ((CommandResult.Stepped) result).reply());
+  }
+
+  public LockQueue locks() {
+    return locks;
+  }
+
+  public void coordinateBy(Coordinator commits) {
+    coordinator = commits;
+  }
+
+  /** Set before the group gets requests. */
+  public Coordinator coordinator() {
+    return Objects.requireNonNull(coordinator, "the group has no coordinator");
   }
 
   public RevisionHold hold() {
@@ -366,7 +407,7 @@ public final class Group implements AutoCloseable {
   }
 
   /** Calls the listener when this replica gains or loses leadership; it must not block. */
-  void onLeadership(Runnable listener) {
+  public void onLeadership(Runnable listener) {
     leadershipListeners.add(listener);
   }
 
@@ -382,11 +423,13 @@ public final class Group implements AutoCloseable {
     replica.close();
     machine.close();
     writes.leaseMemory().close();
+    locks.close();
   }
 
   private void end(ErrorCode code, String detail) {
     proposer.end(code, detail);
     reads.end(code, detail);
+    locks.endWaits();
     watches.failAll(code, detail);
   }
 
@@ -405,6 +448,7 @@ public final class Group implements AutoCloseable {
     @Override
     public void published(Position position) {
       watches.published(position);
+      locks.published();
       writes.countLeases();
       for (Consumer<Position> listener : publishedListeners) {
         try {
@@ -425,6 +469,7 @@ public final class Group implements AutoCloseable {
     public void leaderStopped() {
       clock.stopped();
       changeReads.end();
+      locks.endWaits();
       leadershipListeners.forEach(Runnable::run);
     }
 

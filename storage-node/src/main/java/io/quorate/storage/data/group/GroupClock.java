@@ -20,6 +20,7 @@ public final class GroupClock {
   private final long electionTimeoutMs;
   private final LongSupplier wallClockMs;
   private final LongSupplier nanoTime;
+  private final TaskTimer timer;
   private volatile @Nullable Leadership leadership;
 
   /** The group time and the monotonic time at the start of a leadership term. */
@@ -41,6 +42,13 @@ public final class GroupClock {
    * @param nanoTime monotonic time
    */
   public GroupClock(long electionTimeoutMs, LongSupplier wallClockMs, LongSupplier nanoTime) {
+    this(electionTimeoutMs, wallClockMs, nanoTime, TaskTimer.SYSTEM);
+  }
+
+  /** As the other constructor, with a timer that runs by {@code nanoTime}. */
+  public GroupClock(
+      long electionTimeoutMs, LongSupplier wallClockMs, LongSupplier nanoTime, TaskTimer timer) {
+    this.timer = timer;
     this.electionTimeoutMs = electionTimeoutMs;
     this.wallClockMs = wallClockMs;
     this.nanoTime = nanoTime;
@@ -61,13 +69,23 @@ public final class GroupClock {
   }
 
   /** Monotonic time; also for measurements outside the replicated state, such as latencies. */
-  long nanoTime() {
+  public long nanoTime() {
     return nanoTime.getAsLong();
   }
 
   /** Unix time, for time marks; positive. Nothing expires by it. */
   long wallMs() {
     return Math.max(1, wallClockMs.getAsLong());
+  }
+
+  public TaskTimer timer() {
+    return timer;
+  }
+
+  /** The term in which this replica leads and has applied all earlier entries; else 0. */
+  public long leaderTerm() {
+    Leadership present = leadership;
+    return present == null ? 0 : present.term();
   }
 
   boolean isLeading() {

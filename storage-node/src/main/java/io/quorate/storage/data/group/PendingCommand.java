@@ -1,5 +1,6 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
@@ -27,13 +28,23 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
       }
     } else if (command instanceof Command.Move move) {
       bytes += move.step().getSerializedSize();
+    } else if (command instanceof Command.CommitStep commit) {
+      // An entry's results are in memory together, and those of a resolve can't be rejected.
+      bytes +=
+          commit.step().getSerializedSize()
+              + commit.step().getResolve().getCommitsList().stream()
+                  .mapToLong(CommitCommand.Resolve.Commit::getReadBytes)
+                  .sum();
     }
     return bytes;
   }
 
   @Override
   public void costs(Bill bill) {
-    // Internal commands are charged to no tenant.
+    // Other commands are charged to no tenant, and those that release locks must not wait.
+    if (command instanceof Command.CommitStep commit && commit.part() != null) {
+      bill.add(commit.step().getTenantId(), WriteQueue.OPERATION_COST + bytes());
+    }
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.LastCommit;
 import io.quorate.storage.data.apply.state.RevisionHistory;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -59,14 +61,14 @@ final class ReadExecutor {
    * Returns results in the order of the operations. When the reply is full, the rest are rejected
    * as overloaded and can be retried; the first operation always runs.
    */
-  List<ReadResult> read(List<ReadOperation> operations) {
+  List<ReadResult> read(List<ReadOperation> operations, boolean isStale) {
     List<ReadResult> results = new ArrayList<>(operations.size());
     long bytes = 0;
     for (ReadOperation operation : operations) {
       long left = limits.replyBytes() - bytes;
       ReadResult result =
           left > 0
-              ? read(operation, (int) left)
+              ? read(operation, (int) left, isStale)
               : refused(ErrorCode.OVERLOADED, "the reply is full");
       results.add(result);
       bytes += ResultSizes.of(result);
@@ -74,14 +76,24 @@ final class ReadExecutor {
     return results;
   }
 
-  private ReadResult read(ReadOperation operation, int maxBytes) {
+  private ReadResult read(ReadOperation operation, int maxBytes, boolean isStale) {
     ErrorCode refused = admission.refusalOfRead(operation);
     if (refused != null) {
       return refused(refused, "");
     }
     for (int attempt = 1; ; attempt++) {
       try (StateView view = machine.view()) {
+        if (!isStale && isLocked(view, operation)) {
+          return refused(ErrorCode.KEY_LOCKED, "");
+        }
         ReadResult result = read(view, operation, maxBytes, false);
+        if (!isStale
+            && operation instanceof ReadOperation.Scan
+            && operation.revision() == 0
+            && result instanceof ReadResult.Page first) {
+          long lastCommit = LastCommit.at(view, operation.tenantId(), first.revision()).number();
+          return new ReadResult.Page(first.revision(), first.more(), first.entries(), lastCommit);
+        }
         // A later revision with the same keys may have served the page.
         return operation.revision() > 0 && result instanceof ReadResult.Page page
             ? new ReadResult.Page(operation.revision(), page.more(), page.entries())
@@ -96,6 +108,13 @@ final class ReadExecutor {
         }
       }
     }
+  }
+
+  /** The transaction of an intent may already be visible in other groups. */
+  private static boolean isLocked(StateView view, ReadOperation operation) {
+    return view.transactions().hasIntents(operation.tenantId())
+        && operation.revision() == 0
+        && view.transactions().blocks(operation.tenantId(), KeyLocks.of(operation));
   }
 
   private ReadResult read(
@@ -128,6 +147,9 @@ final class ReadExecutor {
     // Revisions are unsigned in frames: a negative one is in the future.
     if (Long.compareUnsigned(wanted, position.revision()) > 0) {
       return ChangePages.inFuture(wanted, position);
+    }
+    if (operation instanceof ReadOperation.Commits commits) {
+      return new CommitTimeline(view, commits.tenantId()).read(commits);
     }
     long revision = position.revision();
     if (wanted != 0) {

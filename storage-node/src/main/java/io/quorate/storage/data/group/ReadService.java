@@ -69,7 +69,7 @@ final class ReadService {
   }
 
   void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> done) {
-    Frame frame = new Frame(request.operations(), done);
+    Frame frame = new Frame(request.operations(), request.stale(), done);
     if (!request.stale()) {
       submit(frame);
     } else if (hold.isActive() && replica.isLeader()) {
@@ -180,9 +180,11 @@ final class ReadService {
   /** A frame of reads. */
   private final class Frame implements Waiting {
     private final List<ReadOperation> operations;
+    private final boolean isStale;
     private final Consumer<Reply<ReadResult>> done;
 
-    Frame(List<ReadOperation> operations, Consumer<Reply<ReadResult>> done) {
+    Frame(List<ReadOperation> operations, boolean isStale, Consumer<Reply<ReadResult>> done) {
+      this.isStale = isStale;
       this.operations = operations;
       this.done = done;
     }
@@ -232,7 +234,7 @@ final class ReadService {
     public void run() {
       Reply<ReadResult> reply;
       try {
-        reply = new Reply.Results<>(reader.read(operations));
+        reply = new Reply.Results<>(reader.read(operations, isStale));
       } catch (Throwable e) {
         ErrorCode code = codeOf(e);
         reply = new Reply.Failed<>(code, code.title());

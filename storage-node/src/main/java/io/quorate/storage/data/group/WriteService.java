@@ -30,9 +30,15 @@ record WriteService(
   /** The heap that a lease takes in the lease table. */
   private static final int LEASE_BYTES = 160;
 
-  /** Charges the group's current leases to the node's memory. */
+  /** Charges the group's current leases and open transactions to the node's memory. */
   void countLeases() {
-    leaseMemory.resize((long) LEASE_BYTES * machine.leases());
+    leaseMemory.resize((long) LEASE_BYTES * machine.leases() + machine.transactions().bytes());
+  }
+
+  /** Why a part of a transaction over several groups is not admitted; null if it is. */
+  @Nullable ErrorCode refusalOfPart(Operation part, int bytes, Admission rules) {
+    ErrorCode refused = refusals(rules, rules).apply(part);
+    return refused == null && !leaseMemory.admits(bytes, false) ? ErrorCode.OVERLOADED : refused;
   }
 
   /**
@@ -90,8 +96,6 @@ record WriteService(
   }
 
   private static boolean grantsLease(Operation operation) {
-    return operation instanceof Operation.Idempotent idempotent
-        ? grantsLease(idempotent.operation())
-        : operation instanceof Operation.GrantLease;
+    return operation.plain() instanceof Operation.GrantLease;
   }
 }

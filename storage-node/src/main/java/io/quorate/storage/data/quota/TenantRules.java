@@ -42,6 +42,7 @@ public final class TenantRules implements Admission {
   private final UsageLedger ledger;
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile boolean hasEtcdApi;
+  private volatile boolean hasTransactions;
 
   public TenantRules(UsageLedger ledger) {
     this.ledger = ledger;
@@ -50,6 +51,7 @@ public final class TenantRules implements Admission {
   public void learn(TenantDirectory learned) {
     tenants = learned;
     hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(learned.view());
+    hasTransactions = FormatLevel.TRANSACTIONS.isActiveIn(learned.view());
   }
 
   private TenantRecord tenant(int tenantId) {
@@ -87,6 +89,10 @@ public final class TenantRules implements Admission {
 
   @Override
   public @Nullable ErrorCode refusalOfFormat(Operation operation) {
+    if (!hasTransactions && OperationLevel.needsTransactions(operation)) {
+      // The sender has checked the level, so this node's catalog is about to have it too.
+      return ErrorCode.UNAVAILABLE;
+    }
     return hasEtcdApi ? null : OperationLevel.refusalBelowEtcdApi(operation);
   }
 
@@ -98,12 +104,12 @@ public final class TenantRules implements Admission {
     ErrorCode suspended = suspension(tenant);
     if (suspended != null) {
       return suspended;
-    } else if (LostShards.contains(tenant, operation.shard()) && !isOfWholeGroup(operation)) {
+    } else if (LostShards.isDamaged(tenant) && touchesLostShard(operation, tenant)) {
       return ErrorCode.SHARD_LOST;
     }
     int maxLeases = tenant.getRates().getLeases();
     if (maxLeases > 0
-        && plain(operation) instanceof Operation.GrantLease
+        && operation.plain() instanceof Operation.GrantLease
         && machine.leases(tenantId) >= maxLeases) {
       return ErrorCode.TOO_MANY_LEASES;
     }
@@ -116,7 +122,7 @@ public final class TenantRules implements Admission {
         hasAllShards(groupId, tenantId, here)
             ? here.usage()
             : ledger.total(groupId, tenantId, here);
-    if (plain(operation) instanceof Operation.Ingest ingest) {
+    if (operation.plain() instanceof Operation.Ingest ingest) {
       return refusalOfBlock(ingest, quota, usage, machine);
     }
     boolean hasAllBytes = isReached(quota.getMaxBytes(), usage.bytes());
@@ -135,9 +141,15 @@ public final class TenantRules implements Admission {
     return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
   }
 
+  private static boolean touchesLostShard(Operation operation, TenantRecord tenant) {
+    return operation.plain() instanceof Operation.TransactShards several
+        ? several.shards().stream().anyMatch(shard -> LostShards.contains(tenant, shard))
+        : LostShards.contains(tenant, operation.shard()) && !isOfWholeGroup(operation);
+  }
+
   /** A lease of all shards only names one to address the group, and holds keys of intact ones. */
   private static boolean isOfWholeGroup(Operation operation) {
-    return plain(operation) instanceof Operation.OfLease lease
+    return operation.plain() instanceof Operation.OfLease lease
         && !LeaseIds.isOfShard(lease.leaseId());
   }
 
@@ -172,12 +184,6 @@ public final class TenantRules implements Admission {
         : null;
   }
 
-  private static Operation plain(Operation operation) {
-    return operation instanceof Operation.Idempotent idempotent
-        ? idempotent.operation()
-        : operation;
-  }
-
   private static boolean isExceeded(long most, long wanted) {
     return most != 0 && wanted > most;
   }
@@ -186,7 +192,7 @@ public final class TenantRules implements Admission {
     return most != 0 && present >= most;
   }
 
-  /** Applies a function to an operation and to the current versions of its shard's keys. */
+  /** Applies a function to an operation and to the current versions of its keys. */
   private static <O extends Operation, R> R evaluate(
       O operation,
       GroupStateMachine machine,
@@ -195,7 +201,8 @@ public final class TenantRules implements Admission {
       long revision = view.position().revision();
       return function.apply(
           operation,
-          key -> view.get(StoreKeys.of(operation.tenantId(), operation.shard(), key), revision));
+          key ->
+              view.get(StoreKeys.of(operation.tenantId(), operation.shardOf(key), key), revision));
     }
   }
 }

@@ -31,8 +31,8 @@ enum UsageGrowth {
         yield ofPut(present.apply(put.key()), put.value());
       }
       // The worst case over both branches.
-      case TRANSACT ->
-          ((Operation.Transact) operation)
+      case TRANSACT, TRANSACT_SHARDS ->
+          ((Operation.OfTxn) operation)
               .txn()
               .steps()
               .map(step -> of(step, present))

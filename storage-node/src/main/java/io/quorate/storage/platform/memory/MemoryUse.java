@@ -17,7 +17,7 @@ public enum MemoryUse {
   RESPONSES(0.875, 0.5, 2),
   /** Pending long polls of watches. Each group has an account. */
   WATCHES(0.875, 0.25, 4),
-  /** The lease tables. Each group has an account. */
+  /** The lease tables, and the open transactions over several groups. Each group has an account. */
   LEASES(0.875, 0.375, 4);
 
   /** This use stops growing when all uses together have this fraction of the budget. */

@@ -15,6 +15,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.WaitingCalls;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
@@ -123,7 +124,8 @@ final class KvBatch {
     Frame<byte[]> writes = part.writes;
     if (!writes.operations.isEmpty()) {
       pending.incrementAndGet();
-      group.write(writes.operations, reply -> take(group.groupId(), reply, writes.indexes));
+      WaitingCalls.of(group)
+          .write(writes.operations, reply -> take(group.groupId(), reply, writes.indexes));
     }
     read(group, part.linearizable, false);
     read(group, part.stale, true);
@@ -132,9 +134,10 @@ final class KvBatch {
   private void read(Group group, Frame<ReadOperation> reads, boolean stale) {
     if (!reads.operations.isEmpty()) {
       pending.incrementAndGet();
-      group.read(
-          new ReadFrames.Request(group.groupId(), stale, reads.operations),
-          reply -> take(group.groupId(), session.memory().admit(reply), reads.indexes));
+      WaitingCalls.of(group)
+          .read(
+              new ReadFrames.Request(group.groupId(), stale, reads.operations),
+              reply -> take(group.groupId(), session.memory().admit(reply), reads.indexes));
     }
   }
 

@@ -100,6 +100,12 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     }
 
     void takeCut() {
+      if (merge.groups().size() == 1 && session.tenant().groups().size() > 1) {
+        // A cut of a participant alone could miss a transaction that is visible elsewhere.
+        asOfMs = System.currentTimeMillis();
+        proceed();
+        return;
+      }
       readsInFlight = 1;
       cuts.take(merge.groups().stream().map(GroupRoute::groupId).toList(), session.tenantId())
           .whenComplete(

@@ -229,17 +229,17 @@ public final class KvService implements Service {
     if (txn.leaseIds().findAny().isPresent()) {
       Authorizer.requireAllLeases(session.caller());
     }
-    int shard = txn.shard(session.tenant().shards());
+
     long receivedMs = System.currentTimeMillis();
     session.write(
-        new Operation.Transact(session.tenantId(), shard, session.epoch(), txn),
+        session.routing().transaction(session.tenantId(), session.tenant().shards(), txn),
         request.getRequestId(),
         call,
         outcome -> {
           Outcome.Committed committed = Refusals.committed(outcome);
           deletions.committed(
               () -> KeyEvents.actor(session.caller(), call.remoteAddress()),
-              () -> PriorState.ofTransaction(receivedMs, session.tenant(), committed.revision()),
+              () -> PriorState.ofTransaction(receivedMs, session.tenant(), committed),
               txn,
               committed);
           return TxnMessages.response(committed);

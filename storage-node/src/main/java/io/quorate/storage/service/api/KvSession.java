@@ -25,6 +25,7 @@ import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;
+import io.quorate.storage.data.group.WaitingCalls;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import java.util.List;
@@ -122,11 +123,24 @@ record KvSession(
       String requestId,
       InboundCall<?, R> call,
       Function<Outcome, R> response) {
-    String groupId = groupOf(operation.shard());
+    String groupId = tenant().spansGroups(operation) ? coordinator() : groupOf(operation.shard());
     // A retry may come through a gateway, which numbers the writes of a lease by their shards.
     long part = operation instanceof Operation.OfLease ? operation.shard() : 0;
     byte[] bytes = encode(operation, requestId(requestId, part));
-    leaders.require(groupId, false).write(List.of(bytes), respond(groupId, call, response));
+    WaitingCalls.of(leaders.require(groupId, false))
+        .write(List.of(bytes), respond(groupId, call, response));
+  }
+
+  /** Any of the tenant's groups can pass a transaction on, which saves the caller a redirect. */
+  private String coordinator() {
+    String home = groupOf(TenantRoute.HOME_SHARD);
+    return leaders.groups().led(home).isPresent()
+        ? home
+        : tenant().groups().stream()
+            .map(TenantRoute.GroupShards::groupId)
+            .filter(groupId -> leaders.groups().led(groupId).isPresent())
+            .findFirst()
+            .orElse(home);
   }
 
   /** Runs a single read, and completes the call with its result. */
@@ -138,7 +152,8 @@ record KvSession(
       Function<ReadResult, R> response) {
     ReadFrames.Request request = new ReadFrames.Request(groupId, stale, List.of(operation));
     Consumer<Reply<ReadResult>> respond = respond(groupId, call, response);
-    leaders.require(groupId, stale).read(request, reply -> respond.accept(memory.admit(reply)));
+    WaitingCalls.of(leaders.require(groupId, stale))
+        .read(request, reply -> respond.accept(memory.admit(reply)));
   }
 
   /** Runs a get. Only the owner knows the tenant's compaction, so a former owner comes second. */

@@ -8,6 +8,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.ShardLayout;
 import io.quorate.storage.cluster.rpc.ServedCall;
+import io.quorate.storage.data.group.WaitingCalls;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -94,9 +95,7 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
   void read(
       String groupId, boolean stale, ReadOperation operation, Consumer<Reply<ReadResult>> step) {
     session.memory().release(Objects.requireNonNullElse(pageBytes.remove(groupId), 0L));
-    session
-        .leaders()
-        .require(groupId, true)
+    WaitingCalls.of(session.leaders().require(groupId, true))
         .read(
             new ReadFrames.Request(groupId, stale, List.of(operation)),
             reply -> {

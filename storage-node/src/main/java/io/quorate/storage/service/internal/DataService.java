@@ -21,6 +21,7 @@ import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
+import io.quorate.storage.data.group.WaitingCalls;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.server.GrpcServer;
@@ -84,7 +85,11 @@ public final class DataService implements Service {
           WriteFrames.Request request = WriteFrames.readRequest(frame);
           Group group = serving(request.groupId());
           pending.began(request.operations().size());
-          group.write(request.operations(), pending);
+          if (request.waitMs() == 0) {
+            group.write(request.operations(), pending);
+          } else {
+            new WaitingCalls(group, request.waitMs()).write(request.operations(), pending);
+          }
         });
   }
 
@@ -107,7 +112,11 @@ public final class DataService implements Service {
           }
           Group group = serving(request.groupId());
           pending.began(request.operations().size());
-          group.read(request, pending);
+          if (request.waitMs() == 0) {
+            group.read(request, pending);
+          } else {
+            new WaitingCalls(group, request.waitMs()).read(request, pending);
+          }
         });
   }
 

@@ -94,7 +94,7 @@ class UsageExchangeTest {
     cluster.decided(
         ShardMove.newBuilder().setMoveId(4).setTenantId(7).setSource("g1").setTarget("g2").build(),
         new MoveOutcome.Committed(
-            5, new VerifiedCopy(MoveCodec.point(8, 0), MoveCodec.point(9, 0), 6, 60)),
+            5, new VerifiedCopy(MoveCodec.point(8, 0), MoveCodec.point(9, 0), 6, 60, 0)),
         0);
     for (int reports = 0; reports < 4; reports++) {
       assertThat(one.total("g1", 7, source)).isEqualTo(total);

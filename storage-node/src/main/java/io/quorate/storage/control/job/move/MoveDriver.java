@@ -257,7 +257,8 @@ public final class MoveDriver {
             MoveCodec.point(frozen.getRevision(), frozen.getHistoryId()),
             MoveCodec.point(sealed.getRevision(), sealed.getHistoryId()),
             sealed.getKeys(),
-            sealed.getBytes());
+            sealed.getBytes(),
+            Math.max(frozen.getLastCommit(), sealed.getLastCommit()));
     return record(MoveEvent.newBuilder().setCommit(MoveCodec.encode(copy)));
   }
 

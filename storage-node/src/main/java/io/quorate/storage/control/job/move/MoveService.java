@@ -1,6 +1,7 @@
 package io.quorate.storage.control.job.move;
 
 import io.quorate.internal.v1.MoveCall;
+import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.proto.catalog.MoveCodec;
@@ -13,23 +14,28 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.handover.ShardExport;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import io.quorate.storage.data.apply.state.HistoryHold.Kind;
+import io.quorate.storage.data.apply.state.LastCommit;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
+import io.quorate.storage.data.group.LockWait;
 import io.quorate.storage.data.mvcc.RevisionException;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** {@code quorate.internal.v1.Moves}: a data group's side of moves, at its leader. Thread-safe. */
 public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   private static final int PAGE_ROWS = 2_000;
+  private static final long DRAIN_MS = 1_000;
 
   @Override
   public void bind(GrpcServer server) {
@@ -56,8 +62,7 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
     MoveReply.Builder reply = MoveReply.newBuilder();
     return switch (call.getCallCase()) {
       case COMMAND ->
-          group
-              .propose(new Command.Move(call.getCommand()))
+          propose(group, call.getCommand())
               .thenApply(
                   result -> {
                     try (StateView view = group.machine().view()) {
@@ -83,6 +88,15 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
     };
   }
 
+  /** A step that pauses the tenant first waits for its transactions over several groups to end. */
+  private static CompletionStage<CommandResult> propose(Group group, MoveCommand command) {
+    Supplier<CompletionStage<CommandResult>> propose =
+        () -> group.propose(new Command.Move(command));
+    return MoveRun.pauses(command)
+        ? group.locks().inTurn(LockWait.drain(command.getMove().getTenantId()), DRAIN_MS, propose)
+        : propose.get();
+  }
+
   /** A restore needs the points at which the groups' archives join. */
   static MoveStatus withHistoryId(StateView view, MoveStatus status) {
     if (!MovePhases.isPaused(status.getPhase())) {
@@ -91,6 +105,9 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
     try {
       return status.toBuilder()
           .setHistoryId(TimeMark.historyIdAt(view, status.getRevision()))
+          .setLastCommit(
+              LastCommit.at(view, status.getMove().getTenantId(), view.position().revision())
+                  .number())
           .build();
     } catch (RevisionException e) {
       return status.toBuilder().setHistoryLost(true).build();

@@ -275,6 +275,7 @@ final class TenantMoves {
             .setTarget(move.getTarget())
             .setSourceRevision(sealed.frozenAt().getRevision())
             .setTargetRevision(sealed.sealedAt().getRevision())
+            .setLastCommit(sealed.lastCommit())
             .setAtMs(catalog.nowMs())
             .build(),
         catalog);

@@ -11,6 +11,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.MoveState;
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.RequestRow;
 import io.quorate.storage.data.apply.state.ShardDigest;
@@ -48,6 +49,7 @@ public final class MoveRun {
   private final LeaseHandover leases;
   private final DeduplicationTable requests;
   private final TenantRevisions tenants;
+  private final OpenTransactions transactions;
   private final long stampMs;
   private Ownership ownership;
   private long revision;
@@ -57,7 +59,9 @@ public final class MoveRun {
       DeduplicationTable requests,
       TenantRevisions tenants,
       Ownership ownership,
+      OpenTransactions transactions,
       Position position) {
+    this.transactions = transactions;
     this.store = leases.store();
     this.writer = leases.writer();
     this.moves = writer.moves();
@@ -116,7 +120,17 @@ public final class MoveRun {
     }
   }
 
+  /** Whether a step pauses its tenant. */
+  public static boolean pauses(MoveCommand command) {
+    return command.hasFreeze() || command.getStage().getLast();
+  }
+
   private void proceed(MoveState state, MoveCommand command) {
+    if (pauses(command) && transactions.has(state.tenantId())) {
+      // Intents and commit records never move, so the driver repeats the step after they have
+      // ended.
+      return;
+    }
     if (command.hasStage()
         && state.phase() == MovePhase.MOVE_PHASE_IMPORTING
         && command.getStage().getCursor().equals(state.cursor())) {

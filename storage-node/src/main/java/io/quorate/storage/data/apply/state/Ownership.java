@@ -9,6 +9,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.data.command.Command.AssignShards;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,11 @@ public final class Ownership {
     return isOfHistory
         ? epochOf(write.tenantId(), write.shard()) != 0
         : owns(write.tenantId(), write.shard(), write.epoch());
+  }
+
+  /** Whether the group serves a request for all of some shards, as {@link #owns} says. */
+  public boolean ownsAll(int tenantId, BitSet shards, long epoch) {
+    return shards.stream().allMatch(shard -> owns(tenantId, shard, epoch));
   }
 
   /**

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param handle acquired for this view, which releases it
  */
-public record StateView(StoreHandle handle, Position position, Ownership ownership)
+public record StateView(
+    StoreHandle handle, Position position, Ownership ownership, OpenTransactions transactions)
     implements AutoCloseable {
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#get}. */
   public @Nullable Version get(byte[] storeKey, long revision) {

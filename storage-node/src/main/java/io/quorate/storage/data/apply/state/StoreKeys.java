@@ -23,7 +23,9 @@ import java.util.function.Consumer;
  * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases,
  * shard 5 the keys that are attached to leases, shard 6 the time mark, shard 7 the {@link
  * io.quorate.storage.data.mvcc.CompactRevisions} of tenants, shard 8 their {@link TenantRevision},
- * shard 9 their {@link MoveState}, and shard 10 the leases that a move has staged.
+ * shard 9 their {@link MoveState}, shard 10 the leases that a move has staged, shard 11 the intents
+ * of transactions over several groups, shard 12 their commit records, and shard 13 each tenant's
+ * {@link LastCommit}.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;
@@ -39,6 +41,9 @@ public final class StoreKeys {
   public static final int TENANT_REVISIONS = 8;
   public static final int MOVES = 9;
   public static final int STAGED_LEASES = 10;
+  public static final int INTENTS = 11;
+  public static final int COMMIT_RECORDS = 12;
+  static final int LAST_COMMITS = 13;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.apply.txn;
 
+import io.quorate.internal.v1.TxnCost;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.List;
  * Both also count against the budget of the log entry. A transaction that exceeds only that budget
  * is rejected as overloaded, since a retry can succeed. On the apply thread.
  */
-public final class TxnBudget {
+final class TxnBudget {
   /** What visiting a key costs, besides its bytes. */
   private static final int VISIT_BYTES = 64;
 
@@ -18,6 +19,7 @@ public final class TxnBudget {
   private int readBytes;
   private int visitedBytes;
   private int visitedKeys;
+  private int deletedKeys;
 
   /**
    * Creates the budget of one transaction.
@@ -25,16 +27,16 @@ public final class TxnBudget {
    * @param maxReadBytes the most bytes of keys and values that it may return
    * @param entryBytes what is left of the log entry's budget
    */
-  public TxnBudget(int maxReadBytes, int entryBytes) {
+  TxnBudget(int maxReadBytes, int entryBytes) {
     this.maxReadBytes = maxReadBytes;
     this.entryBytes = entryBytes;
   }
 
-  public int readBytes() {
+  int readBytes() {
     return readBytes;
   }
 
-  public int visitedBytes() {
+  int visitedBytes() {
     return visitedBytes;
   }
 
@@ -65,6 +67,43 @@ public final class TxnBudget {
     visits(
         changedKeys * VISIT_BYTES
             + storeKeys.stream().mapToInt(storeKey -> VISIT_BYTES + storeKey.length).sum());
+  }
+
+  /** Charges the search in each shard of a range but the first. */
+  void visitsShards(int[] shards) throws StepRejected {
+    visits((shards.length - 1) * VISIT_BYTES);
+  }
+
+  /** Charges the keys of a range deletion that is not large. */
+  void deletes(int keys) throws StepRejected {
+    deletedKeys += keys;
+    if (deletedKeys > Limits.MAX_DELETE_STEP) {
+      throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
+    }
+  }
+
+  /** The number of keys to fetch for such a deletion: {@link #deletes} rejects that many. */
+  int keysToDelete() {
+    return Limits.MAX_DELETE_STEP - deletedKeys + 1;
+  }
+
+  TxnCost cost() {
+    return TxnCost.newBuilder()
+        .setReadBytes(readBytes)
+        .setVisitedKeys(visitedKeys)
+        .setDeletedKeys(deletedKeys)
+        .build();
+  }
+
+  /** Applies the transaction's limits to its parts in all groups together. */
+  void requireRoomFor(TxnCost others) throws StepRejected {
+    if (readBytes + others.getReadBytes() > maxReadBytes) {
+      throw new StepRejected(ErrorCode.PAYLOAD_TOO_LARGE);
+    }
+    if (visitedKeys + others.getVisitedKeys() > Limits.MAX_TXN_RANGE_KEYS
+        || deletedKeys + others.getDeletedKeys() > Limits.MAX_DELETE_STEP) {
+      throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
+    }
   }
 
   /** Charges bytes that were read from the store, whether or not they are returned. */

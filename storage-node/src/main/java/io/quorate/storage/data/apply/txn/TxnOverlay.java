@@ -1,6 +1,9 @@
 package io.quorate.storage.data.apply.txn;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.write.KeyWriter;
@@ -8,42 +11,68 @@ import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The uncommitted changes of one transaction, on top of its shard's keys in the store. A key that
+ * The uncommitted changes of one transaction, on top of its shards' keys in the store. A key that
  * several steps change is written once. On the apply thread.
  */
-public final class TxnOverlay {
+final class TxnOverlay {
+  /** Orders the store keys of one tenant by their keys, whatever their shards. */
+  private static final Comparator<byte[]> BY_KEY =
+      (one, other) ->
+          Arrays.compareUnsigned(
+              one, StoreKeys.PREFIX_BYTES, one.length, other, StoreKeys.PREFIX_BYTES, other.length);
+
   private final MvccStore store;
   private final KeyWriter writer;
-  private final Operation.Transact operation;
+  private final Operation.OfTxn operation;
+
+  /** The shards in this group that a range without a tag visits. */
+  private final int[] shards;
 
   /**
    * The pending versions; empty for a deletion. A previous version is read only at write time,
    * since the values of a deleted range may be larger than the heap.
    */
-  private final NavigableMap<byte[], Optional<Version>> changes =
-      new TreeMap<>(Arrays::compareUnsigned);
+  private final NavigableMap<byte[], Optional<Version>> changes = new TreeMap<>(BY_KEY);
 
   private long loadedBytes;
+  private @Nullable Consumer<Version> observer;
 
-  public TxnOverlay(MvccStore store, KeyWriter writer, Operation.Transact operation) {
+  TxnOverlay(MvccStore store, KeyWriter writer, Operation.OfTxn operation, int[] shards) {
+    this.shards = shards;
     this.store = store;
     this.writer = writer;
     this.operation = operation;
   }
 
-  Operation.Transact operation() {
+  Operation.OfTxn operation() {
     return operation;
   }
 
   byte[] storeKey(byte[] key) {
-    return StoreKeys.of(operation.tenantId(), operation.shard(), key);
+    return StoreKeys.of(operation.tenantId(), operation.shardOf(key), key);
+  }
+
+  /** The shards that may hold keys of a range. */
+  int[] shardsOf(byte[] start, byte[] end) {
+    int only =
+        operation instanceof Operation.TransactShards several
+            ? Shards.shardOfRange(start, end, several.shardCount())
+            : operation.shard();
+    return only < 0 ? shards : new int[] {only};
+  }
+
+  /** Makes the overlay read every key that it lists, and show the listener all that it reads. */
+  void observe(Consumer<Version> listener) {
+    observer = listener;
   }
 
   boolean isEmpty() {
@@ -54,12 +83,10 @@ public final class TxnOverlay {
   @Nullable Version before(byte[] storeKey) {
     Version stored = writer.present(storeKey);
     loadedBytes += stored == null ? 0 : stored.value().length;
+    if (stored != null && observer != null) {
+      observer.accept(stored);
+    }
     return stored;
-  }
-
-  /** The bytes of all values that the evaluation has read from the store. */
-  long loadedBytes() {
-    return loadedBytes;
   }
 
   int changedKeys() {
@@ -73,38 +100,68 @@ public final class TxnOverlay {
   }
 
   /**
-   * The store keys of a range before the transaction, ascending.
+   * The store keys of a range before the transaction, in the order of their keys. If the range has
+   * more than the limit, they are not necessarily the first ones.
    *
    * @param end exclusive; empty: no end
    */
-  List<byte[]> keysBefore(byte[] start, byte[] end, int limit) {
-    return new KeyRange(start, end).isEmpty()
-        ? List.of()
-        : store.latestKeys(storeKey(start), endOf(end), limit);
-  }
-
-  /**
-   * The store keys of a range after the steps so far, ascending. If the range has {@code enough}
-   * keys or more, at least that many are returned, but not necessarily the first ones.
-   */
-  List<byte[]> keys(byte[] start, byte[] end, int enough) {
+  List<byte[]> keysBefore(byte[] start, byte[] end, int limit) throws StepRejected {
+    List<byte[]> found = new ArrayList<>();
     if (new KeyRange(start, end).isEmpty()) {
-      return List.of();
+      return found;
     }
-    NavigableMap<byte[], Optional<Version>> changed =
-        changes.subMap(storeKey(start), true, endOf(end), false);
-    // Over-fetch: keys in the overlay are already deleted or already found.
-    List<byte[]> found = new ArrayList<>(keysBefore(start, end, enough + changed.size()));
-    if (!changed.isEmpty()) {
-      found.removeIf(changed::containsKey);
-      changed.forEach((storeKey, version) -> version.ifPresent(written -> found.add(storeKey)));
-      found.sort(Arrays::compareUnsigned);
+    int[] visited = shardsOf(start, end);
+    for (int i = 0; i < visited.length && found.size() < limit; i++) {
+      found.addAll(
+          store.latestKeys(
+              startOf(visited[i], start), endOf(visited[i], end), limit - found.size()));
+    }
+    if (visited.length > 1) {
+      found.sort(BY_KEY);
+    }
+    for (int i = 0; observer != null && i < found.size(); i++) {
+      var unused = before(found.get(i));
+      requireFewLoadedBytes();
     }
     return found;
   }
 
-  private byte[] endOf(byte[] end) {
-    return StoreKeys.endOf(operation.tenantId(), operation.shard(), end);
+  /**
+   * The store keys of a range after the steps so far, in the order of their keys. If the range has
+   * {@code enough} keys or more, at least that many are returned, but not necessarily the first
+   * ones.
+   */
+  List<byte[]> keys(byte[] start, byte[] end, int enough) throws StepRejected {
+    if (new KeyRange(start, end).isEmpty()) {
+      return List.of();
+    }
+    NavigableMap<byte[], Optional<Version>> changed =
+        end.length == 0
+            ? changes.tailMap(startOf(0, start), true)
+            : changes.subMap(startOf(0, start), true, startOf(0, end), false);
+    // Over-fetch: keys in the overlay are already deleted or already found.
+    List<byte[]> found = keysBefore(start, end, enough + changed.size());
+    if (!changed.isEmpty()) {
+      found.removeIf(changed::containsKey);
+      changed.forEach((storeKey, version) -> version.ifPresent(written -> found.add(storeKey)));
+      found.sort(BY_KEY);
+    }
+    return found;
+  }
+
+  private byte[] startOf(int shard, byte[] start) {
+    return StoreKeys.of(operation.tenantId(), shard, start);
+  }
+
+  private byte[] endOf(int shard, byte[] end) {
+    return StoreKeys.endOf(operation.tenantId(), shard, end);
+  }
+
+  /** Bounds what reads many values: nested transactions, large deletions and observed ranges. */
+  void requireFewLoadedBytes() throws StepRejected {
+    if (loadedBytes > Limits.MAX_TXN_LOADED_BYTES) {
+      throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
+    }
   }
 
   /** Sets a key's pending version; null deletes the key. */

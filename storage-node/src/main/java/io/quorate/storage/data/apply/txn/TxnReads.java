@@ -2,6 +2,7 @@ package io.quorate.storage.data.apply.txn;
 
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.RangeDigest;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.RangeSelection;
 import io.quorate.proto.op.StepResult;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
 
   boolean holds(Compare compare) throws StepRejected {
+    if (compare instanceof Compare.OfKeys keys) {
+      return keys.relation().holds(Long.compare(sum(keys), keys.number()));
+    }
     if (!(compare instanceof Compare.OfRange range)) {
       return holds(compare, overlay.before(overlay.storeKey(compare.key())));
     }
@@ -34,7 +38,27 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
     return !storeKeys.isEmpty() || holds(range.each(), null);
   }
 
+  /** The sum that a comparison's range has in this group. */
+  long sum(Compare.OfKeys compare) throws StepRejected {
+    budget.visitsShards(overlay.shardsOf(compare.key(), compare.end()));
+    List<byte[]> storeKeys = overlay.keysBefore(compare.key(), compare.end(), budget.keysToFetch());
+    budget.visits(storeKeys, 0);
+    if (compare.sum() == Compare.Sum.COUNT) {
+      return storeKeys.size();
+    }
+    long digest = 0;
+    for (byte[] storeKey : storeKeys) {
+      digest +=
+          RangeDigest.of(
+              StoreKeys.keyOf(storeKey), visited(overlay.before(storeKey)).visibleRevision());
+    }
+    return digest;
+  }
+
   private static boolean holds(Compare compare, @Nullable Version present) {
+    if (compare instanceof Compare.OfCounter of) {
+      return holdsForCounter(of, present);
+    }
     if (compare instanceof Compare.OfNumber of) {
       long number = present == null ? 0 : number(present, of.field());
       return of.relation().holds(Long.compare(number, of.number()));
@@ -42,6 +66,15 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
     byte[] value = ((Compare.OfValue) compare).value();
     return present != null
         && compare.relation().holds(Arrays.compareUnsigned(present.value(), value));
+  }
+
+  private static boolean holdsForCounter(Compare.OfCounter compare, @Nullable Version present) {
+    try {
+      long count = present == null ? 0 : Counters.read(present.value());
+      return compare.relation().holds(Long.compare(count, compare.number()));
+    } catch (NumberFormatException notACounter) {
+      return false;
+    }
   }
 
   private static long number(Version version, Compare.Field field) {
@@ -64,6 +97,7 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
   }
 
   StepResult range(RangeQuery query) throws StepRejected {
+    budget.visitsShards(overlay.shardsOf(query.start(), query.end()));
     List<byte[]> storeKeys = overlay.keys(query.start(), query.end(), budget.keysToFetch());
     budget.visits(storeKeys, overlay.changedKeys());
     List<byte[]> candidates = candidates(query, storeKeys);

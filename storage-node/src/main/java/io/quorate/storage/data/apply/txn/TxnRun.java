@@ -1,5 +1,7 @@
 package io.quorate.storage.data.apply.txn;
 
+import io.quorate.internal.v1.TxnCost;
+import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Lifetime;
@@ -22,17 +24,16 @@ import org.jspecify.annotations.Nullable;
  * One transaction: its steps are evaluated against an overlay of uncommitted changes, then the
  * overlay is written. So a rejected step leaves nothing behind. On the apply thread.
  */
-public final class TxnRun {
+final class TxnRun {
   private static final byte[] NOTHING = new byte[0];
 
   private final TxnOverlay overlay;
   private final TxnBudget budget;
   private final TxnReads reads;
   private final LeaseTable leases;
-  private final Operation.Transact operation;
+  private final Operation.OfTxn operation;
   private final long revision;
   private final long stampMs;
-  private int rangeDeletions;
 
   /**
    * Prepares the evaluation of a transaction.
@@ -40,8 +41,7 @@ public final class TxnRun {
    * @param revision the revision that its changes will have
    * @param stampMs the group's time
    */
-  public TxnRun(
-      TxnOverlay overlay, LeaseTable leases, TxnBudget budget, long revision, long stampMs) {
+  TxnRun(TxnOverlay overlay, LeaseTable leases, TxnBudget budget, long revision, long stampMs) {
     this.overlay = overlay;
     this.budget = budget;
     this.reads = new TxnReads(overlay, budget, stampMs);
@@ -51,26 +51,57 @@ public final class TxnRun {
     this.stampMs = stampMs;
   }
 
+  TxnOverlay overlay() {
+    return overlay;
+  }
+
+  TxnBudget budget() {
+    return budget;
+  }
+
+  TxnReads reads() {
+    return reads;
+  }
+
   /**
-   * Evaluates all steps without changing the store.
+   * Evaluates the comparisons and a branch, without changing the store.
    *
+   * @param others what the other groups of the transaction have voted together
    * @param currentRevision the outcome's revision if nothing changes
    */
-  public Outcome evaluate(long currentRevision) {
-    boolean succeeded = true;
+  Outcome evaluate(TxnVote others, long currentRevision) {
+    try {
+      boolean succeeded = !others.getComparisonFailed() && holdAll(operation.txn());
+      return evaluate(
+          succeeded,
+          (succeeded ? others.getSuccess() : others.getFailure()).getCost(),
+          currentRevision);
+    } catch (StepRejected e) {
+      return new Outcome.StepRefused(true, 0, e.code());
+    }
+  }
+
+  /**
+   * Evaluates one branch, without changing the store.
+   *
+   * @param others what the branch costs in other groups
+   */
+  Outcome evaluate(boolean succeeded, TxnCost others, long currentRevision) {
+    List<TxnStep> steps = operation.txn().branch(succeeded);
     List<StepResult> results = new ArrayList<>(2);
     try {
-      succeeded = holdAll(operation.txn());
-      run(operation.txn().branch(succeeded), results);
+      run(steps, results);
+      budget.requireRoomFor(others);
     } catch (StepRejected e) {
-      return new Outcome.StepRefused(succeeded, results.size(), e.code());
+      int step = Math.max(0, Math.min(results.size(), steps.size() - 1));
+      return new Outcome.StepRefused(succeeded, step, e.code());
     }
     return new Outcome.Committed(
         succeeded, overlay.isEmpty() ? currentRevision : revision, results);
   }
 
   /** Writes the changes of the evaluated steps. */
-  public void write() {
+  void write() {
     overlay.write(revision);
   }
 
@@ -104,15 +135,8 @@ public final class TxnRun {
     };
   }
 
-  /** Bounds nested transactions and large deletions. The number of all other steps is small. */
-  private void requireFewLoadedBytes() throws StepRejected {
-    if (overlay.loadedBytes() > Limits.MAX_TXN_LOADED_BYTES) {
-      throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
-    }
-  }
-
   private StepResult nested(Txn txn) throws StepRejected {
-    requireFewLoadedBytes();
+    overlay.requireFewLoadedBytes();
     boolean succeeded = holdAll(txn);
     List<StepResult> results = new ArrayList<>();
     run(txn.branch(succeeded), results);
@@ -120,7 +144,7 @@ public final class TxnRun {
   }
 
   private StepResult update(TxnStep.Update update) throws StepRejected {
-    requireLease(update.newLifetime());
+    requireLease(update.key(), update.newLifetime());
     Version present = overlay.present(overlay.storeKey(update.key()));
     if (present == null) {
       throw new StepRejected(ErrorCode.NOT_FOUND);
@@ -134,8 +158,8 @@ public final class TxnRun {
         : put(new TxnStep.Put(update.key(), value, lifetime));
   }
 
-  private void requireLease(Lifetime lifetime) throws StepRejected {
-    ErrorCode refusal = leases.refusal(operation.tenantId(), operation.shard(), lifetime);
+  private void requireLease(byte[] key, Lifetime lifetime) throws StepRejected {
+    ErrorCode refusal = leases.refusal(operation.tenantId(), operation.shardOf(key), lifetime);
     if (refusal != null) {
       throw new StepRejected(refusal);
     }
@@ -143,7 +167,7 @@ public final class TxnRun {
 
   private StepResult put(TxnStep.Put put) throws StepRejected {
     Lifetime lifetime = put.lifetime();
-    requireLease(lifetime);
+    requireLease(put.key(), lifetime);
     long expiresAtMs = lifetime.ttlMs() == 0 ? 0 : stampMs + lifetime.ttlMs();
     return written(put(put.key(), put.value(), expiresAtMs, lifetime.leaseId()));
   }
@@ -158,20 +182,20 @@ public final class TxnRun {
   }
 
   private StepResult deleteRange(TxnStep.DeleteRange range) throws StepRejected {
-    int allowed = Limits.MAX_DELETE_STEP - rangeDeletions;
+    budget.visitsShards(overlay.shardsOf(range.start(), range.end()));
     List<byte[]> found =
         overlay.keys(
-            range.start(), range.end(), range.isLarge() ? budget.keysToFetch() : allowed + 1);
+            range.start(),
+            range.end(),
+            range.isLarge() ? budget.keysToFetch() : budget.keysToDelete());
     if (range.isLarge()) {
       budget.visits(found, overlay.changedKeys());
       for (byte[] storeKey : found) {
         var unused = overlay.before(storeKey);
-        requireFewLoadedBytes();
+        overlay.requireFewLoadedBytes();
       }
-    } else if (found.size() > allowed) {
-      throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
     } else {
-      rangeDeletions += found.size();
+      budget.deletes(found.size());
     }
     found.forEach(storeKey -> overlay.change(storeKey, null));
     return new StepResult.Deleted(found.size());

@@ -1,2 +1,4 @@
-/** Transactions within one group. */
+/**
+ * Applies transactions, and a group's steps in the two-phase commit of those over several groups.
+ */
 package io.quorate.storage.data.apply.txn;

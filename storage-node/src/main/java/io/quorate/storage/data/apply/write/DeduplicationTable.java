@@ -128,6 +128,23 @@ public final class DeduplicationTable {
                 .orElse(null));
   }
 
+  /** What a retry of a request gets; null when the table does not have the request. */
+  public @Nullable Outcome outcomeOf(int tenantId, RequestId requestId, long fingerprint) {
+    AppliedRequest first = find(tenantId, requestId);
+    if (first == null) {
+      return null;
+    }
+    return first.fingerprint() == fingerprint
+        ? first.outcome()
+        : new Outcome.Refused(ErrorCode.IDEMPOTENCY_KEY_REUSED);
+  }
+
+  /** Whether retries must get this outcome too; a transient rejection may succeed on retry. */
+  public static boolean isFinal(Outcome outcome) {
+    return !(outcome instanceof Outcome.Refused)
+        && !(outcome instanceof Outcome.StepRefused refused && refused.code().retryable());
+  }
+
   /**
    * The id under which a tenant's requests from other groups are stored. They have their own share
    * of the capacity, so that a move does not evict the tenant's newer requests.

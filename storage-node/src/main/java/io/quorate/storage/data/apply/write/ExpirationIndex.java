@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * over them costs time. So the time of the first row is cached, and the search for the next one
  * starts there. On the apply thread.
  *
- * <p>A key that becomes due while a move keeps it from expiring is <i>parked</i>: its row gets the
- * time {@link #NEVER}, so that it does not block the rows after it.
+ * <p>A key that becomes due while a move or a lock keeps it from expiring is <i>parked</i>: its row
+ * gets the time {@link #NEVER}, so that it does not block the rows after it.
  *
  * <pre>
  * key   = expiresAtMs:i64 tenant:i32 shard:u16 key    (of tenant 0, shard {@link StoreKeys#EXPIRATIONS})

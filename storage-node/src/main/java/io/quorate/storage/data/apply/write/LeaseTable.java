@@ -41,13 +41,16 @@ public final class LeaseTable {
 
   /**
    * Leases by expiration time; ending leases come first, since they are already due. It lacks the
-   * leases of paused tenants.
+   * leases of paused tenants, and pinned ones.
    */
   private final TreeSet<LeaseRow> byExpiry =
       new TreeSet<>(
           Comparator.comparingLong(LeaseTable::expiryOf)
               .thenComparingInt(LeaseRow::tenantId)
               .thenComparingLong(LeaseRow::leaseId));
+
+  /** How many intents depend on a lease. It is neither revoked nor expired meanwhile. */
+  private final Map<Name, Integer> pins = new HashMap<>();
 
   /** The size of {@code leases}; read by any thread. */
   private volatile int total;
@@ -120,12 +123,46 @@ public final class LeaseTable {
       case GRANT_LEASE -> grant((Operation.GrantLease) operation, stampMs, revision);
       case KEEP_LEASE -> lease == null ? notFound : begin(lease, stampMs, revision);
       case REVOKE_LEASE -> lease == null ? notFound : revoke(lease, revision);
-      case PUT, DELETE, DELETE_RANGE, TRANSACT, INGEST, REVISE, IDEMPOTENT ->
+      case PUT, DELETE, DELETE_RANGE, TRANSACT, TRANSACT_SHARDS, INGEST, REVISE, IDEMPOTENT ->
           throw new IllegalArgumentException("not an operation of a lease: " + operation.kind());
     };
   }
 
+  /** Whether a lease exists only because its expiry is late, or because it is still ending. */
+  public boolean isOverdue(int tenantId, long leaseId, long stampMs) {
+    LeaseRow lease = leases.get(new Name(tenantId, leaseId));
+    return lease != null && expiryOf(lease) < stampMs;
+  }
+
+  /** Keeps a lease from ending until {@link #unpin}. */
+  public void pin(int tenantId, long leaseId) {
+    Name name = new Name(tenantId, leaseId);
+    pins.merge(name, 1, Integer::sum);
+    LeaseRow lease = leases.get(name);
+    if (lease != null) {
+      byExpiry.remove(lease);
+    }
+  }
+
+  public void unpin(int tenantId, long leaseId) {
+    Name name = new Name(tenantId, leaseId);
+    pins.computeIfPresent(name, (pinned, count) -> count == 1 ? null : count - 1);
+    LeaseRow lease = leases.get(name);
+    if (lease != null) {
+      schedule(lease);
+    }
+  }
+
+  private void schedule(LeaseRow lease) {
+    if (!writer.moves().of(lease.tenantId()).isPaused() && !pins.containsKey(Name.of(lease))) {
+      byExpiry.add(lease);
+    }
+  }
+
   private Outcome revoke(LeaseRow lease, long revision) {
+    if (pins.containsKey(Name.of(lease))) {
+      return new Outcome.Refused(ErrorCode.KEY_LOCKED);
+    }
     int keys = end(lease, revision);
     boolean hasMore = leases.containsKey(Name.of(lease));
     return new Outcome.Deleted(revision, keys, hasMore);
@@ -206,7 +243,7 @@ public final class LeaseTable {
         .forEach(lease -> remove(lease, revision));
     for (LeaseRow lease : wanted.values()) {
       if (lease.equals(leases.get(Name.of(lease)))) {
-        byExpiry.add(lease);
+        schedule(lease);
       } else {
         write(lease, revision);
       }
@@ -248,9 +285,7 @@ public final class LeaseTable {
     } else {
       byExpiry.remove(before);
     }
-    if (!writer.moves().of(lease.tenantId()).isPaused()) {
-      byExpiry.add(lease);
-    }
+    schedule(lease);
   }
 
   private void remove(LeaseRow lease, long revision) {

@@ -241,7 +241,7 @@ final class RepairTablesTest {
     }
 
     State withJob() {
-      VerifiedCopy copy = new VerifiedCopy(MoveCodec.point(7, 0), MoveCodec.point(8, 0), 1, 1);
+      VerifiedCopy copy = new VerifiedCopy(MoveCodec.point(7, 0), MoveCodec.point(8, 0), 1, 1, 0);
       view.addJobsBuilder()
           .getMoveBuilder()
           .setCurrent(move(MOVE))

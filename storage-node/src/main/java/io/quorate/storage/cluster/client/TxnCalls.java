@@ -1,0 +1,59 @@
+package io.quorate.storage.cluster.client;
+
+import io.quorate.internal.v1.TxnCall;
+import io.quorate.internal.v1.TxnReply;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.data.commit.TxnPeers;
+import java.security.SecureRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the two-phase commit to the catalog, and to the leaders of other groups. Thread-safe.
+ */
+public final class TxnCalls implements TxnPeers {
+  private final CatalogFeed feed;
+  private final LeaderCalls<TxnCall, TxnReply> leaders;
+  private final SecureRandom random = new SecureRandom();
+  private volatile @Nullable Routes routes;
+
+  private record Routes(long revision, RoutingTable table) {}
+
+  /**
+   * Creates the connection.
+   *
+   * @param local serves the calls for groups that this node leads
+   */
+  public TxnCalls(
+      String nodeId,
+      PeerCalls peers,
+      CatalogFeed feed,
+      Function<TxnCall, CompletionStage<TxnReply>> local) {
+    this.feed = feed;
+    this.leaders = new LeaderCalls<>(nodeId, peers, feed, Methods.TRANSACTIONS_CALL, local);
+  }
+
+  @Override
+  public CompletionStage<TxnReply> call(TxnCall call, long timeoutMs) {
+    return leaders.call(call.getGroupId(), call, timeoutMs);
+  }
+
+  @Override
+  public RoutingTable routing() {
+    long revision = feed.require().getRevision();
+    Routes known = routes;
+    if (known == null || known.revision() != revision) {
+      known = new Routes(revision, RoutingTable.of(feed.tenants()));
+      routes = known;
+    }
+    return known.table();
+  }
+
+  @Override
+  public long randomId() {
+    return random.nextLong();
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.storage.data.apply.txn;
+
+import io.quorate.internal.v1.TxnCost;
+import io.quorate.internal.v1.TxnVote;
+import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.TxnShards;
+import io.quorate.storage.data.command.GroupPart;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Tries a part's comparisons and both branches without writing, and collects the leases and TTLs
+ * that could change the result before the part is resolved. On the apply thread.
+ */
+final class Ballot {
+  private final TxnApplier applier;
+  private final GroupPart part;
+  private final SortedSet<Long> leases = new TreeSet<>();
+  private boolean hasExpiredKey;
+
+  Ballot(TxnApplier applier, GroupPart part) {
+    this.applier = applier;
+    this.part = part;
+  }
+
+  /**
+   * Returns the vote, without its revisions.
+   *
+   * @throws StepRejected if a comparison exceeds a limit, or if the log entry's budget is used up
+   */
+  TxnVote.Builder vote() throws StepRejected {
+    TxnVote.Builder vote = TxnVote.newBuilder();
+    part.plain().txn().leaseIds().forEach(leases::add);
+    TxnRun run = start();
+    try {
+      for (Compare compare : part.plain().txn().compares()) {
+        if (TxnShards.of(compare, part.plain().shardCount()) == TxnShards.ALL) {
+          vote.addSums(run.reads().sum((Compare.OfKeys) compare));
+        } else if (!run.reads().holds(compare)) {
+          vote.setComparisonFailed(true);
+          break;
+        }
+      }
+    } finally {
+      applier.charge(run, null);
+    }
+    int comparedKeys = run.budget().cost().getVisitedKeys();
+    if (!vote.getComparisonFailed()) {
+      vote.setSuccess(branch(true, comparedKeys));
+    }
+    return vote.setFailure(branch(false, comparedKeys));
+  }
+
+  private TxnVote.Branch.Builder branch(boolean succeeded, int comparedKeys) throws StepRejected {
+    TxnRun run = start();
+    Outcome outcome = run.evaluate(succeeded, TxnCost.getDefaultInstance(), applier.revision());
+    applier.charge(run, null);
+    TxnVote.Branch.Builder branch = TxnVote.Branch.newBuilder();
+    if (outcome instanceof Outcome.StepRefused refused) {
+      if (refused.code().retryable()) {
+        throw new StepRejected(refused.code());
+      }
+      return branch.setError(refused.code().id()).setFailedStep(refused.step());
+    }
+    TxnCost cost = run.budget().cost();
+    return branch
+        .setWriters(run.overlay().isEmpty() ? 0 : 1)
+        .setCost(cost.toBuilder().setVisitedKeys(cost.getVisitedKeys() + comparedKeys));
+  }
+
+  private TxnRun start() {
+    TxnRun run = applier.run(part, applier.revision() + 1);
+    run.overlay().observe(this::read);
+    return run;
+  }
+
+  private void read(Version version) {
+    hasExpiredKey |= version.expiresAtMs() != 0 && version.expiresAtMs() < applier.stampMs();
+    if (version.leaseId() != 0) {
+      leases.add(version.leaseId());
+    }
+  }
+
+  /** The leases that the part names, and those of the keys that it has read. */
+  SortedSet<Long> leases() {
+    return leases;
+  }
+
+  /** Whether a key or a lease that the vote depends on is about to be deleted. */
+  boolean hasOverdueKeys() {
+    int tenantId = part.operation().tenantId();
+    return hasExpiredKey
+        || leases.stream()
+            .anyMatch(leaseId -> applier.leases().isOverdue(tenantId, leaseId, applier.stampMs()));
+  }
+}

@@ -1,0 +1,179 @@
+package io.quorate.storage.data.apply.txn;
+
+import io.quorate.internal.v1.CommitCommand;
+import io.quorate.internal.v1.TxnRecord;
+import io.quorate.internal.v1.TxnReply;
+import io.quorate.internal.v1.TxnRequestKey;
+import io.quorate.internal.v1.TxnVote;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Outcomes;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.routing.TenantRoute;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.LastCommit;
+import io.quorate.storage.data.apply.state.Ownership;
+import io.quorate.storage.data.apply.write.DeduplicationTable;
+import io.quorate.storage.data.command.GroupPart;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps of the group that decides a tenant's transactions over several groups. It is
+ * the last group that a transaction visits, so it applies its own part at the commit point, without
+ * an intent. On the apply thread.
+ */
+record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
+  private static final int MAX_RECORDS = 512;
+
+  /** Chooses the branch and commits, unless a step fails or an earlier attempt has an outcome. */
+  TxnReply decide(CommitCommand.Decide decide, GroupPart part) {
+    TxnReply refused = refusal(decide, part);
+    if (refused != null) {
+      return refused;
+    }
+    TxnVote others = decide.getOthers();
+    // A participant has a higher number only if a recovery gave the first shard to a younger group.
+    long number = Math.max(applier.revision(), others.getLastCommit()) + 1;
+    TxnRun run = applier.run(part, number);
+    Outcome outcome = run.evaluate(others, number);
+    applier.charge(run, outcome);
+    if (!(outcome instanceof Outcome.Committed committed)) {
+      if (part.operation() instanceof Operation.Idempotent request
+          && DeduplicationTable.isFinal(outcome)) {
+        store(GroupPart.keyOf(request), outcome);
+      }
+      return Outcomes.reply(outcome);
+    }
+    applier.advanceTo(number);
+    boolean writes = !run.overlay().isEmpty();
+    int writers =
+        (committed.succeeded() ? others.getSuccess() : others.getFailure()).getWriters()
+            + (writes ? 1 : 0);
+    if (writes) {
+      run.write();
+      applier.table().committed(tenantId, new LastCommit(number, writers, number));
+    }
+    TxnRecord record =
+        record(decide, part, committed).setNumber(number).setWriters(writers).build();
+    applier.table().add(tenantId, record);
+    return Outcomes.reply(outcome).toBuilder().setRecord(record).build();
+  }
+
+  private @Nullable TxnReply refusal(CommitCommand.Decide decide, GroupPart part) {
+    if (decide.getTerm() != applier.term()) {
+      // A leader in between may have told a participant that this attempt is aborted.
+      return Outcomes.refusal(ErrorCode.UNAVAILABLE);
+    } else if (!ownership.ownsAll(tenantId, part.shards(), part.operation().epoch())) {
+      return Outcomes.refusal(ErrorCode.STALE_EPOCH);
+    }
+    TxnReply earlier =
+        part.operation() instanceof Operation.Idempotent request
+            ? earlierAttempt(GroupPart.keyOf(request))
+            : null;
+    if (earlier != null) {
+      return earlier;
+    }
+    if (applier.open().hasIntents(tenantId)
+        && applier.open().blocks(tenantId, KeyLocks.of(part.operation()))) {
+      return Outcomes.refusal(ErrorCode.KEY_LOCKED);
+    }
+    return applier.open().recordsOf(tenantId).size() < MAX_RECORDS
+        ? null
+        : Outcomes.refusal(ErrorCode.OVERLOADED);
+  }
+
+  private static TxnRecord.Builder record(
+      CommitCommand.Decide decide, GroupPart part, Outcome.Committed committed) {
+    TxnRecord.Builder record =
+        TxnRecord.newBuilder()
+            .setId(decide.getId())
+            .setEpoch(part.operation().epoch())
+            .setSucceeded(committed.succeeded())
+            .addAllParticipants(decide.getParticipantsList());
+    List<TxnStep> steps = part.plain().txn().branch(committed.succeeded());
+    for (int i = 0; i < steps.size(); i++) {
+      if (steps.get(i) instanceof TxnStep.Range range) {
+        record
+            .addRangesBuilder()
+            .setStep(i)
+            .setLimit(range.query().limit())
+            .setDescending(range.query().descending());
+      }
+    }
+    return part.operation() instanceof Operation.Idempotent request
+        ? record.setRequest(GroupPart.keyOf(request)).setOutcome(Outcomes.encode(committed))
+        : record;
+  }
+
+  /** Replies for a request that a participant has applied, even if its outcome is evicted here. */
+  TxnReply recall(TxnRequestKey request) {
+    if (ownership.since(tenantId, TenantRoute.HOME_SHARD) == 0) {
+      return Outcomes.refusal(ErrorCode.STALE_EPOCH);
+    }
+    return Objects.requireNonNullElse(
+        earlierAttempt(request), Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN));
+  }
+
+  /** The reply for a request that was decided before, in several groups or in one; else null. */
+  private @Nullable TxnReply earlierAttempt(TxnRequestKey request) {
+    for (TxnRecord record : applier.open().recordsOf(tenantId)) {
+      if (record.hasRequest() && idOf(record.getRequest()).equals(idOf(request))) {
+        return record.getRequest().equals(request)
+            ? TxnReply.newBuilder().setInProgress(true).build()
+            : Outcomes.refusal(ErrorCode.IDEMPOTENCY_KEY_REUSED);
+      }
+    }
+    Outcome first =
+        applier.requests().outcomeOf(tenantId, idOfOutcome(request), request.getFingerprint());
+    if (first == null) {
+      first = applier.requests().outcomeOf(tenantId, idOf(request), request.getFingerprint());
+    }
+    if (first == null) {
+      return null;
+    }
+    return first.equals(Participant.APPLIED_IN_GROUPS)
+        ? Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN)
+        : Outcomes.reply(first);
+  }
+
+  TxnReply finish(CommitCommand.Finish finish) {
+    long revision = applier.revision() + 1;
+    for (CommitCommand.Finish.Result result : finish.getResultsList()) {
+      for (TxnRecord record : applier.open().recordsOf(tenantId)) {
+        if (record.getNumber() == result.getNumber()) {
+          applier.advanceTo(revision);
+          applier.table().remove(tenantId, record, revision);
+          if (record.hasRequest()) {
+            store(record.getRequest(), Outcomes.decode(result.getOutcome()));
+          }
+        }
+      }
+    }
+    return TxnReply.getDefaultInstance();
+  }
+
+  private void store(TxnRequestKey request, Outcome outcome) {
+    applier.requests().add(tenantId, idOfOutcome(request), request.getFingerprint(), outcome);
+  }
+
+  TxnReply inquire(CommitCommand.Inquire inquire) {
+    Set<Long> withoutRecord = new TreeSet<>(inquire.getIdsList());
+    applier.open().recordsOf(tenantId).forEach(record -> withoutRecord.remove(record.getId()));
+    return TxnReply.newBuilder().addAllAborted(withoutRecord).build();
+  }
+
+  private static RequestId idOf(TxnRequestKey request) {
+    return new RequestId(request.getIdHigh(), request.getIdLow());
+  }
+
+  /** The outcome has an id of its own, so that a move can bring it to a participant's group. */
+  private static RequestId idOfOutcome(TxnRequestKey request) {
+    return idOf(request).derived(0);
+  }
+}

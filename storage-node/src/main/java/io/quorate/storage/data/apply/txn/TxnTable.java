@@ -1,0 +1,175 @@
+package io.quorate.storage.data.apply.txn;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.quorate.internal.v1.TxnIntent;
+import io.quorate.internal.v1.TxnRecord;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.bytes.MalformedException;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.LastCommit;
+import io.quorate.storage.data.apply.state.OpenTransactions;
+import io.quorate.storage.data.apply.state.OpenTransactions.Intent;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.write.KeyWriter;
+import io.quorate.storage.data.apply.write.LeaseTable;
+import io.quorate.storage.data.command.GroupPart;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Stores a group's intents and commit records, and keeps their index, {@link OpenTransactions}, and
+ * the pins on leases in step with them. Both are rebuilt from the store at start. On the apply
+ * thread.
+ *
+ * <pre>
+ * intent key = tenant:i32=0 kind:u16=11 tenant:i32 id:i64       value = format:u8=1 TxnIntent
+ * record key = tenant:i32=0 kind:u16=12 tenant:i32 number:i64   value = format:u8=1 TxnRecord
+ * </pre>
+ */
+final class TxnTable {
+  private static final int FORMAT = 1;
+
+  private final KeyWriter writer;
+  private final LeaseTable leases;
+  private OpenTransactions open = OpenTransactions.NONE;
+
+  TxnTable(MvccStore store, KeyWriter writer, LeaseTable leases) {
+    this.writer = writer;
+    this.leases = leases;
+    StoreKeys.forEachOwn(
+        store,
+        StoreKeys.INTENTS,
+        row -> {
+          TxnIntent stored = parse(TxnIntent.parser(), row.version());
+          index(stored, GroupPart.read(stored.getPrepare().getPart()), row.version().modRevision());
+        });
+    StoreKeys.forEachOwn(
+        store,
+        StoreKeys.COMMIT_RECORDS,
+        row ->
+            index(
+                StoreKeys.tenantOf(StoreKeys.keyOf(row.key())),
+                parse(TxnRecord.parser(), row.version())));
+  }
+
+  OpenTransactions open() {
+    return open;
+  }
+
+  void add(TxnIntent intent, GroupPart part, long revision) {
+    writer.put(
+        key(StoreKeys.INTENTS, part.operation().tenantId(), intent.getPrepare().getId()),
+        value(intent),
+        revision);
+    index(intent, part, revision);
+  }
+
+  private void index(TxnIntent stored, GroupPart part, long revision) {
+    int tenantId = part.operation().tenantId();
+    List<Intent> intents = new ArrayList<>(open.intentsOf(tenantId));
+    intents.add(
+        new Intent(
+            stored.getPrepare().getId(),
+            revision,
+            stored.getPrepare().getHome(),
+            part.operation().epoch(),
+            KeyLocks.of(part.operation()),
+            List.copyOf(stored.getLeasesList()),
+            stored.getStampMs(),
+            stored.getSerializedSize()));
+    open = open.withIntents(tenantId, intents);
+    stored.getLeasesList().forEach(leaseId -> leases.pin(tenantId, leaseId));
+  }
+
+  /** Reads the steps of an intent. */
+  GroupPart partOf(int tenantId, Intent intent) {
+    Version stored =
+        Objects.requireNonNull(
+            writer.present(key(StoreKeys.INTENTS, tenantId, intent.id())),
+            "an indexed intent is absent");
+    return GroupPart.read(parse(TxnIntent.parser(), stored).getPrepare().getPart());
+  }
+
+  void remove(int tenantId, Intent intent, long revision) {
+    writer.delete(key(StoreKeys.INTENTS, tenantId, intent.id()), revision);
+    open =
+        open.withIntents(
+            tenantId,
+            open.intentsOf(tenantId).stream().filter(other -> other.id() != intent.id()).toList());
+    intent.leases().forEach(leaseId -> leases.unpin(tenantId, leaseId));
+  }
+
+  void add(int tenantId, TxnRecord record) {
+    writer.put(
+        key(StoreKeys.COMMIT_RECORDS, tenantId, record.getNumber()),
+        value(record),
+        record.getNumber());
+    index(tenantId, record);
+  }
+
+  private void index(int tenantId, TxnRecord record) {
+    List<TxnRecord> records = new ArrayList<>(open.recordsOf(tenantId));
+    records.add(record);
+    open = open.withRecords(tenantId, records);
+  }
+
+  void remove(int tenantId, TxnRecord record, long revision) {
+    writer.delete(key(StoreKeys.COMMIT_RECORDS, tenantId, record.getNumber()), revision);
+    open =
+        open.withRecords(
+            tenantId,
+            open.recordsOf(tenantId).stream()
+                .filter(other -> other.getNumber() != record.getNumber())
+                .toList());
+  }
+
+  long lastCommit(int tenantId) {
+    return LastCommit.of(writer.present(LastCommit.storeKey(tenantId))).number();
+  }
+
+  /** Notes a transaction that has changed keys here, if it changes some in another group too. */
+  void committed(int tenantId, LastCommit commit) {
+    // Only a recovery can bring a number that is not the highest.
+    if (commit.writers() > 1 && commit.number() > lastCommit(tenantId)) {
+      writer.put(LastCommit.storeKey(tenantId), commit.value(), commit.revision());
+    }
+  }
+
+  /** Deletes everything of a tenant that is being removed. */
+  void removeTenant(int tenantId, long revision) {
+    open.intentsOf(tenantId).forEach(intent -> remove(tenantId, intent, revision));
+    open.recordsOf(tenantId).forEach(record -> remove(tenantId, record, revision));
+    if (lastCommit(tenantId) != 0) {
+      writer.delete(LastCommit.storeKey(tenantId), revision);
+    }
+  }
+
+  private static byte[] key(int kind, int tenantId, long name) {
+    return StoreKeys.of(
+        StoreKeys.OWN_TENANT, kind, new ByteWriter(12).i32(tenantId).i64(name).finish());
+  }
+
+  private static byte[] value(MessageLite message) {
+    return new ByteWriter(1 + message.getSerializedSize())
+        .u8(FORMAT)
+        .raw(message.toByteArray())
+        .finish();
+  }
+
+  private static <T> T parse(Parser<T> parser, Version stored) {
+    byte[] value = stored.value();
+    if (value[0] != FORMAT) {
+      throw new MalformedException("transaction record format " + value[0] + " is not known");
+    }
+    try {
+      return parser.parseFrom(value, 1, value.length - 1);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedException("invalid transaction record: " + e.getMessage());
+    }
+  }
+}

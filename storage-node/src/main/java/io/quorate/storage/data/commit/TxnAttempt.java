@@ -1,0 +1,227 @@
+package io.quorate.storage.data.commit;
+
+import io.quorate.internal.v1.CommitCommand;
+import io.quorate.internal.v1.TxnCall;
+import io.quorate.internal.v1.TxnParticipant;
+import io.quorate.internal.v1.TxnReply;
+import io.quorate.internal.v1.TxnVote;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Outcomes;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.GroupPart;
+import io.quorate.storage.data.group.Failures;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.LockWait;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one attempt at a transaction up to its commit point, at the leader of the home group. Until
+ * it proposes the decide, nothing can commit the attempt, so any failure before that is a certain
+ * abort. Its steps run one after the other, on changing threads.
+ */
+final class TxnAttempt {
+  private static final Logger LOG = LoggerFactory.getLogger(TxnAttempt.class);
+
+  /** A participant gets this long to reply, besides its wait for locks. */
+  private static final long CALL_MS = 1_000;
+
+  private static final long RETRY_MS = 10;
+
+  /** How long a retry waits for the outcome of an earlier attempt. */
+  private static final long RECALL_MS = 2;
+
+  private final Group group;
+  private final TxnPeers peers;
+  private final TxnPlan plan;
+  private final long id;
+  private final long term;
+  private final long deadlineNanos;
+  private final List<TxnParticipant> prepared = new ArrayList<>();
+
+  /** The groups that may have an intent. */
+  private final Set<String> asked = new LinkedHashSet<>();
+
+  private TxnVote votes = TxnVote.getDefaultInstance();
+  private boolean mayBeCommitted;
+
+  TxnAttempt(Group group, TxnPeers peers, TxnPlan plan, long id, long term, int waitMs) {
+    this.group = group;
+    this.peers = peers;
+    this.plan = plan;
+    this.id = id;
+    this.term = term;
+    this.deadlineNanos = group.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+  }
+
+  /** Completes with an outcome, and with the record too if this attempt is committed. */
+  CompletionStage<TxnReply> run() {
+    return prepareNext()
+        .whenComplete(
+            (reply, error) -> {
+              if (!mayBeCommitted) {
+                asked.forEach(this::abort);
+              }
+            })
+        .thenCompose(this::recalled);
+  }
+
+  private CompletionStage<TxnReply> prepareNext() {
+    List<String> participants = plan.participants();
+    if (prepared.size() == participants.size()) {
+      return decide();
+    }
+    String groupId = participants.get(prepared.size());
+    asked.add(groupId);
+    CommitCommand.Builder command = command();
+    command
+        .getPrepareBuilder()
+        .setId(id)
+        .setHome(plan.home())
+        .setPart(plan.partOf(groupId).encode());
+    return prepare(groupId, command.build())
+        .thenCompose(
+            reply -> {
+              if (!reply.hasVote()) {
+                return CompletableFuture.completedStage(reply);
+              }
+              TxnVote vote = reply.getVote();
+              votes = TxnPlan.sum(votes, vote);
+              prepared.add(
+                  TxnParticipant.newBuilder()
+                      .setGroupId(groupId)
+                      .setIntentRevision(vote.getIntentRevision())
+                      .setReadBytes(
+                          Math.max(
+                              vote.getSuccess().getCost().getReadBytes(),
+                              vote.getFailure().getCost().getReadBytes()))
+                      .build());
+              return prepareNext();
+            });
+  }
+
+  /** Repeats a prepare until the deadline, while its group has no leader or its keys are locked. */
+  private CompletionStage<TxnReply> prepare(String groupId, CommitCommand command) {
+    // A paused leader must not use up the whole time, so a long wait for locks takes several calls.
+    int waitMs = (int) Math.max(1, Math.min(CALL_MS, leftMs()));
+    TxnCall call =
+        TxnCall.newBuilder().setGroupId(groupId).setWaitMs(waitMs).setCommand(command).build();
+    return peers
+        .call(call, waitMs + CALL_MS)
+        .exceptionally(
+            error ->
+                Outcomes.refusal(
+                    Failures.of(error).code() == ErrorCode.INTERNAL
+                        ? ErrorCode.INTERNAL
+                        : ErrorCode.UNAVAILABLE))
+        .thenCompose(
+            reply -> {
+              ErrorCode refused = refusalIn(reply);
+              boolean isTransient =
+                  refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
+              if (isTransient && leftMs() > RETRY_MS && group.clock().leaderTerm() == term) {
+                return group
+                    .clock()
+                    .timer()
+                    .delay(RETRY_MS)
+                    .thenCompose(due -> prepare(groupId, command));
+              }
+              return CompletableFuture.completedStage(reply);
+            });
+  }
+
+  private CompletionStage<TxnReply> decide() {
+    GroupPart part = plan.homePart(votes);
+    CommitCommand.Builder command = command();
+    command
+        .getDecideBuilder()
+        .setId(id)
+        .setTerm(term)
+        .setPart(part.encode())
+        .setOthers(votes)
+        .addAllParticipants(prepared);
+    LockWait request = new LockWait(LockWait.Kind.DECIDE, command.getTenantId(), KeyLocks.NONE, 0);
+    return group
+        .locks()
+        .inTurn(
+            request,
+            Math.max(1, leftMs()),
+            () -> group.step(new Command.CommitStep(command.build(), part)))
+        .whenComplete(
+            (reply, error) ->
+                mayBeCommitted =
+                    error == null
+                        ? reply.hasRecord()
+                        : Failures.of(error).code().fate() == ErrorCode.Fate.UNKNOWN);
+  }
+
+  /** Fetches the outcome of an earlier attempt, if a group has said that there was one. */
+  private CompletionStage<TxnReply> recalled(TxnReply reply) {
+    if (!(plan.operation() instanceof Operation.Idempotent request)
+        || !(reply.getInProgress() || refusalIn(reply) == ErrorCode.CROSS_SHARD_TXN)) {
+      return CompletableFuture.completedStage(reply);
+    }
+    return recall(
+        Command.CommitStep.of(command().setRecall(GroupPart.keyOf(request)).build()), RECALL_MS);
+  }
+
+  private CompletionStage<TxnReply> recall(Command.CommitStep recall, long pauseMs) {
+    return group
+        .step(recall)
+        .thenCompose(
+            reply -> {
+              if (!reply.getInProgress()) {
+                return CompletableFuture.completedStage(reply);
+              }
+              if (leftMs() <= pauseMs) {
+                throw TxnCoordinator.stillApplying();
+              }
+              return group
+                  .clock()
+                  .timer()
+                  .delay(pauseMs)
+                  .thenCompose(due -> recall(recall, 2 * pauseMs));
+            });
+  }
+
+  /** If the message is lost, the participant finds its intent orphaned within a second. */
+  private void abort(String groupId) {
+    CommitCommand.Builder command = command();
+    command.getResolveBuilder().addAborts(id);
+    peers
+        .call(TxnCall.newBuilder().setGroupId(groupId).setCommand(command).build(), CALL_MS)
+        .whenComplete(
+            (reply, error) -> {
+              if (error != null) {
+                LOG.debug(
+                    "abort not delivered, the participant will inquire group={}", groupId, error);
+              }
+            });
+  }
+
+  private static @Nullable ErrorCode refusalIn(TxnReply reply) {
+    return reply.getOutcomesCount() > 0
+            && Outcomes.decode(reply.getOutcomes(0)) instanceof Outcome.Refused refused
+        ? refused.code()
+        : null;
+  }
+
+  private CommitCommand.Builder command() {
+    return CommitCommand.newBuilder().setTenantId(plan.operation().tenantId());
+  }
+
+  private long leftMs() {
+    return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - group.clock().nanoTime());
+  }
+}

@@ -1,0 +1,247 @@
+package io.quorate.storage.data.commit;
+
+import io.quorate.internal.v1.CommitCommand;
+import io.quorate.internal.v1.TxnCall;
+import io.quorate.internal.v1.TxnRecord;
+import io.quorate.internal.v1.TxnReply;
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.Outcomes;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.apply.OperationValidation;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.OpenTransactions;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.GroupPart;
+import io.quorate.storage.data.group.Coordinator;
+import io.quorate.storage.data.group.Failures;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.LockWait;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One replica's part in the two-phase commit: it runs the transactions of the tenants whose home
+ * group this is, and serves the calls of other groups. It has no threads. Thread-safe and
+ * non-blocking.
+ */
+public final class TxnCoordinator implements Coordinator {
+  /**
+   * How long a committed transaction's caller waits for the participants. They apply it regardless.
+   */
+  private static final long RESOLVE_MS = 10_000;
+
+  private static final long RETRY_MS = 10;
+
+  private final Group group;
+  private final TxnPeers peers;
+  private final CommitResolver resolver;
+  private final OrphanedIntents orphans;
+
+  /** The attempts that may still propose their decide, or wait for its result. */
+  private final Set<Long> undecided = ConcurrentHashMap.newKeySet();
+
+  /** The records at the last publication; one that leaves them unchanged needs no work. */
+  private volatile Map<Integer, List<TxnRecord>> seen = OpenTransactions.NONE.records();
+
+  private TxnCoordinator(Group group, TxnPeers peers) {
+    this.group = group;
+    this.peers = peers;
+    this.resolver = new CommitResolver(group, peers);
+    this.orphans = new OrphanedIntents(group, peers);
+  }
+
+  /** Gives a group its coordinator, which works whenever the replica leads. */
+  public static void attach(Group group, TxnPeers peers) {
+    TxnCoordinator coordinator = new TxnCoordinator(group, peers);
+    group.coordinateBy(coordinator);
+    group.onPublished(position -> coordinator.published());
+    group.onLeadership(coordinator::proceed);
+    coordinator.proceed();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each change yields a new instance.
+  private void published() {
+    Map<Integer, List<TxnRecord>> records = group.machine().transactions().records();
+    if (records != seen) {
+      seen = records;
+      resolver.proceed();
+    }
+    orphans.watch();
+  }
+
+  private void proceed() {
+    resolver.proceed();
+    orphans.watch();
+  }
+
+  @Override
+  public CompletionStage<Outcome> run(Operation operation, int waitMs) {
+    return CompletableFuture.completedStage(operation)
+        .thenCompose(
+            now -> {
+              ErrorCode invalid = OperationValidation.invalid(operation);
+              if (invalid != null) {
+                return CompletableFuture.completedStage(new Outcome.Refused(invalid));
+              }
+              TxnPlan plan = new TxnPlan(operation, peers.routing());
+              LockWait request =
+                  new LockWait(
+                      LockWait.Kind.COORDINATE, operation.tenantId(), KeyLocks.NONE, plan.bytes());
+              return group
+                  .locks()
+                  .inTurn(
+                      request,
+                      waitMs,
+                      () ->
+                          plan.home().equals(group.groupId())
+                              ? attempt(plan, waitMs)
+                              : forward(plan, waitMs));
+            });
+  }
+
+  private CompletionStage<Outcome> attempt(TxnPlan plan, int waitMs) {
+    long term = group.clock().leaderTerm();
+    if (term == 0) {
+      throw ErrorCode.NOT_LEADER.error("this node does not lead group " + group.groupId());
+    }
+    long id = peers.randomId();
+    undecided.add(id);
+    CompletableFuture<Collection<Outcome>> resolved = resolver.expect(id);
+    return new TxnAttempt(group, peers, plan, id, term, waitMs)
+        .run()
+        .whenComplete((reply, error) -> undecided.remove(id))
+        .thenCompose(
+            reply -> {
+              Outcome outcome = Outcomes.decode(reply.getOutcomes(0));
+              if (!reply.hasRecord()) {
+                return CompletableFuture.completedStage(outcome);
+              }
+              Runnable cancel =
+                  group
+                      .clock()
+                      .timer()
+                      .after(RESOLVE_MS, () -> resolved.completeExceptionally(stillApplying()));
+              return resolved
+                  .whenComplete((outcomes, error) -> cancel.run())
+                  .thenApply(outcomes -> TxnResults.merge(reply.getRecord(), outcome, outcomes));
+            })
+        .whenComplete((outcome, error) -> resolver.forget(id));
+  }
+
+  /** Passes a transaction on to its home group, and repeats that while it was certainly not run. */
+  private CompletionStage<Outcome> forward(TxnPlan plan, int waitMs) {
+    long startNanos = group.clock().nanoTime();
+    TxnCall call =
+        TxnCall.newBuilder()
+            .setGroupId(plan.home())
+            .setWaitMs(waitMs)
+            .setRun(GroupPart.encode(plan.operation()))
+            .build();
+    return peers
+        .call(call, waitMs + RESOLVE_MS)
+        .thenApply(reply -> Outcomes.decode(reply.getOutcomes(0)))
+        .exceptionallyCompose(
+            failure -> {
+              QuorateException error = Failures.of(failure);
+              long leftMs =
+                  waitMs
+                      - RETRY_MS
+                      - TimeUnit.NANOSECONDS.toMillis(group.clock().nanoTime() - startNanos);
+              if (error.code() == ErrorCode.NODE_UNREACHABLE) {
+                throw ErrorCode.OUTCOME_UNKNOWN.error(error.detail(), error);
+              } else if (error.code() != ErrorCode.NOT_LEADER) {
+                throw error;
+              } else if (leftMs <= 0) {
+                throw ErrorCode.UNAVAILABLE.error(
+                    "group " + plan.home() + " has no leader; retry later");
+              }
+              return group
+                  .clock()
+                  .timer()
+                  .delay(RETRY_MS)
+                  .thenCompose(due -> forward(plan, (int) leftMs));
+            });
+  }
+
+  @Override
+  public CompletionStage<TxnReply> serve(TxnCall call) {
+    CommitCommand command = call.getCommand();
+    if (call.hasRun()) {
+      Operation operation = OperationCodec.read(new ByteReader(call.getRun().toByteArray()));
+      // Nodes with different routes must not pass a transaction back and forth.
+      return new TxnPlan(operation, peers.routing()).home().equals(group.groupId())
+          ? run(operation, call.getWaitMs()).thenApply(Outcomes::reply)
+          : CompletableFuture.completedStage(Outcomes.refusal(ErrorCode.STALE_EPOCH));
+    }
+    return switch (command.getStepCase()) {
+      case PREPARE -> prepare(Command.CommitStep.of(command), call.getWaitMs());
+      case RESOLVE -> group.step(Command.CommitStep.of(command));
+      case INQUIRE -> inquire(command);
+      case DECIDE, FINISH, RECALL, STEP_NOT_SET ->
+          throw QuorateException.invalid("unknown call of a transaction; upgrade this node");
+    };
+  }
+
+  private CompletionStage<TxnReply> prepare(Command.CommitStep step, int waitMs) {
+    int tenantId = step.step().getTenantId();
+    if (group.machine().transactions().intent(tenantId, step.step().getPrepare().getId()) != null) {
+      // A repetition must not wait for its own locks.
+      return group.step(step);
+    }
+    KeyLocks locks = KeyLocks.of(Objects.requireNonNull(step.part()).operation());
+    LockWait request =
+        new LockWait(LockWait.Kind.PREPARE, tenantId, locks, step.step().getSerializedSize());
+    return group
+        .locks()
+        .inTurn(request, waitMs, () -> group.step(step))
+        .exceptionally(
+            failure -> {
+              QuorateException error = Failures.of(failure);
+              // The caller takes a failed call for a sign that the leader is elsewhere.
+              if (error.code() != ErrorCode.KEY_LOCKED && error.code() != ErrorCode.OVERLOADED) {
+                throw error;
+              }
+              return Outcomes.refusal(error.code());
+            });
+  }
+
+  /**
+   * An attempt that is not undecided here has proposed its decide before, or will never do so in
+   * this term. The inquiry follows that decide in the log, so it finds the record if there will be
+   * one.
+   */
+  private CompletionStage<TxnReply> inquire(CommitCommand command) {
+    Set<Long> ids = new TreeSet<>(command.getInquire().getIdsList());
+    ids.removeIf(undecided::contains);
+    group
+        .machine()
+        .transactions()
+        .recordsOf(command.getTenantId())
+        .forEach(record -> ids.remove(record.getId()));
+    if (ids.isEmpty()) {
+      return CompletableFuture.completedStage(TxnReply.getDefaultInstance());
+    }
+    return group.step(
+        Command.CommitStep.of(
+            command.toBuilder()
+                .setInquire(CommitCommand.Inquire.newBuilder().addAllIds(ids))
+                .build()));
+  }
+
+  static QuorateException stillApplying() {
+    return ErrorCode.OUTCOME_UNKNOWN.error(
+        "the transaction is committed, but not all of its groups have applied it yet; retry with the same idempotency key to get its results");
+  }
+}

@@ -1,0 +1,30 @@
+package io.quorate.storage.data.commit;
+
+import io.quorate.internal.v1.TxnCall;
+import io.quorate.internal.v1.TxnReply;
+import io.quorate.proto.routing.RoutingTable;
+import java.util.concurrent.CompletionStage;
+
+/** The cluster, as the two-phase commit uses it. Thread-safe and non-blocking. */
+public interface TxnPeers {
+  /** Calls the probable leader of a group once. It completes or fails within the timeout. */
+  CompletionStage<TxnReply> call(TxnCall call, long timeoutMs);
+
+  /**
+   * The newest routes that this node knows.
+   *
+   * @throws io.quorate.proto.error.QuorateException while it has no catalog
+   */
+  RoutingTable routing();
+
+  long randomId();
+
+  /**
+   * Whether a group that the routes of an epoch named has been removed since. Its shards were moved
+   * away first, so it had no intents and no records left.
+   */
+  default boolean isRemoved(String groupId, long epoch) {
+    RoutingTable routing = routing();
+    return routing.epoch() >= epoch && !routing.hasGroup(groupId);
+  }
+}

@@ -1,0 +1,66 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.OpenTransactions;
+
+/**
+ * What a request in the {@link LockQueue} waits for.
+ *
+ * @param tenantId 0, in a pause, for all tenants
+ * @param bytes what the request holds on the heap meanwhile
+ */
+public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes) {
+  /** The kinds of request. */
+  public enum Kind {
+    /** Reads or writes keys at once. It waits for intents on them. */
+    ACCESS,
+
+    /** Locks keys. It waits for intents on them, and for earlier requests that need them. */
+    PREPARE,
+
+    /** Commits a transaction at its home group. It waits for earlier pauses and drains. */
+    DECIDE,
+
+    /**
+     * Waits until no transaction is applied in only some groups, and lets none commit meanwhile.
+     */
+    PAUSE,
+
+    /**
+     * Waits until the group has no intent and no commit record, and lets none be made meanwhile.
+     */
+    DRAIN,
+
+    /** Waits for nothing, but counts towards its tenant's limits. */
+    COORDINATE
+  }
+
+  public static LockWait pause(int tenantId) {
+    return new LockWait(Kind.PAUSE, tenantId, KeyLocks.NONE, 0);
+  }
+
+  public static LockWait drain(int tenantId) {
+    return new LockWait(Kind.DRAIN, tenantId, KeyLocks.NONE, 0);
+  }
+
+  boolean isBlockedBy(OpenTransactions open) {
+    return switch (kind) {
+      case ACCESS, PREPARE -> open.blocks(tenantId, locks);
+      case PAUSE -> tenantId == 0 ? !open.records().isEmpty() : !open.recordsOf(tenantId).isEmpty();
+      case DRAIN -> open.has(tenantId);
+      case DECIDE, COORDINATE -> false;
+    };
+  }
+
+  /** Whether it waits for an earlier request of the same tenant, or of all tenants. */
+  boolean waitsFor(LockWait earlier) {
+    return switch (kind) {
+      case ACCESS -> earlier.kind == Kind.PREPARE && locks.conflictsWith(earlier.locks);
+      case PREPARE -> earlier.kind == Kind.DRAIN || locks.conflictsWith(earlier.locks);
+      case DECIDE -> earlier.kind == Kind.PAUSE || earlier.kind == Kind.DRAIN;
+      case PAUSE -> earlier.kind == Kind.DECIDE;
+      case DRAIN -> earlier.kind == Kind.PREPARE || earlier.kind == Kind.DECIDE;
+      case COORDINATE -> false;
+    };
+  }
+}

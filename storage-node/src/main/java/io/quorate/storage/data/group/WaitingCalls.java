@@ -1,0 +1,196 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.Ownership;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the frames of one caller, which may wait: for locks, and for a two-phase commit. A
+ * gateway's ordinary frames don't, because they have the operations of many tenants. Thread-safe
+ * and non-blocking.
+ */
+public record WaitingCalls(Group group, int waitMs) {
+  /** For a caller that has no deadline to go by. */
+  public static WaitingCalls of(Group group) {
+    return new WaitingCalls(group, 2_000);
+  }
+
+  /** As {@link Group#write}. The writes that meet a lock are repeated together, in their order. */
+  public void write(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
+    if (operations.size() == 1 && OperationCodec.isOfSeveralShards(operations.get(0))) {
+      transact(operations.get(0), done);
+    } else {
+      writeHere(operations, done);
+    }
+  }
+
+  private void writeHere(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
+    group.write(operations, first -> repeatLocked(first, operations, WRITES, group::write, done));
+  }
+
+  private void transact(byte[] encoded, Consumer<Reply<Outcome>> done) {
+    Operation operation = decode(encoded);
+    Operation.TransactShards several = (Operation.TransactShards) operation.plain();
+    Ownership ownership = group.machine().ownership();
+    if (several.shards().stream()
+        .anyMatch(shard -> ownership.since(several.tenantId(), shard) == 0)) {
+      coordinate(operation, done);
+      return;
+    }
+    writeHere(
+        List.of(encoded),
+        reply -> {
+          if (reply instanceof Reply.Results<Outcome> applied
+              && WRITES.refusal().apply(applied.results().get(0)) == ErrorCode.CROSS_SHARD_TXN) {
+            coordinate(operation, done);
+          } else {
+            done.accept(reply);
+          }
+        });
+  }
+
+  private void coordinate(Operation operation, Consumer<Reply<Outcome>> done) {
+    Consumer<Reply<Outcome>> withHint = group.replies(done);
+    group
+        .coordinator()
+        .run(operation, waitMs)
+        .whenComplete(
+            (outcome, error) -> withHint.accept(error == null ? Reply.of(outcome) : failed(error)));
+  }
+
+  private static <T> Reply<T> failed(Throwable error) {
+    QuorateException failure = Failures.of(error);
+    return new Reply.Failed<>(failure.code(), failure.detail());
+  }
+
+  /** As {@link Group#read}. */
+  public void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> done) {
+    group.read(
+        request,
+        first ->
+            repeatLocked(
+                first,
+                request.operations(),
+                READS,
+                (locked, again) ->
+                    group.read(
+                        new ReadFrames.Request(request.groupId(), request.stale(), locked), again),
+                done));
+  }
+
+  /** What differs between reads and writes. */
+  private record Access<O, R>(
+      Function<O, LockWait> request,
+      Function<R, @Nullable ErrorCode> refusal,
+      Function<ErrorCode, R> refused) {}
+
+  private static final int OVERHEAD_BYTES = 256;
+
+  private static final Access<byte[], Outcome> WRITES =
+      new Access<>(
+          encoded -> {
+            Operation write = decode(encoded);
+            return new LockWait(
+                LockWait.Kind.ACCESS,
+                write.tenantId(),
+                KeyLocks.of(write),
+                OVERHEAD_BYTES + encoded.length);
+          },
+          outcome -> outcome instanceof Outcome.Refused refused ? refused.code() : null,
+          Outcome.Refused::new);
+
+  private static final Access<ReadOperation, ReadResult> READS =
+      new Access<>(
+          read ->
+              new LockWait(
+                  LockWait.Kind.ACCESS, read.tenantId(), KeyLocks.of(read), OVERHEAD_BYTES),
+          result -> result instanceof ReadResult.Refused refused ? refused.code() : null,
+          code -> new ReadResult.Refused(code, ""));
+
+  private static Operation decode(byte[] encoded) {
+    return OperationCodec.read(new ByteReader(encoded));
+  }
+
+  private <O, R> void repeatLocked(
+      Reply<R> first,
+      List<O> operations,
+      Access<O, R> access,
+      BiConsumer<List<O>, Consumer<Reply<R>>> send,
+      Consumer<Reply<R>> done) {
+    List<Integer> indexes = new ArrayList<>(0);
+    List<R> results = first instanceof Reply.Results<R> served ? served.results() : List.of();
+    for (int i = 0; i < results.size(); i++) {
+      if (access.refusal().apply(results.get(i)) == ErrorCode.KEY_LOCKED) {
+        indexes.add(i);
+      }
+    }
+    if (indexes.isEmpty()) {
+      done.accept(first);
+      return;
+    }
+    List<O> locked = indexes.stream().map(operations::get).toList();
+    var unused =
+        group
+            .locks()
+            .inTurn(
+                union(locked.stream().map(access.request()).toList()),
+                waitMs,
+                () -> {
+                  CompletableFuture<Reply<R>> again = new CompletableFuture<>();
+                  send.accept(locked, again::complete);
+                  return again;
+                })
+            .exceptionally(
+                error ->
+                    new Reply.Results<>(
+                        Collections.nCopies(
+                            locked.size(), access.refused().apply(Failures.of(error).code()))))
+            .thenAccept(
+                second ->
+                    group
+                        .replies(done)
+                        .accept(
+                            locked.size() == results.size()
+                                ? second
+                                : merged(results, indexes, second, access)));
+  }
+
+  private static LockWait union(List<LockWait> each) {
+    return new LockWait(
+        LockWait.Kind.ACCESS,
+        each.get(0).tenantId(),
+        KeyLocks.of(each.stream().map(LockWait::locks).toList()),
+        each.stream().mapToLong(LockWait::bytes).sum());
+  }
+
+  /** Other operations of the frame have results, so a failure is reported for each repeated one. */
+  private static <R> Reply<R> merged(
+      List<R> first, List<Integer> indexes, Reply<R> second, Access<?, R> access) {
+    List<R> all = new ArrayList<>(first);
+    for (int i = 0; i < indexes.size(); i++) {
+      all.set(
+          indexes.get(i),
+          second instanceof Reply.Failed<R> failed
+              ? access.refused().apply(failed.code())
+              : ((Reply.Results<R>) second).results().get(i));
+    }
+    return new Reply.Results<>(all);
+  }
+}
