@@ -3,7 +3,8 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { count, dateTime, duration, restoredState } from '../components/format.js';
+import { count, dateTime, duration, jobWarning, restoredState } from '../components/format.js';
+import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { badge, filterField, stateOf, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
@@ -27,6 +28,12 @@ function progress(job) {
   return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
 }
 
+/** @param {Job} job */
+function warning(job) {
+  const text = jobWarning(job);
+  return text ? html`<p class="notice warn">${icon('warn')}<span>${text}</span></p>` : nothing;
+}
+
 /**
  * @param {Job[]} jobs
  * @param {((action: import('../components/change.js').Action) => void) | null} open null: the user can't act on jobs
@@ -39,7 +46,7 @@ export function jobTable(jobs, open) {
     ['State', (job) => badge(job.state)],
     ['Started', (job) => html`${dateTime(job.started_at)}<small class="sub name">by ${job.subject}</small>`],
     ['Priority', (job) => (COPYING.test(job.kind) && job.priority) || '–'],
-    ['Progress', progress, 'whole'],
+    ['Progress', (job) => html`${progress(job)}${warning(job)}`, 'whole'],
   ];
   if (open) {
     columns.push([

@@ -304,6 +304,7 @@ function restorePlan(plan) {
           </li>`
         : nothing
     }
+    ${plan.warning ? html`<li class="warn">Warning: ${plan.warning}.</li>` : nothing}
     <li>
       All of it takes ${plan.prefix ? 'up to ' : ''}about
       ${duration(1000 * plan.estimated_seconds)}${plan.at ? ', and more for the changes' : ''}.

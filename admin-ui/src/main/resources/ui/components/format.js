@@ -76,6 +76,14 @@ export function restoredState(job) {
 }
 
 /**
+ * A job's warning, as a sentence after another one; empty without one, and if `restoredState` includes it.
+ * @param {Partial<Api['Job']>} job
+ */
+export function jobWarning(job) {
+  return job.warning && !restoredState(job) ? ` Warning: ${job.warning}.` : '';
+}
+
+/**
  * Date and time with the chosen zone, in a form that the API and the CLI accept.
  * @param {string} iso
  * @param {boolean} [withMs]

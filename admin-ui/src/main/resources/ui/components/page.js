@@ -4,7 +4,7 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { asApiError, isPassing, request } from '../api/api.js';
-import { restoredState } from './format.js';
+import { jobWarning, restoredState } from './format.js';
 import { icon } from './icons.js';
 import { refusal, skeleton } from './parts.js';
 import { progressBar } from './progress.js';
@@ -131,7 +131,7 @@ export class Page extends LitElement {
     if (answer.error) this.failures = [...this.failures, `${title}: ${answer.error}`];
     this.outcome = answer.error
       ? ''
-      : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}`;
+      : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}${jobWarning(answer)}`;
     await this.load();
     return answer;
   }

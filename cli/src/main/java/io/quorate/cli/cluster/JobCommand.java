@@ -50,7 +50,9 @@ public final class JobCommand extends CommandGroup {
   void show(
       @Mixin ResultOptions options,
       @Parameters(paramLabel = "JOB", description = "Its number.") String job) {
-    options.print(table(), List.of(options.admin().call(new GetJob(job))));
+    JobInfo found = options.admin().call(new GetJob(job));
+    options.print(table(), List.of(found));
+    JobWait.warn(shell, found);
   }
 
   @Command(

@@ -38,10 +38,14 @@ public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   int report(ResultOptions options, Table<JobInfo> table, JobInfo begun, boolean waits) {
     JobInfo job = waits ? untilEnded(begun) : begun;
     options.print(table, List.of(job));
+    warn(shell, job);
+    return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+  }
+
+  static void warn(Shell shell, JobInfo job) {
     if (job.warning() != null) {
       shell.say("warning: " + job.warning());
     }
-    return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   /** Waits until the job ends. An interrupt stops the wait, not the job. */

@@ -38,9 +38,9 @@ final class RaiseRevisionsCommand extends ResultCommand {
   public Integer call() {
     Admin admin = admin();
     if (dryRun) {
-      print(
-          admin.call(new RaiseRevisions(true, above)),
-          planned -> String.valueOf(planned.progress()));
+      JobInfo planned = admin.call(new RaiseRevisions(true, above));
+      print(planned, job -> String.valueOf(job.progress()));
+      JobWait.warn(shell, planned);
       return ExitCode.OK;
     }
     confirmation.ask(

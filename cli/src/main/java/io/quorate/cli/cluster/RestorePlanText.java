@@ -14,7 +14,10 @@ final class RestorePlanText {
   static void print(ResultOptions options, BackupInfo found, RestorePlan plan) {
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     result.setAll((ObjectNode) JsonOutput.tree(plan));
-    options.print(result, unused -> text(plan, found));
+    options.print(
+        result,
+        unused ->
+            text(plan, found) + (plan.warning() == null ? "" : "\nwarning: " + plan.warning()));
   }
 
   private static String text(RestorePlan plan, BackupInfo backup) {

@@ -27,7 +27,9 @@ public record JobInfo(
             value = "The instant whose state a restore writes, once it is found",
             format = "date-time")
         @Nullable String reachedAt,
-    @Schema("A limit of the result") @Nullable String warning,
+    @Schema(
+            "A limit of the result, such as the tenants whose transactions a recovery may have torn")
+        @Nullable String warning,
     @Schema(
             value = "How far it gives way to requests",
             values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})

@@ -23,7 +23,39 @@ public record RestorePlan(
     @Schema("Only keys with this prefix are restored; null: all") @Nullable String prefix,
     @Schema(
             "Whether `replaced_keys` is only an upper bound, because the keys with the prefix were not counted")
-        boolean replacedKeysUpperBound) {
+        boolean replacedKeysUpperBound,
+    @Schema("What the restore can damage; null: nothing") @Nullable String warning) {
+
+  /** Creates a plan without a warning. */
+  public RestorePlan(
+      String backupId,
+      String kind,
+      @Nullable String source,
+      @Nullable String target,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      long replacedKeys,
+      long estimatedSeconds,
+      @Nullable String at,
+      @Nullable String prefix,
+      boolean replacedKeysUpperBound) {
+    this(
+        backupId,
+        kind,
+        source,
+        target,
+        createdAt,
+        keys,
+        sizeBytes,
+        replacedKeys,
+        estimatedSeconds,
+        at,
+        prefix,
+        replacedKeysUpperBound,
+        null);
+  }
+
   /** Creates the plan of all keys as of the time of the backup. */
   public RestorePlan(
       String backupId,

@@ -94,6 +94,7 @@ public record RestorePreview(
         plan.estimatedSeconds(),
         plan.at(),
         plan.prefix(),
-        isUpperBound);
+        isUpperBound,
+        plan.warning());
   }
 }

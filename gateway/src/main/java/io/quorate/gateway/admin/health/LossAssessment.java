@@ -10,6 +10,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.plan.TornTransactions;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -41,7 +42,10 @@ public final class LossAssessment {
         .toList();
   }
 
-  /** Adds a warning for each tenant whose shards the survivor of a planned recovery lacks. */
+  /**
+   * Adds a warning for each tenant whose shards the survivor of a planned recovery lacks, and one
+   * for the transactions that it can tear.
+   */
   public static GroupPlan warned(GroupPlan plan, String survivor, ClusterObservation observation) {
     Map<String, SortedMap<String, ReplicaStatus>> replicas = observation.replicas();
     List<String> warnings = new ArrayList<>(plan.warnings());
@@ -61,6 +65,10 @@ public final class LossAssessment {
                 warnings.add(
                     "tenant %s may lose shards %s: their group does not have them, and the recovered catalog may have missed their move"
                         .formatted(tenant, LostShards.text(shards))));
+    CatalogView catalog = observation.catalog();
+    Memberships.group(catalog, plan.groupId())
+        .flatMap(TornTransactions.of(catalog)::ofRecovery)
+        .ifPresent(warnings::add);
     return new GroupPlan(
         plan.groupId(),
         plan.voters(),

@@ -22,6 +22,7 @@ public final class JobReport {
 
   JobReport(JobRecord job, String description) {
     this.job = job;
+    this.warning = job.getWarning().isEmpty() ? null : job.getWarning();
     String reason = job.getAutopilotReason();
     this.description = description + (reason.isEmpty() ? "" : " (autopilot: " + reason + ")");
   }

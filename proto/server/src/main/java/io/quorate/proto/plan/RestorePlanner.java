@@ -10,6 +10,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,10 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
         estimatedSeconds(),
         request.at(),
         prefix(),
-        false);
+        false,
+        Optional.ofNullable(backup.group())
+            .flatMap(groupId -> TornTransactions.of(catalog).ofGroupRestore(groupId))
+            .orElse(null));
   }
 
   private long estimatedSeconds() {

@@ -100,6 +100,7 @@ public final class MemberChanges implements JobKind {
                 MemberChangeText.of(
                     request.getStepsList(), groupId -> catalog.group(groupId).getReplicasList()))
             .addAllSteps(request.getStepsList());
+    LostHistory.warnOfRecovery(request, job, catalog);
     beginSteps(job, catalog);
     return Jobs.save(job, catalog);
   }

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.plan.TornTransactions;
 import io.quorate.storage.cluster.catalog.CounterFloors;
 import io.quorate.storage.control.admin.access.ExternalRevocations;
 import io.quorate.storage.control.admin.topology.NodeChanges;
@@ -20,6 +21,8 @@ import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.FormatLevels;
 import io.quorate.storage.control.job.Jobs;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the catalog does so that no counter goes back when history is lost: in the recovery of a
@@ -77,6 +80,34 @@ public final class LostHistory {
   /** The floor to which the survivor of a group raises its revision. */
   public static long recoveryFloor(GroupRecord group, CatalogTransaction catalog) {
     return CounterFloors.revision(Memberships.revisionFloor(group), catalog.nowMs());
+  }
+
+  /** Names the tenants whose transactions a recovery may tear, in its job and its audit line. */
+  public static void warnOfRecovery(
+      ChangeMembersRequest request, JobRecord.Builder job, CatalogTransaction catalog) {
+    warn(
+        request.getStepsList().stream()
+            .filter(step -> !step.getSurvivor().isEmpty())
+            .flatMap(step -> torn(catalog).ofRecovery(catalog.group(step.getGroupId())).stream()),
+        job,
+        catalog);
+  }
+
+  static void warnOfRollback(JobRecord.Builder job, CatalogTransaction catalog) {
+    warn(torn(catalog).ofRollback().stream(), job, catalog);
+  }
+
+  private static TornTransactions torn(CatalogTransaction catalog) {
+    return new TornTransactions(
+        catalog.placement(), FormatLevels.isActive(FormatLevel.TRANSACTIONS, catalog));
+  }
+
+  private static void warn(
+      Stream<String> warnings, JobRecord.Builder job, CatalogTransaction catalog) {
+    job.setWarning(warnings.collect(Collectors.joining("; ")));
+    if (!job.getWarning().isEmpty()) {
+      catalog.detail("warning", job.getWarning());
+    }
   }
 
   /** Records that a tenant's data goes back, so that its interrupted imports don't resume. */

@@ -32,6 +32,7 @@ public final class RevisionRaises implements JobKind {
     LostHistory.catalogWentBack(catalog);
     JobRecord.Builder job = Jobs.create(catalog).setRaising(true);
     LostHistory.raiseAllGroups(request.getHighestRevision(), job, catalog);
+    LostHistory.warnOfRollback(job, catalog);
     return Jobs.save(job, catalog);
   }
 

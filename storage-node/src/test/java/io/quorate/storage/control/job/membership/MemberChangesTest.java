@@ -8,14 +8,17 @@ import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JoinRequest;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.internal.v1.WantedMembers;
@@ -23,6 +26,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.Job;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
@@ -243,6 +247,55 @@ class MemberChangesTest {
     assertThat(group().getChange().getWanted()).isEqualTo(alone);
     assertThat(end(job, group().getChange().getEpoch()).getResult()).isEqualTo("cancelled");
     assertThat(group().getReplicasList()).containsExactly("n1");
+  }
+
+  @Test
+  void aRecoveryNamesTheTenantsThatItMayHaveTornInItsJobAndItsAuditLine() {
+    addTenantInTwoGroups();
+    WantedMembers alone = members("g1", List.of("n1")).toBuilder().setSurvivor("n1").build();
+    JobRecord job = done(change(THREE, alone)).getJob();
+    assertWarns(job, "the recovery of g1 may have torn");
+    assertThat(end(job, group().getChange().getEpoch()).getWarning()).isEqualTo(job.getWarning());
+    assertThat(Job.of(done(change(List.of("n1", "n4"), List.of("n1"))).getJob()).info().warning())
+        .isNull();
+  }
+
+  @Test
+  void aRaiseOfAllRevisionsNamesTheTenantsThatMayBeTorn() {
+    addTenantInTwoGroups();
+    assertWarns(
+        done(CatalogChange.newBuilder()
+                .setRaiseRevisions(RaiseRevisionsRequest.getDefaultInstance()))
+            .getJob(),
+        "the rollback of the disks may have torn");
+  }
+
+  private void addTenantInTwoGroups() {
+    catalog.put(
+        CatalogKeys.CLUSTER,
+        ClusterRecord.newBuilder().setFormatLevel(FormatLevel.TRANSACTIONS.number()).build());
+    catalog.put(
+        CatalogKeys.tenant("bank"),
+        TenantRecord.newBuilder().setName("bank").setTenantId(7).setShards(2).build());
+    for (int shard = 0; shard < 2; shard++) {
+      catalog.put(
+          CatalogKeys.route(7, shard),
+          ShardRangeRecord.newBuilder()
+              .setTenantId(7)
+              .setFirstShard(shard)
+              .setLastShard(shard)
+              .setGroupId("g" + (shard + 1))
+              .build());
+    }
+  }
+
+  private void assertWarns(JobRecord job, String beginning) {
+    String warning = Job.of(job).info().warning();
+    assertThat(warning).startsWith(beginning).contains("tenant bank", "restore in-place");
+    assertThat(catalog.audit().get(catalog.audit().size() - 1).getDetailsList())
+        .filteredOn(detail -> detail.getName().equals("warning"))
+        .extracting(detail -> detail.getValue())
+        .containsExactly(warning);
   }
 
   /** Others may have seen a later catalog, and kept keys under a later tenant's number. */
