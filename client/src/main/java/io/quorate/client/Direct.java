@@ -48,7 +48,7 @@ final class Direct {
     AtomicBoolean isLost = new AtomicBoolean();
     return (tokens, remaining) -> {
       Routes routes = routes();
-      String groupId = routes == null ? null : routes.groupOf(call.key());
+      String groupId = routes == null ? null : call.group().apply(routes);
       if (routes == null || groupId == null || tokens == null || isLost.get()) {
         return gateway.attempt(tokens, remaining);
       }

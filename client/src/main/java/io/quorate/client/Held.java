@@ -22,7 +22,7 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
     this.fencingToken = fencingToken;
   }
 
-  /** Returns the key that represents this holder. It is in the shard of the tag {@code {name}}. */
+  /** Returns the key that represents this holder. It has the tag {@code {name}}. */
   public byte[] key() {
     return queue.key(lease.id());
   }
@@ -36,8 +36,8 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
   }
 
   /**
-   * Starts a transaction that succeeds only while this is held. Its keys need the tag {@code
-   * {name}}, which puts them in the same shard.
+   * Starts a transaction that succeeds only while this is held. It can use any keys, and is fastest
+   * if they have the tag {@code {name}}.
    */
   public Comparisons whileHeld() {
     return Transaction.when().createRevision(key(), Compare.Relation.EQUAL, fencingToken);

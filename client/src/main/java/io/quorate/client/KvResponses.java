@@ -77,7 +77,6 @@ final class KvResponses {
             json.hasNonNull("lease") ? Math.max(0, leaseId(json.get("lease"))) : 0));
   }
 
-  /** Decodes a transaction's result, and checks that it matches the transaction's operations. */
   /** Decodes the member that has a revision for each group. */
   static Map<String, Long> revisions(JsonNode json) {
     JsonNode groups = json.path("revisions");
@@ -86,6 +85,7 @@ final class KvResponses {
     return revisions;
   }
 
+  /** Decodes a transaction's result, and checks that it matches the transaction's operations. */
   static TransactionResult transaction(byte[] body, Transaction transaction) {
     JsonNode json = Json.object(body);
     JsonNode succeeded = json.path("succeeded");
@@ -102,7 +102,11 @@ final class KvResponses {
     for (int i = 0; i < kinds.size(); i++) {
       steps.add(step(kinds.get(i), results.path(i).path(kinds.get(i).apiName())));
     }
-    return new TransactionResult(succeeded.booleanValue(), number(json, "revision"), steps);
+    return new TransactionResult(
+        succeeded.booleanValue(),
+        number(json, "revision"),
+        steps,
+        numberOrZero(json, "transaction_id"));
   }
 
   private static Step step(Kind kind, JsonNode result) {

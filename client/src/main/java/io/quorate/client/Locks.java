@@ -24,7 +24,7 @@ import java.util.Optional;
  *
  * <p>A lease can expire before its holder notices, for example during a long process pause. So the
  * protected resource must reject a {@link Lock#fencingToken} lower than the highest it has seen. To
- * guard writes to keys with the lock's name as their {@code {tag}}, use {@link Lock#whileHeld}.
+ * guard writes to keys, use {@link Lock#whileHeld}.
  *
  * <p>All calls block and throw {@link QuorateException}. Thread-safe.
  */

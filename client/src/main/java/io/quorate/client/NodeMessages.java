@@ -120,7 +120,8 @@ final class NodeMessages {
     for (int i = 0; i < operations.size(); i++) {
       steps.add(step(response.getResults(i), operations.get(i)));
     }
-    return new TransactionResult(response.getSucceeded(), response.getRevision(), steps);
+    return new TransactionResult(
+        response.getSucceeded(), response.getRevision(), steps, response.getTransactionId());
   }
 
   private static TransactionResult.Step step(TxnResult result, TxnOperation operation) {

@@ -2,18 +2,24 @@ package io.quorate.client;
 
 import com.google.protobuf.ByteString;
 import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Keys;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
+import io.quorate.v1.Compare;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
+import io.quorate.v1.TxnDeleteRange;
 import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnRange;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for storage nodes; null for a call that needs the gateway. */
@@ -91,43 +97,57 @@ final class NodeOperations {
         null);
   }
 
-  /** Null if the transaction was built from JSON or has no key to route by. */
+  /** Null if the transaction was built from JSON. */
   static @Nullable DirectCall<?, ?, TransactionResult> commit(
       Transaction transaction, String requestId) {
     TxnRequest message = transaction.message();
-    byte[] key = message == null ? null : keyOf(message);
-    if (message == null || key == null) {
+    if (message == null) {
       return null;
     }
+    List<KeyRange> ranges =
+        Stream.concat(
+                message.getComparesList().stream().map(NodeOperations::keysOf),
+                Stream.concat(message.getSuccessList().stream(), message.getFailureList().stream())
+                    .map(NodeOperations::keysOf))
+            .toList();
     return new DirectCall<>(
-        key,
+        routes -> routes.groupOf(ranges),
         PublicMethods.KV_TXN,
         message.toBuilder().setRequestId(requestId).build(),
         response -> NodeMessages.committed(response, message),
         null);
   }
 
-  private static byte @Nullable [] keyOf(TxnRequest txn) {
-    if (txn.getComparesCount() > 0) {
-      return txn.getCompares(0).getKey().toByteArray();
-    }
-    for (List<TxnOperation> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
-      for (TxnOperation operation : branch) {
-        ByteString key =
-            switch (operation.getOperationCase()) {
-              case GET -> operation.getGet().getKey();
-              case PUT -> operation.getPut().getKey();
-              case DELETE -> operation.getDelete().getKey();
-              case INCREMENT -> operation.getIncrement().getKey();
-              case APPEND -> operation.getAppend().getKey();
-              case RANGE, DELETE_RANGE, OPERATION_NOT_SET -> ByteString.EMPTY;
-            };
-        if (!key.isEmpty()) {
-          return key.toByteArray();
-        }
-      }
-    }
-    return null;
+  private static KeyRange keysOf(Compare compare) {
+    return compare.getKey().isEmpty()
+        ? range(compare.getPrefix(), compare.getStart(), compare.getEnd())
+        : only(compare.getKey());
+  }
+
+  private static KeyRange keysOf(TxnOperation operation) {
+    TxnRange read = operation.getRange();
+    TxnDeleteRange deleted = operation.getDeleteRange();
+    return switch (operation.getOperationCase()) {
+      case GET -> only(operation.getGet().getKey());
+      case PUT -> only(operation.getPut().getKey());
+      case DELETE -> only(operation.getDelete().getKey());
+      case INCREMENT -> only(operation.getIncrement().getKey());
+      case APPEND -> only(operation.getAppend().getKey());
+      case RANGE -> range(read.getPrefix(), read.getStart(), read.getEnd());
+      case DELETE_RANGE -> range(deleted.getPrefix(), deleted.getStart(), deleted.getEnd());
+      case OPERATION_NOT_SET -> throw new IllegalArgumentException("an empty operation");
+    };
+  }
+
+  private static KeyRange only(ByteString key) {
+    byte[] start = key.toByteArray();
+    return new KeyRange(start, Keys.successor(start));
+  }
+
+  private static KeyRange range(ByteString prefix, ByteString start, ByteString end) {
+    return prefix.isEmpty()
+        ? new KeyRange(start.toByteArray(), end.toByteArray())
+        : KeyRange.ofPrefix(prefix.toByteArray());
   }
 
   /** Builds a batch call. All operations must belong to one group. */

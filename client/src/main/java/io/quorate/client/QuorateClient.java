@@ -177,10 +177,9 @@ public final class QuorateClient implements AutoCloseable {
      * appends, transactions and batches go to the leader of the key's group. Close such a client
      * after use.
      *
-     * <p>All other calls use the gateway, as do conditions with several revisions, transactions
-     * built from JSON, and transactions that only delete ranges. Every call falls back to the
-     * gateway while nodes are unreachable, or if the operator has disabled direct access ({@code
-     * gateway.direct_access}).
+     * <p>All other calls use the gateway, as do conditions with several revisions and transactions
+     * built from JSON. Every call falls back to the gateway while nodes are unreachable, or if the
+     * operator has disabled direct access ({@code gateway.direct_access}).
      *
      * <p>Errors and guarantees are the same on both paths, and a write keeps its idempotency key. A
      * request to a node times out after two seconds. A batch is split into one call per group; if

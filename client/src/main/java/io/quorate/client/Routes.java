@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.key.Shards;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,7 +95,28 @@ final class Routes {
 
   /** The group of a key; null if the table has no group for it, or no replica of that group. */
   @Nullable String groupOf(byte[] key) {
-    String group = groupOfShard[Shards.shardOf(key, groupOfShard.length)];
+    return groupOfShard(Shards.shardOf(key, groupOfShard.length));
+  }
+
+  /**
+   * The group that has all these ranges. If there is none, it is the group of the first shard,
+   * which coordinates transactions over several groups. Null as for one key.
+   */
+  @Nullable String groupOf(List<KeyRange> ranges) {
+    String common = null;
+    for (KeyRange range : ranges) {
+      int shard = Shards.shardOfRange(range.start(), range.end(), groupOfShard.length);
+      String group = shard < 0 ? null : groupOfShard(shard);
+      if (group == null || (common != null && !common.equals(group))) {
+        return groupOfShard(0);
+      }
+      common = group;
+    }
+    return common;
+  }
+
+  private @Nullable String groupOfShard(int shard) {
+    String group = groupOfShard[shard];
     return group == null || replicas(group).isEmpty() ? null : group;
   }
 

@@ -8,25 +8,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An atomic if-then-else transaction. If all comparisons hold, the success branch runs; otherwise
- * the failure branch does. All operations of the branch apply at one revision; if one fails, none
- * applies.
+ * An atomic if-then-else transaction over any keys of the tenant. If all comparisons hold, the
+ * success branch runs; otherwise the failure branch does. If one operation of the branch fails,
+ * none applies.
  *
  * <pre>{@code
- * Transaction pay =
+ * Transaction transfer =
  *     Transaction.when()
- *         .value("{order-7}/state", open)
+ *         .number("users/ada/balance", Relation.GREATER_OR_EQUAL, 10)
  *         .then()
- *         .put("{order-7}/state", paid)
- *         .increment("{order-7}/payments", 1)
+ *         .increment("users/ada/balance", -10)
+ *         .increment("users/bob/balance", 10)
  *         .otherwise()
- *         .get("{order-7}/state")
+ *         .get("users/ada/balance")
  *         .build();
  * }</pre>
  *
- * <p>Each operation sees the effects of the earlier ones. All keys must be in one shard, as keys
- * with the same {@code {tag}} are. A transaction is encoded when it is built. It is immutable and
- * thread-safe, and can be committed repeatedly.
+ * <p>Each operation sees the effects of the earlier ones. A transaction is fastest if its keys have
+ * the same {@code {tag}}. It is encoded when it is built. It is immutable and thread-safe, and can
+ * be committed repeatedly.
  */
 public final class Transaction {
   private final byte[] body;

@@ -1,15 +1,20 @@
 package io.quorate.client;
 
+import io.quorate.proto.op.RangeDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The result of a transaction, with one entry for each operation of the branch that ran, in order.
  *
  * @param succeeded whether all comparisons held
- * @param revision the revision of the writes, or of the reads if nothing was written
+ * @param revision the revision of the writes, or of the reads if nothing was written. A transaction
+ *     over several groups has a revision in each, so take a key's mod revision from its result.
+ * @param transactionId of a transaction over several groups, as in its watch events; else 0
  */
-public record TransactionResult(boolean succeeded, long revision, List<Step> results) {
+public record TransactionResult(
+    boolean succeeded, long revision, List<Step> results, long transactionId) {
 
   /** The result of one operation. */
   public sealed interface Step permits Got, Wrote, Deleted, Counted, Rows {}
@@ -33,10 +38,27 @@ public record TransactionResult(boolean succeeded, long revision, List<Step> res
     public Rows {
       items = List.copyOf(items);
     }
+
+    /**
+     * The range's digest for {@link Comparisons#digest(String, long)}; empty unless all its keys
+     * were returned.
+     */
+    public OptionalLong digest() {
+      return items.size() == count ? OptionalLong.of(digestOf(items)) : OptionalLong.empty();
+    }
+
+    static long digestOf(List<KeyValue> items) {
+      return items.stream().mapToLong(item -> RangeDigest.of(item.key(), item.modRevision())).sum();
+    }
   }
 
   public TransactionResult {
     results = List.copyOf(results);
+  }
+
+  /** Creates the result of a transaction within one group. */
+  public TransactionResult(boolean succeeded, long revision, List<Step> results) {
+    this(succeeded, revision, results, 0);
   }
 
   /** Returns the result of the get at the index. */

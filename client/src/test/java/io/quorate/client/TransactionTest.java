@@ -44,6 +44,24 @@ class TransactionTest {
   }
 
   @Test
+  void comparisonsOfNumbersAndRangesAreWritten() {
+    assertThat(
+            json(
+                Transaction.when()
+                    .count("a", Relation.LESS, 3)
+                    .number("n", Relation.GREATER_OR_EQUAL, -10)
+                    .digest("a", -2)
+                    .then()
+                    .build()))
+        .isEqualTo(
+            """
+            {'compare':[{'start':'a','end':'b','op':'<','count':3},\
+            {'key':'n','op':'>=','number':-10},\
+            {'start':'a','end':'b','digest':'fffffffffffffffe'}],'success':[],'failure':[]}"""
+                .replace('\'', '"'));
+  }
+
+  @Test
   void allOperationsAreWritten() {
     assertThat(
             json(

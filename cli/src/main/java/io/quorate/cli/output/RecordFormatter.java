@@ -13,6 +13,7 @@ import io.quorate.client.TransactionResult.Step;
 import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
 import io.quorate.client.admin.GrantInfo;
+import io.quorate.proto.op.RangeDigest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -60,7 +61,9 @@ public final class RecordFormatter {
       return written(json.put("value", counted.count()), counted.write());
     } else if (step instanceof TransactionResult.Rows rows) {
       json.putArray("items").addAll(rows.items().stream().map(RecordFormatter::json).toList());
-      return json.put("count", rows.count()).put("more", rows.more());
+      json.put("count", rows.count()).put("more", rows.more());
+      rows.digest().ifPresent(digest -> json.put("digest", RangeDigest.text(digest)));
+      return json;
     } else {
       return written(json, ((Wrote) step).write());
     }

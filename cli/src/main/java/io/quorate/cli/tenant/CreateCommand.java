@@ -40,8 +40,7 @@ final class CreateCommand extends ResultCommand {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description =
-          "Number of shards, a power of two (default: 16, which start in one group). With 1, transactions can span all keys.")
+      description = "Number of shards, a power of two (default: 16, which start in one group).")
   @Nullable Integer shards;
 
   @Option(

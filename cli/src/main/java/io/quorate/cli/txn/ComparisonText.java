@@ -2,7 +2,9 @@ package io.quorate.cli.txn;
 
 import io.quorate.cli.txn.TxnLine.Word;
 import io.quorate.client.Comparisons;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare.Relation;
+import io.quorate.proto.op.RangeDigest;
 
 /** Parses a comparison such as {@code version("key") >= 3}. */
 final class ComparisonText {
@@ -13,14 +15,15 @@ final class ComparisonText {
     int start = line.next();
     String field = line.take(Character::isLetter);
     switch (field) {
-      case "value", "version", "create", "mod", "lease", "exists" -> line.expect('(');
+      case "value", "number", "version", "create", "mod", "lease", "exists", "count", "digest" ->
+          line.expect('(');
       default ->
           throw line.error(
               start,
-              "expected a comparison: value, version, create, mod, lease or exists, as in"
+              "expected a comparison: value, number, version, create, mod, lease, exists, count or digest, as in"
                   + " value(\"key\") = \"text\"; an empty line ends the comparisons");
     }
-    byte[] key = line.key(")");
+    byte[] key = field.equals("count") || field.equals("digest") ? line.prefix(")") : line.key(")");
     line.expect(')');
     int operator = line.next();
     Relation relation = Relation.ofSymbol(line.take(c -> "=!<>".indexOf(c) >= 0));
@@ -30,6 +33,10 @@ final class ComparisonText {
     Word right = line.word("what to compare with");
     switch (field) {
       case "value" -> comparisons.value(key, relation, right.bytes());
+      case "number" -> comparisons.number(key, relation, line.number(right));
+      case "count" -> comparisons.count(KeyRange.ofPrefix(key), relation, number(line, right));
+      case "digest" ->
+          comparisons.digest(KeyRange.ofPrefix(key), relation, RangeDigest.parse(right.text()));
       case "version" -> comparisons.version(key, relation, number(line, right));
       case "create" -> comparisons.createRevision(key, relation, number(line, right));
       case "mod" -> comparisons.modRevision(key, relation, number(line, right));

@@ -17,16 +17,19 @@ import picocli.CommandLine.Parameters;
     header = "Run a transaction: compare keys, then change them atomically.",
     description = {
       "If all comparisons hold, the success requests run, otherwise the failure requests. They",
-      "are applied atomically, at one revision. All keys must be in one shard; keys that contain",
-      "the same {tag} always are.",
+      "are applied atomically. A transaction can use any keys of the tenant.",
       "",
       "A transaction is text, or the JSON of POST /v1/txn. The text has three parts, each of which",
       "may be empty and ends at an empty line: comparisons, success requests, failure requests.",
       "",
-      "  Comparisons  value(KEY) = TEXT, exists(KEY) = true, version(KEY) = N,",
-      "               create(KEY) = N, mod(KEY) = N, lease(KEY) = ID; operators: = != < <= > >=",
+      "  Comparisons  value(KEY) = TEXT, number(KEY) = N, exists(KEY) = true, version(KEY) = N,",
+      "               create(KEY) = N, mod(KEY) = N, lease(KEY) = ID, count(PREFIX) = N,",
+      "               digest(PREFIX) = HEX; operators: = != < <= > >=",
       "  Requests     get KEY, put KEY VALUE, append KEY VALUE, increment KEY [N], del KEY,",
-      "               del --prefix PREFIX",
+      "               del --prefix PREFIX, range PREFIX, count PREFIX",
+      "",
+      "value compares bytes, so 9 is above 10. number compares integers, and counts an absent key",
+      "as 0. range prints a digest, which changes when a key is written, added or deleted.",
       "",
       "Words with spaces need quotes, single or double; outside of single quotes \\n"
           + ", \\r"
@@ -35,17 +38,17 @@ import picocli.CommandLine.Parameters;
       "comments."
     },
     footer = {
-      "  quorate kv txn order.txn",
-      "  quorate kv txn order.json -o jsonl",
+      "  quorate kv txn transfer.txn",
+      "  quorate kv txn transfer.json -o jsonl",
       "  printf 'exists(lock) = false\\n\\nput lock me\\n' | quorate kv txn --exit-code",
       "",
-      "A file that pays an order once:",
-      "  value(\"{order-7}/state\") = \"open\"",
+      "A file that transfers 10 if the balance covers it:",
+      "  number(users/ada/balance) >= 10",
       "",
-      "  put {order-7}/state paid",
-      "  increment {order-7}/payments",
+      "  increment users/ada/balance -10",
+      "  increment users/bob/balance 10",
       "",
-      "  get {order-7}/state"
+      "  get users/ada/balance"
     })
 public final class TxnCommand extends ResultCommand {
   @Parameters(
@@ -65,6 +68,9 @@ public final class TxnCommand extends ResultCommand {
     Transaction transaction = TxnInput.read(shell, file);
     TransactionResult result = kv.commit(transaction);
     TxnReport report = new TxnReport(transaction, result);
+    if (report.ordersDigitsAsBytes()) {
+      shell.say("warning: value compares bytes, so 9 is above 10; use number to compare integers");
+    }
     print(report.json(), json -> report.text());
     return exitCode && !result.succeeded() ? ExitCode.CONFLICT : ExitCode.OK;
   }

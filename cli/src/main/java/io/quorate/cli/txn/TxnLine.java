@@ -177,6 +177,14 @@ final class TxnLine {
     }
   }
 
+  /**
+   * Reads a prefix, which may be empty if it is quoted. It also ends at any unquoted character of
+   * {@code ends}.
+   */
+  byte[] prefix(String ends) throws TxnSyntaxException {
+    return operand("PREFIX", ends).bytes();
+  }
+
   /** Parses a word as a signed 64-bit integer. */
   long number(Word word) throws TxnSyntaxException {
     try {

@@ -16,6 +16,7 @@ import io.quorate.client.TransactionResult.Got;
 import io.quorate.client.TransactionResult.Step;
 import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
+import io.quorate.proto.op.RangeDigest;
 import java.io.IOException;
 
 /**
@@ -27,23 +28,40 @@ final class TxnReport {
 
   private final TransactionResult result;
 
+  private final JsonNode comparisons;
+
   /** The request's operations in the branch that ran. */
   private final JsonNode operations;
 
   TxnReport(Transaction transaction, TransactionResult result) {
     this.result = result;
     try {
-      operations =
-          JSON.readTree(transaction.toJson()).path(result.succeeded() ? "success" : "failure");
+      JsonNode request = JSON.readTree(transaction.toJson());
+      comparisons = request.path("compare");
+      operations = request.path(result.succeeded() ? "success" : "failure");
     } catch (IOException e) {
       throw new IllegalStateException("a transaction that was committed is no JSON", e);
     }
+  }
+
+  /** Whether a comparison orders a value against an integer's text, which is usually a mistake. */
+  boolean ordersDigitsAsBytes() {
+    for (JsonNode comparison : comparisons) {
+      if (comparison.path("op").asText().matches("[<>]=?")
+          && comparison.path("value").asText().matches("0|-?[1-9][0-9]*")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the result in the format of the API's response. */
   JsonNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("succeeded", result.succeeded()).put("revision", result.revision());
+    if (result.transactionId() != 0) {
+      json.put("transaction_id", result.transactionId());
+    }
     var results = json.putArray("results");
     for (int i = 0; i < result.results().size(); i++) {
       results.addObject().set(name(i), RecordFormatter.json(result.results().get(i)));
@@ -54,7 +72,11 @@ final class TxnReport {
   /** Returns one line for the outcome of the comparisons, and one for each result. */
   String text() {
     StringBuilder text = new StringBuilder(result.succeeded() ? "SUCCESS" : "FAILURE");
-    text.append(" at revision ").append(result.revision());
+    // A transaction over several groups has no single revision.
+    text.append(
+        result.transactionId() == 0
+            ? " at revision " + result.revision()
+            : " in transaction " + result.transactionId());
     for (int i = 0; i < result.results().size(); i++) {
       JsonNode operation = operations.path(i).path(name(i));
       text.append('\n').append(name(i)).append(' ').append(target(operation)).append(": ");
@@ -82,6 +104,7 @@ final class TxnReport {
       return Long.toString(counted.count());
     } else if (step instanceof TransactionResult.Rows rows) {
       StringBuilder text = new StringBuilder(rows.count() + (rows.count() == 1 ? " key" : " keys"));
+      rows.digest().ifPresent(digest -> text.append(", digest ").append(RangeDigest.text(digest)));
       for (KeyValue item : rows.items()) {
         text.append("\n  ").append(RecordFormatter.shortText(item.key()));
         text.append(

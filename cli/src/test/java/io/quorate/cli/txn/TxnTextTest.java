@@ -131,7 +131,7 @@ class TxnTextTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "put a b | line 1, column 1: expected a comparison: value, version, create, mod,",
+        "put a b | line 1, column 1: expected a comparison: value, number, version,",
         "  wert(a) = 1 | line 1, column 1: expected a comparison",
         "value a = 1 | line 1, column 7: expected (",
         "value(a = 1 | line 1, column 9: expected )",

@@ -161,6 +161,10 @@ public record StrictJson(JsonParser json) {
     }
   }
 
+  public boolean isNumber() {
+    return json.currentToken() != null && json.currentToken().isNumeric();
+  }
+
   public boolean isText() {
     return json.currentToken() == JsonToken.VALUE_STRING;
   }

@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON members of one operation of any kind in a batch or a transaction. */
+/**
+ * The JSON members of one operation of any kind in a batch or a transaction, or the keys of a
+ * comparison.
+ */
 final class OperationMembers {
   private byte @Nullable [] key;
   private byte @Nullable [] value;
@@ -29,8 +32,6 @@ final class OperationMembers {
   private boolean keysOnly;
   private boolean reverse;
   private int limit = RangeQuery.NO_LIMIT;
-
-  private OperationMembers() {}
 
   /**
    * Reads an operation's object.
@@ -50,7 +51,7 @@ final class OperationMembers {
     return members;
   }
 
-  private void read(String name, StrictJson json) throws IOException {
+  void read(String name, StrictJson json) throws IOException {
     switch (name) {
       case "key" -> key = json.bytes();
       case "value" -> value = json.bytes();
@@ -143,7 +144,15 @@ final class OperationMembers {
     return new TxnStep.Range(RangeQuery.of(range.start(), range.end(), limit, keysOnly, reverse));
   }
 
-  private KeyRange range() {
+  boolean hasKey() {
+    return key != null;
+  }
+
+  boolean hasRange() {
+    return prefix != null || start != null || end != null;
+  }
+
+  KeyRange range() {
     boolean hasBounds = start != null || end != null;
     if (hasBounds == (prefix != null)) {
       throw invalid("a range has either a prefix, or start and end");

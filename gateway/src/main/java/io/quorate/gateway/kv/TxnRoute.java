@@ -16,6 +16,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RangeDigest;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.StepResult;
@@ -26,6 +27,7 @@ import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/txn}: an atomic transaction of comparisons and two branches. */
@@ -113,6 +115,9 @@ public final class TxnRoute {
         (out, json) -> {
           json.writeBooleanField("succeeded", committed.succeeded());
           json.writeNumberField("revision", committed.revision());
+          if (committed.transactionId() != 0) {
+            json.writeNumberField("transaction_id", committed.transactionId());
+          }
           json.writeArrayFieldStart("results");
           for (int i = 0; i < steps.size(); i++) {
             json.writeStartObject();
@@ -153,6 +158,10 @@ public final class TxnRoute {
     json.writeEndArray();
     json.writeNumberField("count", rows.count());
     json.writeBooleanField("more", rows.more());
+    OptionalLong digest = RangeDigest.of(rows);
+    if (digest.isPresent()) {
+      json.writeStringField("digest", RangeDigest.text(digest.getAsLong()));
+    }
     json.writeEndObject();
   }
 

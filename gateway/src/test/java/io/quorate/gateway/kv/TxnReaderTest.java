@@ -63,6 +63,23 @@ class TxnReaderTest {
   }
 
   @Test
+  void comparisonsOfNumbersAndRanges() {
+    Txn txn =
+        read(
+            """
+            {'compare':[{'key':'k','op':'>=','number':-10},{'prefix':'k','count':0},
+             {'start':'k','op':'<','count':3},{'start':'k','end':'v','op':'!=','digest':'fffffffffffffffe'}]}""");
+    assertThat(txn.compares())
+        .usingRecursiveComparison()
+        .isEqualTo(
+            List.of(
+                new Compare.OfCounter(K, Relation.GREATER_OR_EQUAL, -10),
+                new Compare.OfKeys(K, new byte[] {'l'}, Compare.Sum.COUNT, Relation.EQUAL, 0),
+                new Compare.OfKeys(K, new byte[0], Compare.Sum.COUNT, Relation.LESS, 3),
+                new Compare.OfKeys(K, V, Compare.Sum.DIGEST, Relation.NOT_EQUAL, -2)));
+  }
+
+  @Test
   void everyOperation() {
     Txn txn =
         read(
@@ -107,6 +124,15 @@ class TxnReaderTest {
         "{'compare':[{'key':'k','size':1}]} | COMPARE_INVALID | unknown member 'size'",
         "{'compare':[{'key':'','version':1}]} | INVALID_ARGUMENT | the key is empty",
         "{'compare':[{'key':'k','version':'1'}]} | INVALID_ARGUMENT | expected a number",
+        "{'compare':[{'key':'k','op':'>=','value':10}]} | INVALID_ARGUMENT | use 'number'",
+        "{'compare':[{'key':'k','number':1.5}]} | INVALID_ARGUMENT | expected an integer",
+        "{'compare':[{'prefix':'k','number':1}]} | COMPARE_INVALID | by 'count' or 'digest'",
+        "{'compare':[{'key':'k','count':1}]} | COMPARE_INVALID | is of a range",
+        "{'compare':[{'count':1}]} | COMPARE_INVALID | is of a range",
+        "{'compare':[{'prefix':'k','count':-1}]} | COMPARE_INVALID | must not be negative",
+        "{'compare':[{'prefix':'k','end':'l','count':1}]} | INVALID_ARGUMENT | either a prefix",
+        "{'compare':[{'prefix':'k','digest':'12'}]} | COMPARE_INVALID | 16 hexadecimal digits",
+        "{'compare':[{'prefix':'k','op':'<','digest':'0000000000000012'}]} | COMPARE_INVALID | = or !=",
         "{'success':[{'merge':{'key':'k'}}]} | OPERATION_UNKNOWN | known are get, put",
         "{'success':[{}]} | INVALID_ARGUMENT | needs one of",
         "{'success':[{'get':{'key':'k'},'delete':{'key':'k'}}]} | INVALID_ARGUMENT | not several",

@@ -58,11 +58,7 @@ public interface TenantRequests {
       status = 201)
   record CreateTenant(
       @Schema(value = "1 to 63 of a-z, 0-9 and -", maxLength = 63, example = "acme") String name,
-      @Schema(
-              value =
-                  "A power of two, 16 by default; can't be changed. With 1, a transaction can span"
-                      + " all of the tenant's keys.",
-              minimum = 1)
+      @Schema(value = "A power of two, 16 by default; can't be changed", minimum = 1)
           @Nullable Integer shards,
       @Schema(
               value =

@@ -3,7 +3,7 @@ package io.quorate.proto.rpc;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
@@ -11,6 +11,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RangeDigest;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
@@ -62,7 +63,6 @@ public final class TxnMessages {
   }
 
   private static Compare compare(io.quorate.v1.Compare message) {
-    byte[] key = key(message.getKey());
     if (message.getRelation() == io.quorate.v1.Compare.Relation.UNRECOGNIZED) {
       throw invalid("unknown comparison operator in 'relation'");
     }
@@ -70,16 +70,35 @@ public final class TxnMessages {
     return switch (message.getTargetCase()) {
       case VALUE -> {
         Keys.checkValue(message.getValue().size());
-        yield new Compare.OfValue(key, relation, message.getValue().toByteArray());
+        yield new Compare.OfValue(key(message), relation, message.getValue().toByteArray());
       }
-      case VERSION -> number(key, Field.VERSION, relation, message.getVersion());
+      case VERSION -> number(key(message), Field.VERSION, relation, message.getVersion());
       case CREATE_REVISION ->
-          number(key, Field.CREATE_REVISION, relation, message.getCreateRevision());
-      case MOD_REVISION -> number(key, Field.MOD_REVISION, relation, message.getModRevision());
-      case LEASE -> number(key, Field.LEASE, relation, message.getLease());
-      case EXISTS -> Compare.existence(key, relation, message.getExists());
+          number(key(message), Field.CREATE_REVISION, relation, message.getCreateRevision());
+      case MOD_REVISION ->
+          number(key(message), Field.MOD_REVISION, relation, message.getModRevision());
+      case LEASE -> number(key(message), Field.LEASE, relation, message.getLease());
+      case EXISTS -> Compare.existence(key(message), relation, message.getExists());
+      case NUMBER -> new Compare.OfCounter(key(message), relation, message.getNumber());
+      case COUNT -> {
+        if (message.getCount() < 0) {
+          throw invalid("the count to compare with must be less than 2^63");
+        }
+        yield sum(message, Compare.Sum.COUNT, relation, message.getCount());
+      }
+      case DIGEST -> sum(message, Compare.Sum.DIGEST, relation, message.getDigest());
       case TARGET_NOT_SET -> throw invalid("the comparison has no target");
     };
+  }
+
+  private static Compare sum(
+      io.quorate.v1.Compare message, Compare.Sum sum, Relation relation, long number) {
+    if (!message.getKey().isEmpty()) {
+      throw invalid(
+          "a count or digest is of a range: give a prefix, or start and end, instead of a key");
+    }
+    KeyRange range = range(message.getPrefix(), message.getStart(), message.getEnd());
+    return new Compare.OfKeys(range.start(), range.end(), sum, relation, number);
   }
 
   private static Compare number(byte[] key, Field field, Relation relation, long number) {
@@ -125,20 +144,35 @@ public final class TxnMessages {
   }
 
   private static TxnStep range(TxnRange message) {
-    byte[] prefix = Keys.checkBound(message.getPrefix().toByteArray());
-    boolean hasBounds = !message.getStart().isEmpty() || !message.getEnd().isEmpty();
-    if (hasBounds && prefix.length > 0) {
-      throw QuorateException.invalid("a range has a prefix, or start and end, not both");
-    }
+    KeyRange range = range(message.getPrefix(), message.getStart(), message.getEnd());
     return new TxnStep.Range(
         RangeQuery.of(
-            hasBounds ? Keys.checkBound(message.getStart().toByteArray()) : prefix,
-            hasBounds ? Keys.checkBound(message.getEnd().toByteArray()) : KeyPrefix.end(prefix),
+            range.start(),
+            range.end(),
             message.hasLimit() && message.getLimit() >= 0
                 ? message.getLimit()
                 : RangeQuery.NO_LIMIT,
             message.getKeysOnly(),
             message.getReverse()));
+  }
+
+  private static KeyRange range(ByteString prefix, ByteString start, ByteString end) {
+    if (start.isEmpty() && end.isEmpty()) {
+      return KeyRange.ofPrefix(Keys.checkBound(prefix.toByteArray()));
+    }
+    if (!prefix.isEmpty()) {
+      throw QuorateException.invalid("a range has a prefix, or start and end, not both");
+    }
+    return new KeyRange(Keys.checkBound(start.toByteArray()), Keys.checkBound(end.toByteArray()));
+  }
+
+  private static byte[] key(io.quorate.v1.Compare message) {
+    if (!message.getPrefix().isEmpty()
+        || !message.getStart().isEmpty()
+        || !message.getEnd().isEmpty()) {
+      throw invalid("a range can only be compared by count or digest");
+    }
+    return key(message.getKey());
   }
 
   private static byte[] key(ByteString key) {
@@ -155,7 +189,8 @@ public final class TxnMessages {
     TxnResponse.Builder response =
         TxnResponse.newBuilder()
             .setSucceeded(committed.succeeded())
-            .setRevision(committed.revision());
+            .setRevision(committed.revision())
+            .setTransactionId(committed.transactionId());
     for (int i = 0; i < committed.results().size(); i++) {
       response.addResults(result(committed.results().get(i), committed.revisionOf(i)));
     }
@@ -184,6 +219,7 @@ public final class TxnMessages {
         TxnRangeResult.Builder range =
             TxnRangeResult.newBuilder().setCount(rows.count()).setMore(rows.more());
         rows.entries().forEach(entry -> range.addKvs(Records.message(entry)));
+        RangeDigest.of(rows).ifPresent(range::setDigest);
         yield message.setRange(range);
       }
       case NESTED -> throw new IllegalArgumentException("this API has no nested transactions");

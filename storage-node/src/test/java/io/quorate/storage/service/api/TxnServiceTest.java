@@ -89,6 +89,55 @@ class TxnServiceTest extends SingleNodeTest {
   }
 
   @Test
+  void aNumberIsNotComparedAsBytes() {
+    Map<String, String> owner = owner();
+    call(
+        TxnRequest.newBuilder().addSuccess(put("nine", "9")).addSuccess(put("text", "many")),
+        owner);
+    assertThat(holds(atLeast("nine", 9))).isTrue();
+    assertThat(holds(atLeast("nine", 10))).isFalse();
+    assertThat(holds(atLeast("absent", 0))).isTrue();
+    assertThat(holds(atLeast("absent", 1))).isFalse();
+    assertThat(holds(atLeast("text", Long.MIN_VALUE))).isFalse();
+  }
+
+  private static Compare.Builder atLeast(String name, long number) {
+    return Compare.newBuilder()
+        .setKey(key(name))
+        .setRelation(Compare.Relation.GREATER_OR_EQUAL)
+        .setNumber(number);
+  }
+
+  private boolean holds(Compare.Builder compare) {
+    return call(TxnRequest.newBuilder().addCompares(compare), owner()).getSucceeded();
+  }
+
+  @Test
+  void aRangeOverAllShardsIsComparedByCountAndDigest() {
+    Map<String, String> owner = owner();
+    ByteString prefix = ByteString.copyFromUtf8("untagged/");
+    TxnRequest.Builder puts = TxnRequest.newBuilder();
+    for (int i = 0; i < 8; i++) {
+      puts.addSuccessBuilder().getPutBuilder().setKey(ByteString.copyFromUtf8("untagged/" + i));
+    }
+    call(puts, owner);
+    TxnRequest.Builder reads = TxnRequest.newBuilder();
+    reads.addSuccessBuilder().getRangeBuilder().setPrefix(prefix);
+    reads.addSuccessBuilder().getRangeBuilder().setPrefix(prefix).setLimit(7);
+    TxnResponse read = call(reads, owner);
+    assertThat(read.getResults(1).getRange().hasDigest()).isFalse();
+    Compare.Builder unchanged =
+        Compare.newBuilder().setPrefix(prefix).setDigest(read.getResults(0).getRange().getDigest());
+    Compare.Builder eight = Compare.newBuilder().setPrefix(prefix).setCount(8);
+    assertThat(holds(unchanged)).isTrue();
+    assertThat(holds(eight)).isTrue();
+
+    call(TxnRequest.newBuilder().addSuccess(puts.getSuccess(3)), owner);
+    assertThat(holds(unchanged)).isFalse();
+    assertThat(holds(eight)).isTrue();
+  }
+
+  @Test
   void aRangeDeletionIsAudited() {
     Map<String, String> owner = owner();
     call(
@@ -132,13 +181,13 @@ class TxnServiceTest extends SingleNodeTest {
       many.addFailure(get("a"));
     }
     assertRefused(many, "too_many_operations");
-    TxnRequest.Builder across = TxnRequest.newBuilder();
-    for (String name : new String[] {"a", "b", "c", "d"}) {
-      across.addSuccess(
-          TxnOperation.newBuilder()
-              .setPut(TxnPut.newBuilder().setKey(ByteString.copyFromUtf8(name))));
-    }
-    assertRefused(across, "cross_shard_txn");
+    assertRefused(
+        TxnRequest.newBuilder().addCompares(Compare.newBuilder().setKey(key("a")).setCount(1)),
+        "compare_invalid");
+    assertRefused(
+        TxnRequest.newBuilder()
+            .addCompares(Compare.newBuilder().setKey(key("a")).setPrefix(key("a")).setNumber(1)),
+        "compare_invalid");
     assertRefused(TxnRequest.newBuilder(), "invalid_argument");
   }
 
