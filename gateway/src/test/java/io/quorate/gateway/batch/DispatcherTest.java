@@ -16,7 +16,9 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Condition;
@@ -865,5 +867,41 @@ final class DispatcherTest {
     public void suspectStale() {
       suspicions++;
     }
+  }
+
+  private static int waitMs(FakeNodes.Call call) {
+    return WriteFrames.readRequest(CallFrames.reader(call.frame())).waitMs();
+  }
+
+  @Test
+  void aLockedWriteWaitsInAFrameOfItsOwnAndDelaysNoOther() {
+    Future<Outcome> locked = put("a");
+    loop.run();
+    nodes.last().answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+    FakeNodes.Call waiting = nodes.last();
+    Future<Outcome> other = put("b");
+    loop.advance(10);
+
+    assertThat(nodes.calls).hasSize(3);
+    assertThat(waitMs(waiting)).isBetween(1, (int) waiting.timeoutMs() - 1);
+    assertThat(waitMs(nodes.last())).isZero();
+    nodes.last().written();
+    assertThat(other.succeeded()).isTrue();
+    waiting.written();
+    assertThat(locked.result()).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void aKeyThatStaysLockedIsReportedAsNotWritten() {
+    Future<Outcome> locked = put("a");
+    loop.run();
+    for (int calls = 0; !locked.isComplete() && calls < 20; calls++) {
+      FakeNodes.Call call = nodes.last();
+      loop.advance(waitMs(call));
+      call.answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+      loop.advance(1);
+    }
+
+    assertThat(locked.result()).isEqualTo(new Outcome.Refused(ErrorCode.KEY_LOCKED));
   }
 }

@@ -21,10 +21,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class OperationCodecTest {
-  /** A transaction that claims 129 steps; one that compares a sixth field. */
+  /** A transaction that claims 129 steps; one with an unknown kind of comparison. */
   private static final String TOO_MANY_STEPS = "04 07 03 02 00 81 01";
 
-  private static final String NO_FIELD = "04 07 03 02 01 06 00 01 61 01 00 00";
+  private static final String NO_FIELD = "04 07 03 02 01 09 00 01 61 01 00 00";
 
   /** A put with a lifetime that has no end; with a lease of 64 bits. */
   private static final String ENDLESS = "06 07 03 02 00 00 00 01 61 00";
@@ -145,6 +145,15 @@ class OperationCodecTest {
     samples.put("track", new Operation.Revise(7, 3, 2, Operation.Revise.Action.TRACK, 0));
     samples.put("compact", new Operation.Revise(7, 3, 2, Operation.Revise.Action.COMPACT, 300));
     samples.put("raise", new Operation.Revise(7, 3, 2, Operation.Revise.Action.RAISE, 300));
+    List<Compare> sums =
+        List.of(
+            new Compare.OfCounter(key, Relation.GREATER_OR_EQUAL, -10),
+            new Compare.OfKeys(new byte[0], key, Compare.Sum.COUNT, Relation.LESS, 300),
+            new Compare.OfKeys(key, new byte[0], Compare.Sum.DIGEST, Relation.NOT_EQUAL, -2));
+    samples.put(
+        "txn-shards",
+        new Operation.TransactShards(
+            7, 3, 2, 16, new Txn(sums, List.of(new TxnStep.Delete(key)), List.of())));
     return samples;
   }
 

@@ -48,18 +48,19 @@ class TxnTest {
   }
 
   @Test
-  void keysOfSeveralShardsAreRefusedByName() {
+  void keysOfSeveralShardsHaveNoOneShard() {
     assertRefused(
         txn(List.of(absent("a")), put("b"), put("c")),
         ErrorCode.CROSS_SHARD_TXN,
-        "\"a\" in shard ",
-        "\"c\" in shard ");
+        "finish the upgrade",
+        "{tag}");
     assertThat(txn(List.of(absent("a")), put("b")).shard(1)).isZero();
   }
 
   @Test
-  void aRangeOfSeveralShardsIsRefused() {
+  void aRangeWithoutATagIsInAllShards() {
     Txn txn = txn(List.of(), TxnStep.DeleteRange.ofPrefix("lines/".getBytes(UTF_8)));
+    assertThat(txn.shards(SHARDS).cardinality()).isEqualTo(SHARDS);
     assertRefused(txn, ErrorCode.CROSS_SHARD_TXN, "{tag}");
     assertThat(txn.shard(1)).isZero();
   }

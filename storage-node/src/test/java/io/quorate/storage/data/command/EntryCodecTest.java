@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.bytes.ByteReader;
@@ -83,6 +84,18 @@ class EntryCodecTest {
     samples.put(
         "move-freeze",
         List.of(new Command.Move(MoveCommand.newBuilder().setMove(move).setFreeze(true).build())));
+    CommitCommand.Builder resolve = CommitCommand.newBuilder().setTenantId(7);
+    resolve
+        .getResolveBuilder()
+        .addAborts(2)
+        .addCommitsBuilder()
+        .setId(1)
+        .setIntentRevision(3)
+        .setSucceeded(true)
+        .setNumber(4)
+        .setWriters(2)
+        .setReadBytes(5);
+    samples.put("commit-resolve", List.of(Command.CommitStep.of(resolve.build())));
     return samples;
   }
 

@@ -1,0 +1,143 @@
+package io.quorate.storage.background.cut;
+
+import static io.quorate.storage.data.commit.TxnCluster.KEYS;
+import static io.quorate.storage.data.commit.TxnCluster.SPREAD;
+import static io.quorate.storage.data.commit.TxnCluster.add;
+import static io.quorate.storage.data.commit.TxnCluster.await;
+import static io.quorate.storage.data.commit.TxnCluster.txn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.ConfirmRequest;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.ObserveRequest;
+import io.quorate.internal.v1.RoundReply;
+import io.quorate.proto.op.Txn;
+import io.quorate.storage.Await;
+import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.data.commit.TxnCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cut has a transaction in all of its groups or in none. */
+class TransactionCutTest {
+  private static final Txn TRANSFER = txn(add(KEYS.get(0), -1), add(KEYS.get(1), 1));
+
+  private TxnCluster cluster;
+  private CutParticipant participant;
+  private CutCoordinator cuts;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    cluster = new TxnCluster(directory);
+    participant = new CutParticipant(cluster);
+    CatalogFeed feed = new CatalogFeed();
+    feed.publish(cluster.view());
+    cuts =
+        new CutCoordinator(
+            feed,
+            new CutRounds() {
+              @Override
+              public CompletionStage<RoundReply> observe(
+                  String nodeId, ObserveRequest request, long timeoutMs) {
+                return participant.observe(request);
+              }
+
+              @Override
+              public CompletionStage<RoundReply> confirm(
+                  String nodeId, ConfirmRequest request, long timeoutMs) {
+                return participant.confirm(request);
+              }
+            },
+            System::currentTimeMillis);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RoundReply confirmHome(int tenantId, long revision, List<String> cutGroups) {
+    return await(
+        participant.confirm(
+            ConfirmRequest.newBuilder()
+                .setTenantId(tenantId)
+                .putRevisions("g1", revision)
+                .addAllCutGroups(cutGroups)
+                .build()));
+  }
+
+  private long homeRevision() {
+    return cluster.group("g1").machine().position().revision();
+  }
+
+  @Test
+  void aCommittedTransactionPreventsTheCutsThatItsTenantCouldUse() {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+
+    assertThat(confirmHome(SPREAD, homeRevision(), TxnCluster.GROUPS).getChangedList())
+        .containsExactly("g1");
+    assertThat(confirmHome(0, homeRevision(), TxnCluster.GROUPS).getHasTransactions()).isTrue();
+    assertThat(confirmHome(2, homeRevision(), TxnCluster.GROUPS).getPointsMap())
+        .as("another tenant")
+        .containsKey("g1");
+    assertThat(confirmHome(0, homeRevision(), List.of("g1", "g3")).getPointsMap())
+        .as("without the participant")
+        .containsKey("g1");
+  }
+
+  @Test
+  void aTransactionBetweenTheRoundsIsNoticedEvenIfTheHomeGroupWroteNoKey() {
+    long before = homeRevision();
+    await(cluster.run(txn(add(KEYS.get(1), -1), add(KEYS.get(3), 1))));
+    cluster.awaitIdle();
+
+    assertThat(confirmHome(SPREAD, before, TxnCluster.GROUPS).getChangedList())
+        .containsExactly("g1");
+  }
+
+  @Test
+  void cutsUnderOverlappingTransfersKeepTheTotal() {
+    AtomicBoolean stop = new AtomicBoolean();
+    List<CompletableFuture<Void>> writers =
+        Stream.of(1, 2, 3)
+            .map(
+                shard ->
+                    CompletableFuture.runAsync(
+                        () -> {
+                          while (!stop.get()) {
+                            await(cluster.run(txn(add(KEYS.get(0), -1), add(KEYS.get(shard), 1))));
+                          }
+                        },
+                        task -> new Thread(task).start()))
+            .toList();
+    try {
+      for (int i = 0; i < 20; i++) {
+        long seen = homeRevision();
+        Await.until(() -> homeRevision() > seen + 20);
+        Cut cut = await(cuts.take(TxnCluster.GROUPS, i % 2));
+        assertThat(IntStream.range(0, KEYS.size()).mapToLong(shard -> valueAt(cut, shard)).sum())
+            .isZero();
+      }
+    } finally {
+      stop.set(true);
+      writers.forEach(TxnCluster::await);
+    }
+  }
+
+  private long valueAt(Cut cut, int shard) {
+    long revision =
+        cut.getGroupsOrThrow(cluster.routing().tenant(SPREAD).groupOf(shard).groupId())
+            .getRevision();
+    String value = await(cluster.get(KEYS.get(shard), revision, false, 1));
+    return value.equals("absent") ? 0 : Long.parseLong(value);
+  }
+}
