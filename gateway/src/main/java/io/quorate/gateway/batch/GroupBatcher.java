@@ -418,14 +418,21 @@ final class GroupBatcher<O, R> {
           // A retry would hit the same bug and fail all reads that share its frame.
           fail(frame, traits.writes() ? ErrorCode.OUTCOME_UNKNOWN : code, detail);
       case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> {
-        if (hint.isEmpty()) {
-          leader.failed(frame.nodeId(), now);
-        } else {
-          leader.refused(frame.nodeId(), hint, now);
+        // A waiting frame may be late because of another group, and other tenants need this leader.
+        if (!frame.waits()) {
+          suspectLeader(frame.nodeId(), hint, now);
         }
         repeat(frame, detail);
       }
       default -> fail(frame, code, detail);
+    }
+  }
+
+  private void suspectLeader(String nodeId, String hint, long now) {
+    if (hint.isEmpty()) {
+      leader.failed(nodeId, now);
+    } else {
+      leader.refused(nodeId, hint, now);
     }
   }
 

@@ -904,4 +904,19 @@ final class DispatcherTest {
 
     assertThat(locked.result()).isEqualTo(new Outcome.Refused(ErrorCode.KEY_LOCKED));
   }
+
+  @Test
+  void aWaitThatTimesOutDoesNotTurnOthersAwayFromTheLeader() {
+    put("a");
+    loop.run();
+    String leader = nodes.last().nodeId();
+    nodes.last().answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
+    nodes.last().lost(ErrorCode.OUTCOME_UNKNOWN);
+
+    put("b");
+    loop.advance(10);
+
+    assertThat(keys(nodes.last())).containsExactly("b");
+    assertThat(nodes.last().nodeId()).isEqualTo(leader);
+  }
 }

@@ -34,6 +34,8 @@ public final class Refusals {
           "a recovery has lost the keys of this shard; restore the tenant in place from a backup, or ask an operator to accept the loss";
       case KEY_LOCKED ->
           "transactions over several groups kept these keys locked until the deadline, because they are contended or one of the tenant's groups is unavailable; retry later";
+      case UNAVAILABLE ->
+          "a group that the transaction needs has no leader, or has just changed it; nothing was changed, so retry";
       default -> code.title();
     };
   }

@@ -117,6 +117,7 @@ class ErrorCodeTest {
             "58 not_elected",
             "59 not_a_candidate",
             "60 shard_lost",
+            "61 key_locked",
             "100 node_not_found",
             "101 node_unreachable",
             "102 node_exists",
@@ -144,7 +145,7 @@ class ErrorCodeTest {
 
   @Test
   void anIdFromANewerPeerReadsAsInternal() {
-    for (int id : new int[] {-1, 0, 61, 63, 64, 255}) {
+    for (int id : new int[] {-1, 0, 62, 63, 64, 255}) {
       assertThat(ErrorCode.ofId(id)).isEqualTo(ErrorCode.INTERNAL);
     }
     for (ErrorCode code : ErrorCode.values()) {

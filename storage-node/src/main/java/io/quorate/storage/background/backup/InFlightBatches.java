@@ -5,6 +5,7 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.WaitingCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,7 +74,7 @@ final class InFlightBatches {
   private CompletableFuture<Reply<Outcome>> attempt(List<Operation> writes) {
     BackupStore.throwIfCancelled(cancelled);
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
-    group.restore(writes, reply::complete);
+    WaitingCalls.of(group).restore(writes, reply::complete);
     return reply;
   }
 

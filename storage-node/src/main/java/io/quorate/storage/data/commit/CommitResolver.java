@@ -69,7 +69,7 @@ final class CommitResolver {
   void proceed() {
     List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
-      if (group.clock().leaderTerm() == 0) {
+      if (group.leaderTerm() == 0) {
         acknowledged.clear();
         expected
             .values()

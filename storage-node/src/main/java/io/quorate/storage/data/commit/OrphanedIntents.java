@@ -63,7 +63,7 @@ final class OrphanedIntents {
   }
 
   private boolean isLeading() {
-    return group.clock().leaderTerm() != 0;
+    return group.leaderTerm() != 0;
   }
 
   private void inquireUpTo(long revision) {

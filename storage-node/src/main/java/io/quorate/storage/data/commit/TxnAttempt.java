@@ -130,7 +130,7 @@ final class TxnAttempt {
               ErrorCode refused = refusalIn(reply);
               boolean isTransient =
                   refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
-              if (isTransient && leftMs() > RETRY_MS && group.clock().leaderTerm() == term) {
+              if (isTransient && leftMs() > RETRY_MS && group.leaderTerm() == term) {
                 return group
                     .clock()
                     .timer()

@@ -112,7 +112,7 @@ public final class TxnCoordinator implements Coordinator {
   }
 
   private CompletionStage<Outcome> attempt(TxnPlan plan, int waitMs) {
-    long term = group.clock().leaderTerm();
+    long term = group.leaderTerm();
     if (term == 0) {
       throw ErrorCode.NOT_LEADER.error("this node does not lead group " + group.groupId());
     }

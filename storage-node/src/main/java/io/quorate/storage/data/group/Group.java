@@ -1,15 +1,12 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.op.Operation;
-import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -71,6 +68,7 @@ public final class Group implements AutoCloseable {
   private volatile @Nullable Coordinator coordinator;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
+  private volatile boolean hasEnded;
   private final AtomicBoolean isMarking = new AtomicBoolean();
   private final List<Consumer<Position>> publishedListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> leadershipListeners = new CopyOnWriteArrayList<>();
@@ -165,11 +163,7 @@ public final class Group implements AutoCloseable {
   /**
    * As {@link #write}, but bypasses admission control: the tenant may be suspended or over quota.
    */
-  public void restore(List<Operation> operations, Consumer<Reply<Outcome>> done) {
-    List<byte[]> encoded =
-        operations.stream()
-            .map(operation -> OperationCodec.write(operation, new ByteWriter(512)).toByteArray())
-            .toList();
+  void restore(List<byte[]> encoded, Consumer<Reply<Outcome>> done) {
     writes.write(encoded, Admission.FREE, admission, replies(done));
   }
 
@@ -252,6 +246,11 @@ public final class Group implements AutoCloseable {
       return CompletableFuture.completedStage(Outcomes.refusal(refused));
     }
     return propose(step).thenApply(result -> ((CommandResult.Stepped) result).reply());
+  }
+
+  /** The term in which this replica leads; 0 if it does not, or has failed or is closed. */
+  public long leaderTerm() {
+    return hasEnded ? 0 : clock.now().term();
   }
 
   public LockQueue locks() {
@@ -427,10 +426,12 @@ public final class Group implements AutoCloseable {
   }
 
   private void end(ErrorCode code, String detail) {
+    hasEnded = true;
     proposer.end(code, detail);
     reads.end(code, detail);
     locks.endWaits();
     watches.failAll(code, detail);
+    leadershipListeners.forEach(Runnable::run);
   }
 
   private final class Events implements StateListener {

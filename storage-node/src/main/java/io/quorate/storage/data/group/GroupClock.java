@@ -82,12 +82,6 @@ public final class GroupClock {
     return timer;
   }
 
-  /** The term in which this replica leads and has applied all earlier entries; else 0. */
-  public long leaderTerm() {
-    Leadership present = leadership;
-    return present == null ? 0 : present.term();
-  }
-
   boolean isLeading() {
     return leadership != null;
   }

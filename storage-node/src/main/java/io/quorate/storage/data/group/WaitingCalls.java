@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
@@ -78,6 +79,17 @@ public record WaitingCalls(Group group, int waitMs) {
   private static <T> Reply<T> failed(Throwable error) {
     QuorateException failure = Failures.of(error);
     return new Reply.Failed<>(failure.code(), failure.detail());
+  }
+
+  /**
+   * As {@link Group#restore}. Without a turn, a block of many keys might never find all unlocked.
+   */
+  public void restore(List<Operation> operations, Consumer<Reply<Outcome>> done) {
+    List<byte[]> encoded =
+        operations.stream()
+            .map(operation -> OperationCodec.write(operation, new ByteWriter(512)).toByteArray())
+            .toList();
+    group.restore(encoded, first -> repeatLocked(first, encoded, WRITES, group::restore, done));
   }
 
   /** As {@link Group#read}. */

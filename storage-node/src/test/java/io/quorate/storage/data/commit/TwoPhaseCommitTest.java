@@ -13,6 +13,7 @@ import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -27,6 +28,7 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.group.Admission;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.LockWait;
+import io.quorate.storage.data.group.WaitingCalls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -276,5 +278,32 @@ class TwoPhaseCommitTest {
     assertThat(await(cluster.run(TRANSFER)))
         .isEqualTo(new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED));
     assertThat(cluster.value(AT_HOME)).isEqualTo("-1");
+  }
+
+  @Test
+  void aRestoreWaitsItsTurnInsteadOfRacingWithTransactions() {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+    CompletableFuture<Reply<Outcome>> restored = new CompletableFuture<>();
+    new WaitingCalls(cluster.group("g2"), WAIT_MS)
+        .restore(List.of(TxnCluster.put(IN_G2, "10", Lifetime.FOREVER)), restored::complete);
+    cluster.replica("g2").awaitApplied();
+    CompletableFuture<Outcome> later = cluster.run(TRANSFER);
+
+    cluster.heal();
+
+    assertThat(((Reply.Results<Outcome>) await(restored)).results())
+        .hasOnlyElementsOfType(Outcome.Written.class);
+    assertThat(await(later)).isInstanceOf(Outcome.Committed.class);
+    assertThat(cluster.value(IN_G2)).isEqualTo("11");
+  }
+
+  @Test
+  void aFailedReplicaStopsCoordinating() {
+    CompletableFuture<Outcome> transfer = cluster.commitWithoutResolve(TRANSFER);
+
+    cluster.group("g1").machine().fail(new IllegalStateException("planted"));
+
+    assertThat(cluster.group("g1").leaderTerm()).isZero();
+    assertThat(await(transfer)).isEqualTo(new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));
   }
 }
