@@ -123,7 +123,7 @@ public final class GroupCursor {
   }
 
   boolean exhausted() {
-    return next == rows.size() && !more;
+    return missingCommit == 0 && next == rows.size() && !more;
   }
 
   /** Returns the read for the next page, or for the revision that has a missing transaction. */

@@ -217,6 +217,33 @@ class TwoPhaseCommitTest {
   }
 
   @Test
+  void aRetryWithinTheHomeGroupFindsACommitWithoutParticipants() {
+    Operation atHome =
+        Operation.Idempotent.of(
+            RequestId.of(SPREAD, "once", 0),
+            new Operation.TransactShards(SPREAD, 0, 1, TxnCluster.SHARDS, txn(add(AT_HOME, 1))));
+    Outcome first = await(cluster.group("g1").coordinator().run(atHome, WAIT_MS));
+
+    assertThat(await(cluster.write("g1", atHome, WAIT_MS))).isEqualTo(first);
+    assertThat(cluster.value(AT_HOME)).isEqualTo("1");
+  }
+
+  @Test
+  void aRetryGetsTheCommitThatFollowedAFailedStep() {
+    await(cluster.write(TxnCluster.put(AT_HOME, "text", Lifetime.FOREVER), WAIT_MS));
+    Operation atHome =
+        Operation.Idempotent.of(
+            RequestId.of(SPREAD, "once", 0),
+            new Operation.TransactShards(SPREAD, 0, 1, TxnCluster.SHARDS, txn(add(AT_HOME, 1))));
+    assertThat(await(cluster.group("g1").coordinator().run(atHome, WAIT_MS)))
+        .isInstanceOf(Outcome.StepRefused.class);
+    await(cluster.write(TxnCluster.put(AT_HOME, "7", Lifetime.FOREVER), WAIT_MS));
+    Outcome inOneGroup = await(cluster.write("g1", atHome, WAIT_MS));
+
+    assertThat(await(cluster.group("g1").coordinator().run(atHome, WAIT_MS))).isEqualTo(inOneGroup);
+  }
+
+  @Test
   void lateCopiesOfAPrepareAndAResolveApplyNothing() {
     await(cluster.run(TRANSFER));
     cluster.awaitIdle();

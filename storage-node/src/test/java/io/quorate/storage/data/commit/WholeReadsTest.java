@@ -87,6 +87,24 @@ class WholeReadsTest {
   }
 
   @Test
+  void aScanWithoutRowsHasNotEndedWhileAGroupLacksATransaction() {
+    MergedScan scan =
+        new MergedScan(
+            SPREAD,
+            cluster.routing().tenant(SPREAD).layout(-1),
+            ScanRange.ofPrefix(bytes(KEYS.get(1)), false, false),
+            Folders.NONE);
+    List<GroupCursor> cursors = scan.drained();
+    fetch(cursors.get(1));
+    commit(TRANSFER);
+    fetch(cursors.get(0));
+    fetch(cursors.get(2));
+
+    assertThat(scan.drained()).contains(cursors.get(1));
+    assertThat(scan.activeGroups()).isPositive();
+  }
+
+  @Test
   void aRevisionIsMovedToACommitNumberInBothDirections() {
     long empty = revision("g2");
     List<Long> numbers = Stream.generate(() -> commit(TRANSFER)).limit(9).toList();

@@ -62,6 +62,13 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
     TxnRecord record =
         record(decide, part, committed).setNumber(number).setWriters(writers).build();
     applier.table().add(tenantId, record);
+    if (decide.getParticipantsCount() == 0 && record.hasRequest()) {
+      // A move has brought all keys here since the request was routed, so no participant marks it.
+      TxnRequestKey request = record.getRequest();
+      applier
+          .requests()
+          .add(tenantId, idOf(request), request.getFingerprint(), Participant.APPLIED_IN_GROUPS);
+    }
     return Outcomes.reply(outcome).toBuilder().setRecord(record).build();
   }
 
@@ -129,10 +136,12 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
             : Outcomes.refusal(ErrorCode.IDEMPOTENCY_KEY_REUSED);
       }
     }
-    Outcome first =
-        applier.requests().outcomeOf(tenantId, idOfOutcome(request), request.getFingerprint());
-    if (first == null) {
-      first = applier.requests().outcomeOf(tenantId, idOf(request), request.getFingerprint());
+    // A retry within one group may have committed after a failed step was stored here.
+    Outcome first = applier.requests().outcomeOf(tenantId, idOf(request), request.getFingerprint());
+    if (first == null || first.equals(Participant.APPLIED_IN_GROUPS)) {
+      Outcome decided =
+          applier.requests().outcomeOf(tenantId, idOfOutcome(request), request.getFingerprint());
+      first = decided == null ? first : decided;
     }
     if (first == null) {
       return null;
