@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,6 +131,37 @@ public final class Kv {
    */
   public TransactionResult commit(Transaction transaction) {
     return Blocking.await(async.commit(transaction), transaction.effect());
+  }
+
+  /**
+   * Runs a function as one strictly serializable transaction, and returns its result. If another
+   * client changes what the function has read, the function runs again, up to 30 times in all. So
+   * it should have no other effects.
+   *
+   * <pre>{@code
+   * String job = kv.transact(txn -> {
+   *   KeyValue first = txn.range("queue/", 1).get(0);
+   *   txn.delete(first.key());
+   *   txn.put("workers/7", first.requireValue());
+   *   return first.valueText();
+   * });
+   * }</pre>
+   *
+   * <p>The reads of a run that will conflict may contradict each other. The caller never gets the
+   * result or the exception of such a run. If the function throws, nothing is written. The client's
+   * timeout applies to each request.
+   *
+   * @throws QuorateException with {@link ErrorCode#CONFLICT} if every run conflicted; with {@link
+   *     ErrorCode#OUTCOME_UNKNOWN} if the last run may have been committed
+   */
+  public <T extends @Nullable Object> T transact(Function<TransactionContext, T> function) {
+    return transact(ConflictRetries.DEFAULT, function);
+  }
+
+  /** As {@link #transact(Function)}, with the caller's limit of runs and backoff between them. */
+  public <T extends @Nullable Object> T transact(
+      RetryPolicy conflicts, Function<TransactionContext, T> function) {
+    return ConflictRetries.run(this, conflicts, function);
   }
 
   /**

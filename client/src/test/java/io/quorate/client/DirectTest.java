@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.FakeNode.Mood;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Compare.Relation;
 import io.quorate.proto.op.Condition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,49 @@ class DirectTest {
     assertThat(first.asked).hasSize(2);
     assertThat(first.authorizations).containsOnly("Bearer token");
     assertThat(first.requestIds()).doesNotContain("");
+    assertThat(gateway.requests()).isEmpty();
+  }
+
+  private static String keyOfShard(int shard) {
+    return IntStream.range(0, 100)
+        .mapToObj(i -> "k" + i)
+        .filter(key -> Shards.shardOf(key.getBytes(UTF_8), 2) == shard)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void aTransactionGoesToTheGroupWithAllItsKeys() throws Exception {
+    Kv kv = open(routing("\"n0\"", "\"n1\"", first, second));
+    String key = keyOfShard(1);
+    var unused =
+        kv.commit(
+            Transaction.when()
+                .count("{" + key + "}/", Relation.EQUAL, 0)
+                .then()
+                .delete(key)
+                .build());
+    assertThat(first.asked).isEmpty();
+    assertThat(second.asked).hasSize(1);
+  }
+
+  @Test
+  void aTransactionOverSeveralGroupsGoesToThatOfTheFirstShard() throws Exception {
+    Kv kv = open(routing("\"n0\"", "\"n1\"", first, second));
+    Comparisons inSecond = Transaction.when().exists(keyOfShard(1));
+    assertThat(kv.commit(inSecond.then().delete(keyOfShard(0)).build()).transactionId())
+        .isEqualTo(12);
+    assertThat(kv.commit(inSecond.then().range("k", 1).build()).transactionId()).isEqualTo(12);
+    assertThat(first.asked).hasSize(2);
+    assertThat(second.asked).isEmpty();
+  }
+
+  @Test
+  void aLockedKeyIsRetriedAtTheNode() throws Exception {
+    Kv kv = openOne();
+    first.mood = Mood.refusing(ErrorCode.KEY_LOCKED);
+    assertThat(RetryTest.failure(() -> kv.put(KEY, KEY)).code()).isEqualTo(ErrorCode.KEY_LOCKED);
+    assertThat(first.requestIds()).hasSize(8).containsOnly(first.requestIds().get(0));
     assertThat(gateway.requests()).isEmpty();
   }
 

@@ -10,6 +10,7 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
+import io.quorate.v1.TxnResponse;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.grpc.common.GrpcStatus;
@@ -54,6 +55,7 @@ final class FakeNode implements AutoCloseable {
                 .build());
     serve(grpc, PublicMethods.KV_PUT, put -> PutResponse.newBuilder().setModRevision(8).build());
     serve(grpc, PublicMethods.KV_BATCH, FakeNode::batch);
+    serve(grpc, PublicMethods.KV_TXN, txn -> TxnResponse.newBuilder().setTransactionId(12).build());
     server =
         vertx
             .createHttpServer()

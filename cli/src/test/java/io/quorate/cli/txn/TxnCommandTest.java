@@ -179,6 +179,14 @@ class TxnCommandTest {
   }
 
   @Test
+  void orderingAValueAgainstAnIntegerGetsAWarning() {
+    assertThat(cli.runWith("value(a) >= 10\n".getBytes(UTF_8), "kv", "txn").err())
+        .contains("compares bytes", "use number");
+    assertThat(cli.runWith("value(a) = 10\nvalue(a) < b\n".getBytes(UTF_8), "kv", "txn").err())
+        .isEmpty();
+  }
+
+  @Test
   void whatTheServerRefusesChangesNothing() {
     byte[] count = "\nput a 1\nincrement {order-7}/state\n".getBytes(UTF_8);
     Cli.Result refused = cli.runWith(count, "kv", "txn");

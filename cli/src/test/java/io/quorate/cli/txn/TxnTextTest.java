@@ -36,6 +36,16 @@ class TxnTextTest {
   }
 
   @Test
+  void comparisonsOfNumbersAndRanges() throws TxnSyntaxException {
+    assertThat(json("number(a) >= -10\ncount('') < 3\ndigest(a) != 00000000000000ff\n"))
+        .isEqualTo(
+            """
+            {'compare':[{'key':'a','op':'>=','number':-10},{'start':'','end':'','op':'<','count':3},\
+            {'start':'a','end':'b','op':'!=','digest':'00000000000000ff'}],\
+            'success':[],'failure':[]}""");
+  }
+
+  @Test
   void allOperations() throws TxnSyntaxException {
     assertThat(
             json(
