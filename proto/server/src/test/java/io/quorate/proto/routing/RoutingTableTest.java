@@ -11,6 +11,10 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RoutingTableTest {
@@ -51,6 +55,28 @@ final class RoutingTableTest {
     assertThatThrownBy(() -> table.tenant(2)).hasMessageContaining("the tenant is suspended");
     assertThat(table.find(2)).extracting(TenantRoute::shards).isEqualTo(4);
     assertThat(table.find(1)).isNull();
+  }
+
+  @Test
+  void transactionsThatEarlierNodesCannotRunWaitForTheUpgrade() {
+    RoutingTable table = RoutingTable.of(view().build());
+    Txn allShards =
+        new Txn(List.of(), List.of(TxnStep.DeleteRange.ofPrefix(new byte[] {'a'})), List.of());
+    Txn number =
+        new Txn(
+            List.of(new Compare.OfCounter(new byte[] {'a'}, Compare.Relation.EQUAL, 0)),
+            List.of(),
+            List.of());
+
+    assertThatThrownBy(() -> table.transaction(2, 4, allShards))
+        .hasMessageContaining("finish the upgrade")
+        .isInstanceOfSatisfying(
+            QuorateException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CROSS_SHARD_TXN));
+    assertThatThrownBy(() -> table.transaction(2, 4, number))
+        .hasMessageContaining("finish the upgrade")
+        .isInstanceOfSatisfying(
+            QuorateException.class,
+            e -> assertThat(e.code()).isEqualTo(ErrorCode.OPERATION_UNKNOWN));
   }
 
   @Test

@@ -4,32 +4,56 @@ import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RetryPolicy;
+import io.quorate.client.TransactionContext;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Transactions, counters and appends over HTTP: what docs/API.md promises. */
+/** Transactions, counters and appends: what docs/API.md promises. */
 @Order(15)
 @ExtendWith(SharedCluster.class)
 final class TxnIT {
   private static final byte[] NONE = {};
 
+  private static final int USERS = 8;
+
+  private final DevCluster cluster;
   @AutoClose private final KvApi http;
 
   /** Keys with one tag are of one shard. */
   private final String tag = "{txn-" + UUID.randomUUID() + "}";
 
+  /** The keys with this prefix have no tag, so they are spread over the groups. */
+  private final String users = "users-" + UUID.randomUUID() + "/";
+
   TxnIT(DevCluster cluster) {
+    this.cluster = cluster;
     http = new KvApi(cluster);
   }
 
@@ -90,6 +114,142 @@ final class TxnIT {
     assertThat(key("GET", "log", "", "").status()).isEqualTo(404);
   }
 
+  private String balance(int user) {
+    return users + user + "/balance";
+  }
+
+  private void openAccounts(String amount) throws IOException {
+    for (int user = 0; user < USERS; user++) {
+      http.put(balance(user), amount);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Transfers.Api.class)
+  void anyTwoUsersCanTransferButNotOverdraw(Transfers.Api api) throws Exception {
+    openAccounts("79");
+    try (Transfers transfers = new Transfers(cluster)) {
+      for (int from = 0; from < USERS; from++) {
+        for (int to = from + 1; to < USERS; to++) {
+          assertThat(transfers.transfer(api, balance(from), balance(to), 10))
+              .as("from %s to %s", from, to)
+              .isTrue();
+        }
+      }
+      // As bytes, 9 would cover 10, and 109 would not cover 20.
+      assertThat(transfers.transfer(api, balance(0), balance(7), 10)).isFalse();
+      assertThat(transfers.transfer(api, balance(5), balance(7), 20)).isTrue();
+    }
+    assertThat(http.scan(users).values())
+        .containsExactly("9", "29", "49", "69", "89", "89", "129", "169");
+  }
+
+  @Test
+  void eachResultHasItsKeysModRevisionAndARetryGetsTheSame() throws IOException {
+    String body =
+        IntStream.range(0, 32)
+            .mapToObj(user -> "{'increment':{'key':'" + balance(user) + "'}}")
+            .collect(Collectors.joining(",", "{'success':[", "]}"));
+    String id = UUID.randomUUID().toString();
+    JsonNode first = post("/v1/txn", body, "Idempotency-Key", id).expect(200).json();
+    assertThat(post("/v1/txn", body, "Idempotency-Key", id).json()).isEqualTo(first);
+    assertThat(first.required("transaction_id").asLong()).isPositive();
+    for (int user = 0; user < 32; user++) {
+      Response stored = http.send("GET", "/v1/kv/" + balance(user), NONE);
+      assertThat(stored.text()).isEqualTo("1");
+      assertThat(first.required("results").get(user).at("/increment/mod_revision").asLong())
+          .isEqualTo(stored.etagRevision());
+    }
+    assertThat(committed("{'success':[{'increment':{'key':'@n'}}]}").has("transaction_id"))
+        .isFalse();
+  }
+
+  @Test
+  void aDigestNoticesAnAddedKeyAndADeletedOne() throws IOException {
+    openAccounts("1");
+    JsonNode ranges =
+        committed(
+            "{'success':[{'range':{'prefix':'%1$s'}},{'range':{'prefix':'%1$s','limit':1}}]}"
+                .formatted(users));
+    assertThat(ranges.at("/results/1/range").has("digest")).isFalse();
+    String unchanged = "'digest':'" + ranges.requiredAt("/results/0/range/digest").asText() + "'";
+    assertThat(holdsForUsers(unchanged)).isTrue();
+    assertThat(holdsForUsers("'count':8")).isTrue();
+
+    http.put(balance(USERS), "1");
+    assertThat(holdsForUsers(unchanged)).isFalse();
+    assertThat(holdsForUsers("'op':'<=','count':8")).isFalse();
+    http.send("DELETE", "/v1/kv/" + balance(0), NONE).expect(204);
+    assertThat(holdsForUsers(unchanged)).isFalse();
+    assertThat(holdsForUsers("'count':8")).isTrue();
+  }
+
+  private boolean holdsForUsers(String target) throws IOException {
+    return committed("{'compare':[{'prefix':'" + users + "'," + target + "}]}")
+        .required("succeeded")
+        .asBoolean();
+  }
+
+  @Test
+  void concurrentFunctionsKeepTheTotal() throws Exception {
+    openAccounts("100");
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try (QuorateClient client = cluster.client("default")) {
+      List<Callable<List<Long>>> workers = new ArrayList<>();
+      for (int i = 0; i < 4; i++) {
+        SplittableRandom random = new SplittableRandom(i);
+        workers.add(() -> transferAndAudit(client.kv(), random));
+      }
+      for (Future<List<Long>> totals :
+          threads.invokeAll(workers, Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        assertThat(totals.get()).containsOnly(800L);
+      }
+      assertThat(http.scan(users).values().stream().mapToLong(Long::parseLong).sum())
+          .isEqualTo(800);
+      assertThat(client.kv().get(tag + "transfers").map(KeyValue::valueText)).hasValue("40");
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** Returns the totals that it has read between its transfers. */
+  private List<Long> transferAndAudit(Kv kv, SplittableRandom random) {
+    RetryPolicy patient = new RetryPolicy(1_000, Duration.ofMillis(5), Duration.ofMillis(200));
+    List<Long> totals = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      String from = balance(random.nextInt(USERS));
+      String to = balance(random.nextInt(USERS));
+      var unused =
+          kv.transact(
+              patient,
+              txn -> {
+                add(txn, from, -7);
+                add(txn, to, 7);
+                add(txn, tag + "transfers", 1);
+                return true;
+              });
+      totals.add(
+          kv.transact(patient, txn -> txn.range(users).stream().mapToLong(TxnIT::number).sum()));
+      totals.add(
+          kv.transact(
+              patient,
+              txn ->
+                  IntStream.range(0, USERS)
+                      .mapToLong(user -> number(txn.get(balance(user)).orElseThrow()))
+                      .sum()));
+    }
+    return totals;
+  }
+
+  private static void add(TransactionContext txn, String key, long amount) {
+    long sum = txn.get(key).map(TxnIT::number).orElse(0L) + amount;
+    txn.put(key, Long.toString(sum).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static long number(KeyValue record) {
+    return Long.parseLong(record.valueText());
+  }
+
   @Test
   void aGetOfTheKeyOnlyHasNoValue() throws IOException {
     key("PUT", "k", "", "v");
@@ -123,13 +283,8 @@ final class TxnIT {
     expectProblem(txn("{'failure':[" + many + "]}"), 400, "too_many_operations");
     assertThat(
             expectProblem(
-                txn(
-                    "{'success':[{'put':{'key':'a','value':''}},{'put':{'key':'b','value':''}},"
-                        + "{'put':{'key':'c','value':''}}]}"),
-                422,
-                "cross_shard_txn"))
-        .contains("\"a\" in shard ", "\"c\" in shard ");
-    expectProblem(txn("{'success':[{'delete_range':{'prefix':'a'}}]}"), 422, "cross_shard_txn");
+                txn("{'compare':[{'key':'@a','op':'>=','value':10}]}"), 400, "invalid_argument"))
+        .contains("compares bytes", "'number'");
     expectProblem(txn("{}"), 400, "invalid_argument");
     expectProblem(txn("{'then':[]}"), 400, "invalid_argument");
     expectProblem(
