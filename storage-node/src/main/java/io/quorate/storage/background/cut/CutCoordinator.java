@@ -145,6 +145,7 @@ public final class CutCoordinator implements Cuts {
     private CompletionStage<RoundReply> observe(String nodeId, List<String> led, boolean isPause) {
       ObserveRequest.Builder request = ObserveRequest.newBuilder().addAllGroups(led);
       request.setTenantId(tenantId).setHoldMs(holdMs).setHoldId(holdId).setPause(isPause);
+      request.addAllCutGroups(isPause ? groupIds : Set.of());
       return rounds.observe(nodeId, request.build(), patience.callMs() + holdMs);
     }
 

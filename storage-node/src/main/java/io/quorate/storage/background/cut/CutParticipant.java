@@ -4,8 +4,6 @@ import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
-import io.quorate.internal.v1.TxnParticipant;
-import io.quorate.internal.v1.TxnRecord;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.data.apply.state.StateView;
@@ -27,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Serves both rounds of a cut for the groups that this node leads. Round one may report a stale
@@ -105,7 +102,8 @@ public final class CutParticipant {
   /** A hold would stop the participants too, so the pause has a round of its own before it. */
   private CompletionStage<RoundReply> pause(Group group, ObserveRequest request) {
     HeldGroup key = new HeldGroup(request.getHoldId(), group.groupId());
-    LockQueue.Ticket pause = group.locks().enter(LockWait.pause(request.getTenantId()));
+    LockQueue.Ticket pause =
+        group.locks().enter(LockWait.pause(request.getTenantId(), request.getCutGroupsList()));
     pauses.put(key, pause);
     TaskTimer timer = group.clock().timer();
     timer.after(
@@ -178,25 +176,14 @@ public final class CutParticipant {
     }
   }
 
-  /**
-   * A transaction can be applied in only some groups while its home group has the record. A record
-   * that names a group outside the cut does not count, because its tenant can't use the cut anyway.
-   */
+  /** A transaction can be applied in only some groups while its home group has the record. */
   private static boolean mayBeTorn(StateView view, long revision, ConfirmRequest request) {
     int tenantId = request.getTenantId();
     byte[] prefix =
         tenantId == 0
             ? StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.COMMIT_RECORDS, new byte[0])
             : StoreKeys.ownOfTenant(StoreKeys.COMMIT_RECORDS, tenantId);
-    Stream<TxnRecord> records =
-        tenantId == 0
-            ? view.transactions().records().values().stream().flatMap(List::stream)
-            : view.transactions().recordsOf(tenantId).stream();
-    return records.anyMatch(
-            record ->
-                record.getParticipantsList().stream()
-                    .map(TxnParticipant::getGroupId)
-                    .allMatch(request.getCutGroupsList()::contains))
+    return view.transactions().hasRecordWithin(tenantId, request.getCutGroupsList())
         || view.mayHaveChanged(
             List.of(new MvccStore.KeyRange(prefix, KeyPrefix.end(prefix))), revision);
   }

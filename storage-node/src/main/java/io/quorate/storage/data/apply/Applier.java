@@ -372,15 +372,23 @@ final class Applier {
     long next = revision + 1;
     List<byte[]> due = writer.expirations().due(upToMs, expire.limit());
     int deleted = 0;
+    List<byte[]> postponed = new ArrayList<>(0);
     for (byte[] storeKey : due) {
       if (moves.mayExpire(storeKey) && !transactions.open().isLocked(storeKey)) {
         writer.delete(storeKey, next);
         deleted++;
       } else {
-        writer.expirations().park(storeKey, next);
+        postponed.add(storeKey);
       }
     }
     LeaseTable.Ended ended = leases.expire(upToMs, expire.limit(), next);
+    for (byte[] storeKey : postponed) {
+      // The end of its lease may have deleted it, and an index row is written only once at a
+      // revision.
+      if (writer.present(storeKey) != null) {
+        writer.expirations().park(storeKey, next);
+      }
+    }
     if (!due.isEmpty() || ended.leases() > 0) {
       revision = next;
     }

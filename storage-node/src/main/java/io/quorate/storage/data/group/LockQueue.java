@@ -56,6 +56,12 @@ public final class LockQueue {
 
     // Guarded by the queue.
     private boolean hasTurn;
+    private boolean hasLeft;
+
+    /**
+     * Whether what blocked it at the last check is still there, which is cheaper than a new check.
+     */
+    private Predicate<OpenTransactions> isStillBlocked = open -> false;
 
     private Ticket(LockWait request, long number) {
       this.request = request;
@@ -150,18 +156,36 @@ public final class LockQueue {
   }
 
   private boolean isBlocked(Ticket ticket, OpenTransactions open) {
-    int tenantId = ticket.request.tenantId();
-    if (ticket.request.isBlockedBy(open)) {
+    LockWait request = ticket.request;
+    int tenantId = request.tenantId();
+    if (ticket.isStillBlocked.test(open) || request.waitsForEnd(open)) {
       return true;
     }
-    return tenantId == ALL_TENANTS
-        ? queues.values().stream().anyMatch(queue -> waitsIn(queue, ticket))
-        : waitsIn(queueOf(tenantId), ticket) || waitsIn(queueOf(ALL_TENANTS), ticket);
+    // Waiting for the nearest request makes a long queue on one key a chain, of which one link
+    // wakes.
+    boolean waits =
+        tenantId == ALL_TENANTS
+            ? queues.values().stream().anyMatch(queue -> waitsIn(queue, ticket))
+            : waitsIn(queueOf(tenantId), ticket) || waitsIn(queueOf(ALL_TENANTS), ticket);
+    return waits || waitsForIntent(ticket, open);
   }
 
   private static boolean waitsIn(List<Ticket> queue, Ticket ticket) {
-    for (int i = 0; i < queue.size() && queue.get(i).number < ticket.number; i++) {
-      if (ticket.request.waitsFor(queue.get(i).request)) {
+    for (int i = queue.size() - 1; i >= 0; i--) {
+      Ticket other = queue.get(i);
+      if (other.number < ticket.number && ticket.request.waitsFor(other.request)) {
+        ticket.isStillBlocked = open -> !other.hasLeft;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean waitsForIntent(Ticket ticket, OpenTransactions open) {
+    int tenantId = ticket.request.tenantId();
+    for (OpenTransactions.Intent intent : open.intentsOf(tenantId)) {
+      if (intent.locks().conflictsWith(ticket.request.locks())) {
+        ticket.isStillBlocked = later -> later.intent(tenantId, intent.id()) != null;
         return true;
       }
     }
@@ -179,6 +203,7 @@ public final class LockQueue {
         queues.remove(tenantId);
       }
       memory.release(ticket.request.bytes());
+      ticket.hasLeft = true;
     }
     if (ticket.request.kind() != LockWait.Kind.COORDINATE) {
       release(

@@ -2,14 +2,20 @@ package io.quorate.storage.data.group;
 
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.OpenTransactions;
+import java.util.List;
 
 /**
  * What a request in the {@link LockQueue} waits for.
  *
  * @param tenantId 0, in a pause, for all tenants
  * @param bytes what the request holds on the heap meanwhile
+ * @param groups of a pause, those of its cut; else empty
  */
-public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes) {
+public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes, List<String> groups) {
+  public LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes) {
+    this(kind, tenantId, locks, bytes, List.of());
+  }
+
   /** The kinds of request. */
   public enum Kind {
     /** Reads or writes keys at once. It waits for intents on them. */
@@ -35,21 +41,19 @@ public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes) {
     COORDINATE
   }
 
-  public static LockWait pause(int tenantId) {
-    return new LockWait(Kind.PAUSE, tenantId, KeyLocks.NONE, 0);
+  public static LockWait pause(int tenantId, List<String> groups) {
+    return new LockWait(Kind.PAUSE, tenantId, KeyLocks.NONE, 0, groups);
   }
 
   public static LockWait drain(int tenantId) {
     return new LockWait(Kind.DRAIN, tenantId, KeyLocks.NONE, 0);
   }
 
-  boolean isBlockedBy(OpenTransactions open) {
-    return switch (kind) {
-      case ACCESS, PREPARE -> open.blocks(tenantId, locks);
-      case PAUSE -> tenantId == 0 ? !open.records().isEmpty() : !open.recordsOf(tenantId).isEmpty();
-      case DRAIN -> open.has(tenantId);
-      case DECIDE, COORDINATE -> false;
-    };
+  /** Whether it waits for transactions to end, whatever their keys. */
+  boolean waitsForEnd(OpenTransactions open) {
+    return kind == Kind.DRAIN
+        ? open.has(tenantId)
+        : kind == Kind.PAUSE && open.hasRecordWithin(tenantId, groups);
   }
 
   /** Whether it waits for an earlier request of the same tenant, or of all tenants. */

@@ -12,7 +12,6 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.state.KeyLocks;
-import io.quorate.storage.data.apply.state.Ownership;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and non-blocking.
  */
 public record WaitingCalls(Group group, int waitMs) {
-  /** For a caller that has no deadline to go by. */
+  /** For direct calls and restores. The Java client gives a node two seconds to respond. */
   public static WaitingCalls of(Group group) {
-    return new WaitingCalls(group, 2_000);
+    return new WaitingCalls(group, 1_500);
   }
 
   /** As {@link Group#write}. The writes that meet a lock are repeated together, in their order. */
@@ -47,20 +46,12 @@ public record WaitingCalls(Group group, int waitMs) {
   }
 
   private void transact(byte[] encoded, Consumer<Reply<Outcome>> done) {
-    Operation operation = decode(encoded);
-    Operation.TransactShards several = (Operation.TransactShards) operation.plain();
-    Ownership ownership = group.machine().ownership();
-    if (several.shards().stream()
-        .anyMatch(shard -> ownership.since(several.tenantId(), shard) == 0)) {
-      coordinate(operation, done);
-      return;
-    }
     writeHere(
         List.of(encoded),
         reply -> {
           if (reply instanceof Reply.Results<Outcome> applied
               && WRITES.refusal().apply(applied.results().get(0)) == ErrorCode.CROSS_SHARD_TXN) {
-            coordinate(operation, done);
+            coordinate(decode(encoded), done);
           } else {
             done.accept(reply);
           }

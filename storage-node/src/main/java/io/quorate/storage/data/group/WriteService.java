@@ -7,6 +7,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -62,7 +63,16 @@ record WriteService(
     }
     PendingWrite write;
     try {
-      write = new PendingWrite(operations, refusals(rules, formats), clock.nanoTime(), done);
+      Function<Operation, @Nullable ErrorCode> refusals = refusals(rules, formats);
+      write =
+          new PendingWrite(
+              operations,
+              operation ->
+                  needsOtherGroups(operation)
+                      ? ErrorCode.CROSS_SHARD_TXN
+                      : refusals.apply(operation),
+              clock.nanoTime(),
+              done);
     } catch (MalformedException e) {
       String detail = "malformed operation: " + e.getMessage();
       done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, detail));
@@ -73,6 +83,19 @@ record WriteService(
     } else {
       proposer.submit(write);
     }
+  }
+
+  /**
+   * Such a transaction is admitted part by part, since quotas would take the other groups' keys for
+   * new.
+   */
+  private boolean needsOtherGroups(Operation operation) {
+    if (!(operation.plain() instanceof Operation.TransactShards several)) {
+      return false;
+    }
+    Ownership ownership = machine.ownership();
+    return several.shards().stream()
+        .anyMatch(shard -> ownership.since(several.tenantId(), shard) == 0);
   }
 
   /** The admission check for the operations of one frame; it samples the disk state once. */

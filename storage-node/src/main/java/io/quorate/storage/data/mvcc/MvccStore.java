@@ -40,7 +40,12 @@ public interface MvccStore extends AutoCloseable {
   List<KeyVersion> latest(byte[] start, byte[] end, int limit);
 
   /** The live keys of a range without their values, which together may be larger than the heap. */
-  List<byte[]> latestKeys(byte[] start, byte[] end, int limit);
+  List<KeyVersion> latestWithoutValues(byte[] start, byte[] end, int limit);
+
+  /** The keys of {@link #latestWithoutValues}. */
+  default List<byte[]> latestKeys(byte[] start, byte[] end, int limit) {
+    return latestWithoutValues(start, end, limit).stream().map(KeyVersion::key).toList();
+  }
 
   /**
    * Writes a key. The previous version is archived before the new one becomes visible, so that

@@ -11,6 +11,7 @@ import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
@@ -51,7 +52,10 @@ class IntentTest {
   }
 
   private static TxnPart part(TxnStep step) {
-    Txn txn = new Txn(List.of(), List.of(step), List.of());
+    return part(new Txn(List.of(), List.of(step), List.of()));
+  }
+
+  private static TxnPart part(Txn txn) {
     return new GroupPart(
             new Operation.TransactShards(TENANT, 0, 1, 2, txn), BitSet.valueOf(new long[] {3}))
         .encode();
@@ -209,5 +213,39 @@ class IntentTest {
 
     assertThat(rows()).isEmpty();
     assertThat(fixture.machine().leases()).isZero();
+  }
+
+  /** Prepares a put of the key that its vote never reads, because a comparison fails first. */
+  private TxnReply prepareUnread(long id) {
+    Txn txn =
+        new Txn(
+            List.of(Compare.existence(bytes("other"), Compare.Relation.EQUAL, true)),
+            List.of(new TxnStep.Put(KEY, bytes("v"))),
+            List.of());
+    return step(
+        CommitCommand.newBuilder()
+            .setPrepare(
+                CommitCommand.Prepare.newBuilder().setId(id).setHome("g9").setPart(part(txn))));
+  }
+
+  @Test
+  void aLockedKeyWhoseTtlAndLeaseEndTogetherStopsNoReplica() {
+    fixture.apply(new Operation.GrantLease(TENANT, 0, 1, LEASE, 1_000));
+    put(new Lifetime(1_000, LEASE));
+    assertThat(prepareUnread(1).hasVote()).isTrue();
+
+    expireAt(5_000);
+
+    assertThat(exists()).isFalse();
+  }
+
+  @Test
+  void aLockOnAKeyThatIsNotReadDoesNotKeepItAliveEither() {
+    put(Lifetime.ofTtl(1_000));
+    prepareUnread(1);
+    expireAt(5_000);
+    step(CommitCommand.newBuilder().setResolve(CommitCommand.Resolve.newBuilder().addAborts(1)));
+
+    assertThat(Outcomes.decode(prepareUnread(2).getOutcomes(0))).isEqualTo(LOCKED);
   }
 }

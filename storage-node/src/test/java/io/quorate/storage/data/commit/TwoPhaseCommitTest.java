@@ -25,6 +25,7 @@ import io.quorate.storage.Await;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.group.Admission;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.LockWait;
@@ -305,6 +306,27 @@ class TwoPhaseCommitTest {
     assertThat(await(cluster.run(TRANSFER)))
         .isEqualTo(new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED));
     assertThat(cluster.value(AT_HOME)).isEqualTo("-1");
+  }
+
+  @Test
+  void aSharedFrameLeavesTheAdmissionOfSuchATransactionToItsParts() {
+    cluster
+        .group("g1")
+        .admitBy(
+            new Admission() {
+              @Override
+              public ErrorCode refusalOfWrite(
+                  String groupId, Operation operation, GroupStateMachine machine) {
+                return ErrorCode.KEY_QUOTA_EXCEEDED;
+              }
+            });
+    CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
+
+    cluster
+        .group("g1")
+        .write(List.of(GroupPart.encode(once(TRANSFER)).toByteArray()), reply::complete);
+
+    assertThat(await(reply)).isEqualTo(Reply.of(new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN)));
   }
 
   @Test

@@ -84,7 +84,7 @@ class LockQueueTest {
   @Test
   void aPauseOfAllTenantsWaitsForEarlierCommitsAndHoldsBackLaterOnes() {
     LockQueue.Ticket earlier = queue.enter(new LockWait(LockWait.Kind.DECIDE, 2, KeyLocks.NONE, 0));
-    LockQueue.Ticket pause = queue.enter(LockWait.pause(0));
+    LockQueue.Ticket pause = queue.enter(LockWait.pause(0, List.of()));
     LockQueue.Ticket later =
         queue.enter(new LockWait(LockWait.Kind.DECIDE, TENANT, KeyLocks.NONE, 0));
     assertThat(turns(earlier, pause, later)).containsExactly(true, false, false);

@@ -80,8 +80,10 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
-  public List<byte[]> latestKeys(byte[] start, byte[] end, int limit) {
-    return latest(start, end, limit).stream().map(KeyVersion::key).toList();
+  public List<KeyVersion> latestWithoutValues(byte[] start, byte[] end, int limit) {
+    return latest(start, end, limit).stream()
+        .map(row -> new KeyVersion(row.key(), row.version().withoutValue()))
+        .toList();
   }
 
   @Override

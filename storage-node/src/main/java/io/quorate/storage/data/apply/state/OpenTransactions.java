@@ -1,10 +1,12 @@
 package io.quorate.storage.data.apply.state;
 
+import io.quorate.internal.v1.TxnParticipant;
 import io.quorate.internal.v1.TxnRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,24 @@ public record OpenTransactions(
   /** Whether a tenant has an intent or a record here. */
   public boolean has(int tenantId) {
     return hasIntents(tenantId) || !recordsOf(tenantId).isEmpty();
+  }
+
+  /**
+   * Whether a committed transaction may be applied in only some groups of a cut. One that has a
+   * group outside the cut does not count, because its tenant can't use the cut anyway.
+   *
+   * @param tenantId 0 for any tenant
+   */
+  public boolean hasRecordWithin(int tenantId, List<String> groups) {
+    Stream<TxnRecord> candidates =
+        tenantId == 0
+            ? records.values().stream().flatMap(List::stream)
+            : recordsOf(tenantId).stream();
+    return candidates.anyMatch(
+        record ->
+            record.getParticipantsList().stream()
+                .map(TxnParticipant::getGroupId)
+                .allMatch(groups::contains));
   }
 
   /** Whether an intent conflicts with some locks. */

@@ -5,20 +5,21 @@ import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.TxnShards;
+import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Tries a part's comparisons and both branches without writing, and collects the leases and TTLs
- * that could change the result before the part is resolved. On the apply thread.
+ * Tries a part's comparisons and both branches without writing, and collects the leases whose end
+ * could change the result before the part is resolved. On the apply thread.
  */
 final class Ballot {
   private final TxnApplier applier;
   private final GroupPart part;
   private final SortedSet<Long> leases = new TreeSet<>();
-  private boolean hasExpiredKey;
 
   Ballot(TxnApplier applier, GroupPart part) {
     this.applier = applier;
@@ -77,7 +78,7 @@ final class Ballot {
   }
 
   private void read(Version version) {
-    hasExpiredKey |= version.expiresAtMs() != 0 && version.expiresAtMs() < applier.stampMs();
+
     if (version.leaseId() != 0) {
       leases.add(version.leaseId());
     }
@@ -88,10 +89,14 @@ final class Ballot {
     return leases;
   }
 
-  /** Whether a key or a lease that the vote depends on is about to be deleted. */
-  boolean hasOverdueKeys() {
+  /**
+   * Whether a key that the part would lock, or a lease that it would pin, is about to be deleted.
+   */
+  boolean hasOverdueKeys(KeyLocks locks) {
     int tenantId = part.operation().tenantId();
-    return hasExpiredKey
+    return applier.writer().expirations().overdue(tenantId, applier.stampMs()).stream()
+            .map(StoreKeys::keyOf)
+            .anyMatch(locks.all()::contains)
         || leases.stream()
             .anyMatch(leaseId -> applier.leases().isOverdue(tenantId, leaseId, applier.stampMs()));
   }

@@ -40,7 +40,8 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
    */
   TxnReply prepare(CommitCommand.Prepare prepare, GroupPart part) {
     Intent known = applier.open().intent(tenantId, prepare.getId());
-    Outcome refused = known == null ? refusal(prepare, part) : null;
+    KeyLocks locks = KeyLocks.of(part.operation());
+    Outcome refused = known == null ? refusal(prepare, part, locks) : null;
     if (refused != null) {
       return Outcomes.reply(refused);
     }
@@ -52,7 +53,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
       return Outcomes.reply(new Outcome.StepRefused(true, 0, e.code()));
     }
     if (known == null) {
-      if (ballot.hasOverdueKeys()) {
+      if (ballot.hasOverdueKeys(locks)) {
         // Otherwise one intent after another could keep the key of a dead lock holder alive.
         return Outcomes.refusal(ErrorCode.KEY_LOCKED);
       }
@@ -74,7 +75,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
         .build();
   }
 
-  private @Nullable Outcome refusal(CommitCommand.Prepare prepare, GroupPart part) {
+  private @Nullable Outcome refusal(CommitCommand.Prepare prepare, GroupPart part, KeyLocks locks) {
     if (!ownership.ownsAll(tenantId, part.shards(), part.operation().epoch())) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
@@ -85,7 +86,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
         return first;
       }
     }
-    if (applier.open().blocks(tenantId, KeyLocks.of(part.operation()))) {
+    if (applier.open().blocks(tenantId, locks)) {
       return new Outcome.Refused(ErrorCode.KEY_LOCKED);
     }
     List<Intent> intents = applier.open().intentsOf(tenantId);

@@ -44,7 +44,7 @@ final class TxnOverlay {
   private final NavigableMap<byte[], Optional<Version>> changes = new TreeMap<>(BY_KEY);
 
   private long loadedBytes;
-  private @Nullable Consumer<Version> observer;
+  private Consumer<Version> observer = version -> {};
 
   TxnOverlay(MvccStore store, KeyWriter writer, Operation.OfTxn operation, int[] shards) {
     this.shards = shards;
@@ -70,7 +70,9 @@ final class TxnOverlay {
     return only < 0 ? shards : new int[] {only};
   }
 
-  /** Makes the overlay read every key that it lists, and show the listener all that it reads. */
+  /**
+   * Shows a listener the version of every key that is read or listed, with or without its value.
+   */
   void observe(Consumer<Version> listener) {
     observer = listener;
   }
@@ -83,7 +85,7 @@ final class TxnOverlay {
   @Nullable Version before(byte[] storeKey) {
     Version stored = writer.present(storeKey);
     loadedBytes += stored == null ? 0 : stored.value().length;
-    if (stored != null && observer != null) {
+    if (stored != null) {
       observer.accept(stored);
     }
     return stored;
@@ -105,23 +107,22 @@ final class TxnOverlay {
    *
    * @param end exclusive; empty: no end
    */
-  List<byte[]> keysBefore(byte[] start, byte[] end, int limit) throws StepRejected {
+  List<byte[]> keysBefore(byte[] start, byte[] end, int limit) {
     List<byte[]> found = new ArrayList<>();
     if (new KeyRange(start, end).isEmpty()) {
       return found;
     }
     int[] visited = shardsOf(start, end);
     for (int i = 0; i < visited.length && found.size() < limit; i++) {
-      found.addAll(
-          store.latestKeys(
-              startOf(visited[i], start), endOf(visited[i], end), limit - found.size()));
+      for (MvccStore.KeyVersion row :
+          store.latestWithoutValues(
+              startOf(visited[i], start), endOf(visited[i], end), limit - found.size())) {
+        found.add(row.key());
+        observer.accept(row.version());
+      }
     }
     if (visited.length > 1) {
       found.sort(BY_KEY);
-    }
-    for (int i = 0; observer != null && i < found.size(); i++) {
-      var unused = before(found.get(i));
-      requireFewLoadedBytes();
     }
     return found;
   }
@@ -131,7 +132,7 @@ final class TxnOverlay {
    * {@code enough} keys or more, at least that many are returned, but not necessarily the first
    * ones.
    */
-  List<byte[]> keys(byte[] start, byte[] end, int enough) throws StepRejected {
+  List<byte[]> keys(byte[] start, byte[] end, int enough) {
     if (new KeyRange(start, end).isEmpty()) {
       return List.of();
     }
@@ -157,7 +158,7 @@ final class TxnOverlay {
     return StoreKeys.endOf(operation.tenantId(), shard, end);
   }
 
-  /** Bounds what reads many values: nested transactions, large deletions and observed ranges. */
+  /** Bounds nested transactions and large deletions. The number of all other steps is small. */
   void requireFewLoadedBytes() throws StepRejected {
     if (loadedBytes > Limits.MAX_TXN_LOADED_BYTES) {
       throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);

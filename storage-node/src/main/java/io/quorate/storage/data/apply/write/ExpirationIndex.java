@@ -2,6 +2,7 @@ package io.quorate.storage.data.apply.write;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.op.Limits;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore;
@@ -111,6 +112,17 @@ public final class ExpirationIndex {
       add(storeKey, expiryOf(storeKey), revision);
     }
     return rows.size();
+  }
+
+  /** Store keys of a tenant that are parked, or that the next expiry step would find due. */
+  public List<byte[]> overdue(int tenantId, long nowMs) {
+    List<byte[]> keys = due(nowMs - 1, Limits.MAX_EXPIRE_STEP);
+    keys.removeIf(storeKey -> StoreKeys.tenantOf(storeKey) != tenantId);
+    writer
+        .moves()
+        .visibleRows(tenantId, row(NEVER, StoreKeys.of(tenantId)), Limits.MAX_EXPIRE_STEP)
+        .forEach(row -> keys.add(storeKeyOf(row)));
+    return keys;
   }
 
   private long expiryOf(byte[] storeKey) {

@@ -140,10 +140,8 @@ final class MapDbStore implements MvccStore {
   }
 
   @Override
-  public List<byte[]> latestKeys(byte[] start, byte[] end, int limit) {
-    return latest(start, end, limit, CurrentTree.Values.NONE).stream()
-        .map(KeyVersion::key)
-        .toList();
+  public List<KeyVersion> latestWithoutValues(byte[] start, byte[] end, int limit) {
+    return latest(start, end, limit, CurrentTree.Values.NONE);
   }
 
   private List<KeyVersion> latest(byte[] start, byte[] end, int limit, CurrentTree.Values values) {
