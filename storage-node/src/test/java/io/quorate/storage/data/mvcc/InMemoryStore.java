@@ -92,6 +92,9 @@ final class InMemoryStore implements MvccStore {
     if (previous == null && next.isDeleted()) {
       return;
     }
+    if (previous != null && previous.modRevision() >= next.modRevision()) {
+      throw new IllegalArgumentException("revision " + next.modRevision() + " is not a new one");
+    }
     rows.computeIfAbsent(key, k -> new ArrayList<>()).add(0, next);
   }
 
