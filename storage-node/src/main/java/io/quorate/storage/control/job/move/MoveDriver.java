@@ -174,7 +174,10 @@ public final class MoveDriver {
         .thenApply(
             status -> {
               source = require(status, move.getSource(), MovePhases::isSource);
-              if (status.getPhase() == MovePhase.MOVE_PHASE_FROZEN && pausedMs.isEmpty()) {
+              if (status.getPhase() != MovePhase.MOVE_PHASE_FROZEN) {
+                // The source ignores a freeze while the tenant has open transactions there.
+                pausedMs = OptionalLong.empty();
+              } else if (pausedMs.isEmpty()) {
                 pausedMs = OptionalLong.of(ports.monotonicMs());
               }
               return Pace.AT_ONCE;

@@ -23,6 +23,7 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
+import io.quorate.storage.data.group.Failures;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.group.LockWait;
@@ -35,7 +36,9 @@ import java.util.function.Supplier;
 /** {@code quorate.internal.v1.Moves}: a data group's side of moves, at its leader. Thread-safe. */
 public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   private static final int PAGE_ROWS = 2_000;
-  private static final long DRAIN_MS = 1_000;
+
+  /** Long enough to discard an orphaned intent, and shorter than a call during the pause. */
+  private static final long DRAIN_MS = 2_000;
 
   @Override
   public void bind(GrpcServer server) {
@@ -92,9 +95,23 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   private static CompletionStage<CommandResult> propose(Group group, MoveCommand command) {
     Supplier<CompletionStage<CommandResult>> propose =
         () -> group.propose(new Command.Move(command));
-    return MoveRun.pauses(command)
-        ? group.locks().inTurn(LockWait.drain(command.getMove().getTenantId()), DRAIN_MS, propose)
-        : propose.get();
+    if (!MoveRun.pauses(command)) {
+      return propose.get();
+    }
+    return group
+        .locks()
+        .inTurn(LockWait.drain(command.getMove().getTenantId()), DRAIN_MS, propose)
+        .exceptionally(
+            failure -> {
+              QuorateException error = Failures.of(failure);
+              // The caller would repeat the call, and then blame a missing leader.
+              throw error.code() != ErrorCode.KEY_LOCKED
+                  ? error
+                  : ErrorCode.CONFLICT.error(
+                      "the tenant's transactions over several groups have not ended in group "
+                          + group.groupId()
+                          + "; check quorate cluster health");
+            });
   }
 
   /** A restore needs the points at which the groups' archives join. */

@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveReply;
+import io.quorate.internal.v1.MoveWork;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.data.apply.MachineFixture;
@@ -16,8 +18,10 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,6 +103,42 @@ final class HandoverTest {
     IntStream.range(0, 3).forEach(step -> driver.step(cluster.job.getMove(), true));
     assertThat(cluster.events).singleElement().matches(MoveEvent::hasCommit);
     assertThat(driver.isReadyToHandOver()).isFalse();
+  }
+
+  @Test
+  void aFreezeThatTheSourceIgnoresIsNoPause() {
+    List<Long> timeoutsMs = new ArrayList<>();
+    MoveDriver driver =
+        new MoveDriver(
+            new MoveDriver.Ports() {
+              @Override
+              public CompletionStage<MoveReply> call(MoveCall call, long timeoutMs) {
+                timeoutsMs.add(timeoutMs);
+                MoveCall.Builder applied = call.toBuilder();
+                if (call.getCommand().hasFreeze()) {
+                  applied.getCommandBuilder().setBeginExport(true);
+                }
+                return cluster.call(applied.build(), timeoutMs);
+              }
+
+              @Override
+              public CompletionStage<MoveWork> record(MoveEvent event) {
+                return cluster.record(event);
+              }
+
+              @Override
+              public long monotonicMs() {
+                return cluster.nowMs;
+              }
+            },
+            cluster.job.getMove().getCurrent());
+    IntStream.range(0, 10).forEach(step -> driver.step(cluster.job.getMove(), true));
+    long ofFreeze = timeoutsMs.get(timeoutsMs.size() - 1);
+    var unused = driver.step(cluster.job.getMove(), false);
+    assertThat(timeoutsMs.get(timeoutsMs.size() - 1))
+        .isEqualTo(timeoutsMs.get(0))
+        .isGreaterThan(ofFreeze);
+    assertThat(cluster.events).isEmpty();
   }
 
   @Test
