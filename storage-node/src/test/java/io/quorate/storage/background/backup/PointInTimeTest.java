@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogPoint;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.admin.ApiJson;
@@ -12,9 +15,13 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.snapshot.SnapshotMetadata;
 import io.quorate.storage.data.snapshot.SnapshotReader;
@@ -27,11 +34,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,6 +131,59 @@ class PointInTimeTest {
     assertThat(restored(LATEST)).isEqualTo("[a, c, b] at 12500");
     assertRefused(START + 999, "later time");
     assertRefused(START + 13_501, "the archive ends at 2026-12-31T12:00:12.500Z");
+  }
+
+  @Test
+  void onlyTheKeysOfATransactionOverSeveralGroupsAreArchivedAndBackedUp() {
+    commit(prepare(1, "committed"));
+    var unused = prepare(2, "undecided");
+    cluster.put("g1", "plain");
+    cluster.archive();
+    assertThat(restored(LATEST)).isEqualTo("[plain, committed] at 1500");
+
+    BackupWriter writer =
+        new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), () -> false, new LongAdder());
+    BackupWork ofCluster = BackupWork.newBuilder().setBackupId("b2").build();
+    assertThat(
+            writer
+                .write(ofCluster, cluster.group("g2"), CatalogView.getDefaultInstance())
+                .getKeys())
+        .as("the keys g2 and committed")
+        .isEqualTo(2);
+  }
+
+  /** Writes an intent in g2, and returns the commit that would apply it. */
+  private CommitCommand.Resolve.Commit prepare(long id, String value) {
+    byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+    Txn txn = new Txn(List.of(), List.of(new TxnStep.Put(bytes, bytes)), List.of());
+    GroupPart part =
+        new GroupPart(
+            new Operation.TransactShards(GroupHarness.TENANT, 0, GroupHarness.EPOCH, 1, txn),
+            BitSet.valueOf(new long[] {1}));
+    CommitCommand.Builder command = CommitCommand.newBuilder().setTenantId(GroupHarness.TENANT);
+    command.getPrepareBuilder().setId(id).setHome("g1").setPart(part.encode());
+    cluster.propose("g2", Command.CommitStep.of(command.build()));
+    long revision =
+        cluster
+            .group("g2")
+            .machine()
+            .transactions()
+            .intentsOf(GroupHarness.TENANT)
+            .get(0)
+            .revision();
+    return CommitCommand.Resolve.Commit.newBuilder()
+        .setId(id)
+        .setIntentRevision(revision)
+        .setSucceeded(true)
+        .setNumber(id)
+        .setWriters(2)
+        .build();
+  }
+
+  private void commit(CommitCommand.Resolve.Commit commit) {
+    CommitCommand.Builder command = CommitCommand.newBuilder().setTenantId(GroupHarness.TENANT);
+    command.getResolveBuilder().addCommits(commit);
+    cluster.propose("g2", Command.CommitStep.of(command.build()));
   }
 
   @Test
