@@ -270,6 +270,22 @@ tests:
               runbook: docs/OPERATIONS.md#a-job-does-not-end
   - interval: 1m
     input_series:
+      - {series: 'quorate_group_txn_oldest_intent_seconds{instance="n1",group="g2"}', values: '0+60x5'}
+      - {series: 'quorate_group_txn_oldest_intent_seconds{instance="n2",group="g2"}', values: '0x5'}
+      - {series: 'quorate_group_txn_oldest_intent_seconds{instance="n1",group="g3"}', values: '0 12 0 1 1 1'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: QuorateLocksStuck
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: QuorateLocksStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g2}
+            exp_annotations:
+              summary: 'A transaction has locked keys in g2 for 2m 0s'
+              runbook: docs/OPERATIONS.md#keys-stay-locked
+  - interval: 1m
+    input_series:
       - {series: 'quorate_backup_overdue_seconds{instance="n1"}', values: '4000x20'}
     alert_rule_test:
       - eval_time: 15m

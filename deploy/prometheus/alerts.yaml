@@ -135,6 +135,13 @@ groups:
         annotations:
           summary: 'A job has made no progress for {{ $value | humanizeDuration }}'
           runbook: docs/OPERATIONS.md#a-job-does-not-end
+      - alert: QuorateLocksStuck
+        expr: 'max by (cluster, namespace, group) (quorate_group_txn_oldest_intent_seconds) > 10'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A transaction has locked keys in {{ $labels.group }} for {{ $value | humanizeDuration }}'
+          runbook: docs/OPERATIONS.md#keys-stay-locked
       - alert: QuorateBackupOverdue
         expr: 'max by (cluster, namespace) (quorate_backup_overdue_seconds) > 3600'
         for: 0m

@@ -194,9 +194,11 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
               job ->
                   waiting(
                       "job %s moves shards, and no other move would help now%s",
-                      job.getJobId(), obstacles(layout)))
+                      job.getJobId(), obstacles(view, layout)))
           .orElseGet(
-              () -> waiting("no move would spread replicas or shards better%s", obstacles(layout)));
+              () ->
+                  waiting(
+                      "no move would spread replicas or shards better%s", obstacles(view, layout)));
     }
     return observed.getShardsStableMs() >= balanceAfterMs
         ? verdict
@@ -206,7 +208,7 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
   }
 
   /** Says which nodes and groups were left out, so that an empty node is no riddle. */
-  private String obstacles(ReplicaLayout layout) {
+  private String obstacles(CatalogView view, ReplicaLayout layout) {
     Stream<String> nodes =
         layout.hosts.values().stream()
             .flatMap(host -> obstacle(host).map(text -> host.id() + " " + text).stream());
@@ -219,7 +221,9 @@ public record Autopilot(long replaceAfterMs, long balanceAfterMs, GroupCapacity 
             .filter(group -> capacity.isExceededBy(group.observed()))
             .map(
                 group ->
-                    group.id() + " has too much data or load, but none of its shards can move now");
+                    group.id()
+                        + " has too much data or load, but "
+                        + ShardBalance.obstacle(group, view, capacity));
     return Stream.concat(full, Stream.concat(nodes, groups))
         .limit(MAX_NAMED)
         .map("; "::concat)

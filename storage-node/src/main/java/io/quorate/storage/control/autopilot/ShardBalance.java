@@ -55,6 +55,9 @@ final class ShardBalance {
   /** One less than the catalog allows, so that an operator can still start a move. */
   private static final int MAX_RUNNING_MOVES = 3;
 
+  /** From this share of writes that span shards, a split adds more log entries than it spreads. */
+  private static final int SPANNING_PERCENT = 10;
+
   private final ReplicaLayout layout;
   private final ObservedCluster observed;
   private final TenantDirectory tenants;
@@ -186,7 +189,7 @@ final class ShardBalance {
   private Optional<Piece> best(Stream<Piece> pieces, PlacedGroup source, double targetWeight) {
     double weight = weight(source);
     return pieces
-        .filter(piece -> piece.part() == 1 || weight(piece) / piece.part() >= 0.5)
+        .filter(piece -> piece.part() == 1 || maySplit(piece))
         .filter(
             piece ->
                 weight(piece) >= MIN_MOVED_WEIGHT * weight
@@ -194,6 +197,40 @@ final class ShardBalance {
         .min(
             Comparator.comparingDouble(
                 piece -> Math.abs((weight - targetWeight) / 2 - weight(piece))));
+  }
+
+  private boolean maySplit(Piece piece) {
+    return isLarge(piece.share(), capacity)
+        && !staysTogether(piece.share(), piece.source().observed(), capacity);
+  }
+
+  private static boolean isLarge(ObservedTenant share, GroupCapacity capacity) {
+    return capacity.weight(share.getDataBytes(), share.getOperationsPerSecond()) >= 0.5;
+  }
+
+  /** A tenant with many transactions over several shards is split only for its data. */
+  private static boolean staysTogether(
+      ObservedTenant share, ObservedGroup group, GroupCapacity capacity) {
+    return share.getSpanningPercent() >= SPANNING_PERCENT
+        && (group.getDataBytes() <= capacity.bytes()
+            || share.getDataBytes() < capacity.bytes() / 2);
+  }
+
+  /** Says why a group that exceeds its capacity is not relieved. */
+  static String obstacle(PlacedGroup group, CatalogView view, GroupCapacity capacity) {
+    return group.observed().getTenantsList().stream()
+        .filter(
+            share -> isLarge(share, capacity) && staysTogether(share, group.observed(), capacity))
+        .flatMap(
+            share ->
+                view.getTenantsList().stream()
+                    .filter(tenant -> tenant.getTenantId() == share.getTenantId())
+                    .map(
+                        tenant ->
+                            "tenant %s is not split for load, because %s%% of its writes span shards"
+                                .formatted(tenant.getName(), share.getSpanningPercent())))
+        .findFirst()
+        .orElse("none of its shards can move now");
   }
 
   /** Each range of the group's larger tenants, and its first half, quarter and so on. */

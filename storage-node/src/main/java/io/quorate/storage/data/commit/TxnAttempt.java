@@ -15,6 +15,7 @@ import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.group.Failures;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.LockWait;
+import io.quorate.storage.data.group.TxnResultCounts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,7 +75,34 @@ final class TxnAttempt {
                 asked.forEach(this::abort);
               }
             })
-        .thenCompose(this::recalled);
+        .thenCompose(this::recalled)
+        .whenComplete(
+            (reply, error) ->
+                group
+                    .txnResults()
+                    .count(error == null ? resultOf(reply) : resultOf(Failures.of(error).code())));
+  }
+
+  private static TxnResultCounts.Result resultOf(TxnReply reply) {
+    if (reply.hasRecord()) {
+      return TxnResultCounts.Result.COMMITTED;
+    }
+    Outcome outcome = Outcomes.decode(reply.getOutcomes(0));
+    if (outcome instanceof Outcome.Refused refused) {
+      return resultOf(refused.code());
+    }
+    return outcome instanceof Outcome.Committed
+        ? TxnResultCounts.Result.REPEATED
+        : TxnResultCounts.Result.ABORTED;
+  }
+
+  private static TxnResultCounts.Result resultOf(ErrorCode code) {
+    if (code == ErrorCode.KEY_LOCKED) {
+      return TxnResultCounts.Result.LOCKED;
+    }
+    return code.fate() == ErrorCode.Fate.UNKNOWN
+        ? TxnResultCounts.Result.UNKNOWN
+        : TxnResultCounts.Result.ABORTED;
   }
 
   private CompletionStage<TxnReply> prepareNext() {

@@ -65,6 +65,7 @@ public final class Group implements AutoCloseable {
   private final HistoryHolds historyHolds;
   private final TenantOperations load;
   private final LockQueue locks;
+  private final TxnResultCounts txnResults = new TxnResultCounts();
   private volatile @Nullable Coordinator coordinator;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
@@ -200,7 +201,7 @@ public final class Group implements AutoCloseable {
       changeReads.endPolls(polls, done);
     } else {
       for (ReadOperation operation : request.operations()) {
-        load.count(operation.tenantId());
+        load.countRead(operation.tenantId());
       }
       reads.read(request, done);
     }
@@ -255,6 +256,10 @@ public final class Group implements AutoCloseable {
 
   public LockQueue locks() {
     return locks;
+  }
+
+  public TxnResultCounts txnResults() {
+    return txnResults;
   }
 
   public void coordinateBy(Coordinator commits) {

@@ -135,6 +135,11 @@ public final class LockQueue {
     return ticket;
   }
 
+  /** The number of requests whose turn has not come. */
+  public synchronized long waiting() {
+    return queues.values().stream().flatMap(List::stream).filter(ticket -> !ticket.hasTurn).count();
+  }
+
   /** A request without bytes is a step of work that was admitted before, or of a move or a cut. */
   private void requireRoom(LockWait request) {
     if (request.bytes() == 0) {

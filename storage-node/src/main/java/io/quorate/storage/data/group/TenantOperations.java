@@ -1,5 +1,6 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.op.Operation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,22 +14,61 @@ import java.util.function.LongSupplier;
 public final class TenantOperations {
   private static final double WINDOW_SECONDS = 30;
 
+  /** A rate below this counts as none. */
+  private static final double IDLE = 0.1;
+
   private final LongSupplier nanoTime;
-  private final Map<Integer, LongAdder> counts = new ConcurrentHashMap<>();
+  private final Map<Integer, Counts> counts = new ConcurrentHashMap<>();
 
   // Guarded by this.
-  private final Map<Integer, Double> rates = new HashMap<>();
+  private final Map<Integer, Rate> rates = new HashMap<>();
   private long readNanos;
+
+  private record Counts(LongAdder reads, LongAdder writesOfOneShard, LongAdder spanningWrites) {}
+
+  /**
+   * A tenant's operations a second.
+   *
+   * @param spanningWrites transactions over several shards
+   */
+  public record Rate(double reads, double writesOfOneShard, double spanningWrites) {
+    public static final Rate NONE = new Rate(0, 0, 0);
+
+    public double all() {
+      return reads + writesOfOneShard + spanningWrites;
+    }
+
+    /** The share of the writes that span shards. */
+    public int spanningPercent() {
+      return spanningWrites < IDLE
+          ? 0
+          : (int) Math.round(100 * spanningWrites / (writesOfOneShard + spanningWrites));
+    }
+  }
 
   TenantOperations(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.readNanos = nanoTime.getAsLong();
   }
 
-  void count(int tenantId) {
-    LongAdder known = counts.get(tenantId);
-    (known != null ? known : counts.computeIfAbsent(tenantId, first -> new LongAdder()))
+  void countRead(int tenantId) {
+    countsOf(tenantId).reads().increment();
+  }
+
+  void countWrite(Operation write) {
+    Counts of = countsOf(write.tenantId());
+    (write.plain() instanceof Operation.TransactShards
+            ? of.spanningWrites()
+            : of.writesOfOneShard())
         .increment();
+  }
+
+  private Counts countsOf(int tenantId) {
+    Counts known = counts.get(tenantId);
+    return known != null
+        ? known
+        : counts.computeIfAbsent(
+            tenantId, first -> new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
   }
 
   /** Starts a tenant's average again, since its load may have left with its shards. */
@@ -37,19 +77,27 @@ public final class TenantOperations {
     rates.remove(tenantId);
   }
 
-  /** Operations a second, by tenant. */
-  public synchronized Map<Integer, Double> rates() {
+  /** The rates by tenant. */
+  public synchronized Map<Integer, Rate> rates() {
     long nowNanos = nanoTime.getAsLong();
     double seconds = (nowNanos - readNanos) / 1e9;
     readNanos = nowNanos;
     counts.forEach(
-        (tenantId, count) ->
-            rates.put(
-                tenantId,
-                (rates.getOrDefault(tenantId, 0.0) * WINDOW_SECONDS + count.sumThenReset())
-                    / (WINDOW_SECONDS + seconds)));
-    rates.values().removeIf(rate -> rate < 0.1);
+        (tenantId, count) -> {
+          Rate last = rates.getOrDefault(tenantId, Rate.NONE);
+          rates.put(
+              tenantId,
+              new Rate(
+                  average(last.reads(), count.reads(), seconds),
+                  average(last.writesOfOneShard(), count.writesOfOneShard(), seconds),
+                  average(last.spanningWrites(), count.spanningWrites(), seconds)));
+        });
+    rates.values().removeIf(rate -> rate.all() < IDLE);
     counts.keySet().retainAll(rates.keySet());
     return Map.copyOf(rates);
+  }
+
+  private static double average(double last, LongAdder count, double seconds) {
+    return (last * WINDOW_SECONDS + count.sumThenReset()) / (WINDOW_SECONDS + seconds);
   }
 }

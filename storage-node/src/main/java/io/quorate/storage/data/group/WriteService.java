@@ -102,7 +102,7 @@ record WriteService(
   private Function<Operation, @Nullable ErrorCode> refusals(Admission rules, Admission formats) {
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
-      load.count(operation.tenantId());
+      load.countWrite(operation);
       ErrorCode ofFormat = formats.refusalOfFormat(operation);
       if (ofFormat != null) {
         return ofFormat;

@@ -5,9 +5,12 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.TxnResultCounts;
 import io.quorate.storage.data.mvcc.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -52,6 +55,40 @@ public final class GroupMetrics implements AutoCloseable {
         "quorate_group_queued_operations",
         "Requests that wait for a log entry",
         Group::queuedOperations);
+    addTransactions();
+  }
+
+  private void addTransactions() {
+    gauge(
+        "quorate_group_txn_intents",
+        "Prepared parts of transactions over several groups, which lock their keys",
+        g -> size(g.machine().transactions().intents()));
+    gauge(
+        "quorate_group_txn_commit_records",
+        "Committed transactions over several groups that not all groups have applied yet",
+        g -> size(g.machine().transactions().records()));
+    gauge(
+        "quorate_group_txn_oldest_intent_seconds",
+        "How long the oldest intent has locked its keys; 0 without intents",
+        g -> g.machine().transactions().oldestIntentMs(g.nowMs()) / 1e3);
+    gauge(
+        "quorate_group_txn_lock_waits",
+        "Requests that wait for transactions over several groups",
+        g -> g.locks().waiting());
+    for (TxnResultCounts.Result result : TxnResultCounts.Result.values()) {
+      meters.add(
+          FunctionCounter.builder(
+                  "quorate_group_txn_attempts", group, g -> g.txnResults().of(result))
+              .description(
+                  "Attempts at transactions over several groups that this replica has coordinated")
+              .tag("group", group.groupId())
+              .tag("result", result.name().toLowerCase(Locale.ROOT))
+              .register(registry));
+    }
+  }
+
+  private static int size(Map<Integer, ? extends List<?>> byTenant) {
+    return byTenant.values().stream().mapToInt(List::size).sum();
   }
 
   private static Position position(Group group) {

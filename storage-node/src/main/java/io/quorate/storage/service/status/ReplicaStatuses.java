@@ -6,6 +6,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.storage.data.apply.Checkpoint;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.TenantOperations.Rate;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replica;
@@ -67,7 +68,7 @@ final class ReplicaStatuses {
         .setChecksum(position.checksum())
         .setVerifiedRevision(verifiedRevision(group.machine().lastCheckpoint()))
         .setSizeBytes(group.machine().upkeep().sizeBytes());
-    Map<Integer, Double> rates = group.load().rates();
+    Map<Integer, Rate> rates = group.load().rates();
     if (group.replica().isLeader()) {
       addLargestTenants(group.machine().usageByTenant(), rates, into);
     }
@@ -97,15 +98,15 @@ final class ReplicaStatuses {
   }
 
   private static void addLargestTenants(
-      Map<Integer, Usage> usages, Map<Integer, Double> rates, ReplicaStatus.Builder into) {
-    double total = rates.values().stream().mapToDouble(Double::doubleValue).sum();
+      Map<Integer, Usage> usages, Map<Integer, Rate> rates, ReplicaStatus.Builder into) {
+    double total = rates.values().stream().mapToDouble(Rate::all).sum();
     into.setOperationsPerSecond((long) total);
     Stream.concat(
             usages.entrySet().stream()
                 .filter(tenant -> tenant.getValue().bytes() >= LEAST_SHARE * into.getDataBytes())
                 .map(Map.Entry::getKey),
             rates.entrySet().stream()
-                .filter(tenant -> tenant.getValue() >= LEAST_SHARE * total)
+                .filter(tenant -> tenant.getValue().all() >= LEAST_SHARE * total)
                 .map(Map.Entry::getKey))
         .distinct()
         .forEach(
@@ -113,7 +114,8 @@ final class ReplicaStatuses {
                 into.addTenantsBuilder()
                     .setTenantId(tenantId)
                     .setDataBytes(usages.getOrDefault(tenantId, Usage.NONE).bytes())
-                    .setOperationsPerSecond(rates.getOrDefault(tenantId, 0.0).longValue()));
+                    .setOperationsPerSecond((long) rates.getOrDefault(tenantId, Rate.NONE).all())
+                    .setSpanningPercent(rates.getOrDefault(tenantId, Rate.NONE).spanningPercent()));
   }
 
   private static Finding copyStalled(String groupId) {

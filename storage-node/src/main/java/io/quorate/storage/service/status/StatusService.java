@@ -65,6 +65,8 @@ public record StatusService(
       ReplicaStatus.Builder report = ReplicaStatuses.of(replica, findings.replacedDirectory());
       if (replica.state() instanceof ReplicaState.Serving serving) {
         report.addAllAbsentShards(moves.absentShards(serving.group()));
+        report.addAllFindings(
+            StuckLocks.of(serving.group(), serving.group().nowMs(), findings.feed().tenants()));
       }
       probes.finding(replica.groupId()).ifPresent(report::addFindings);
       status.addReplicas(report);

@@ -35,6 +35,8 @@ final class ShardBalanceTest {
 
   private long nowMs;
   private long heldAtMs;
+  private int spanningPercent;
+  private CatalogView lastView = CatalogView.getDefaultInstance();
 
   private record Tenant(
       int id, long bytes, long operations, double[] parts, List<ShardRangeRecord> routes) {
@@ -90,7 +92,8 @@ final class ShardBalanceTest {
             .addTenantsBuilder()
             .setTenantId(tenant.id())
             .setDataBytes(bytes)
-            .setOperationsPerSecond(operations);
+            .setOperationsPerSecond(operations)
+            .setSpanningPercent(spanningPercent);
       }
       seen.putGroups(id, group.build());
     }
@@ -117,6 +120,7 @@ final class ShardBalanceTest {
                   .setHeldAtMs(heldAtMs)
                   .setShards(SHARDS));
       ObservedCluster seen = observe();
+      lastView = view.build();
       CatalogChange change =
           ShardBalance.next(
                   view.build(),
@@ -178,6 +182,31 @@ final class ShardBalanceTest {
     Tenant quiet = add(1, 100, 0);
     day();
     assertThat(quiet.groups()).containsExactly("g1").doesNotContainAnyElementsOf(hot.groups());
+  }
+
+  @Test
+  void aTenantWhoseWritesSpanShardsIsNotSplitForLoad() {
+    Tenant hot = add(1, 15_000, 0);
+    spanningPercent = 10;
+    assertThat(day()).isZero();
+    ObservedCluster seen = observe();
+    assertThat(Autopilot.of(seen).next(lastView, seen).reason())
+        .contains(
+            "g1 has too much data or load, but tenant 1 is not split for load, because 10% of its writes span shards");
+
+    spanningPercent = 9;
+    day();
+    assertThat(hot.groups()).hasSizeGreaterThan(1);
+  }
+
+  @Test
+  void aTenantWhoseWritesSpanShardsIsSplitForItsDataAndMovesAsAWhole() {
+    spanningPercent = 100;
+    Tenant large = add(800, 0, 0);
+    Tenant hot = add(1, 15_000, 0);
+    day();
+    assertThat(large.groups()).hasSize(2);
+    assertThat(hot.groups()).hasSize(1).doesNotContainAnyElementsOf(large.groups());
   }
 
   @Test

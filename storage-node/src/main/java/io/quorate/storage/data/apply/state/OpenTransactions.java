@@ -113,6 +113,14 @@ public record OpenTransactions(
             .sum();
   }
 
+  /** The age of the oldest intent at a time of the group; 0 without intents. */
+  public long oldestIntentMs(long nowMs) {
+    return intents.values().stream()
+        .flatMap(List::stream)
+        .mapToLong(intent -> nowMs - intent.stampMs())
+        .reduce(0, Math::max);
+  }
+
   public OpenTransactions withIntents(int tenantId, List<Intent> ofTenant) {
     return new OpenTransactions(with(intents, tenantId, ofTenant), records);
   }

@@ -1,0 +1,63 @@
+package io.quorate.storage.service.status;
+
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.time.TimeSpan;
+import io.quorate.storage.data.apply.state.OpenTransactions.Intent;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.finding.Findings;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Reports intents that are older than any transaction should be. Only their home group can end
+ * them, so the finding names it.
+ */
+final class StuckLocks {
+  static final long STUCK_MS = 10_000;
+
+  /** A home group without a quorum can hold locks of all tenants. */
+  private static final int MAX_FINDINGS = 10;
+
+  private StuckLocks() {}
+
+  /**
+   * One finding for each tenant and home group; only the leader reports them.
+   *
+   * @param nowMs the group's time
+   */
+  static List<Finding> of(Group group, long nowMs, TenantDirectory tenants) {
+    if (!group.replica().isLeader()) {
+      return List.of();
+    }
+
+    return group.machine().transactions().intents().entrySet().stream()
+        .flatMap(
+            ofTenant ->
+                stuckHomes(ofTenant.getValue(), nowMs)
+                    .map(home -> finding(name(ofTenant.getKey(), tenants), group.groupId(), home)))
+        .limit(MAX_FINDINGS)
+        .toList();
+  }
+
+  private static Stream<String> stuckHomes(List<Intent> intents, long nowMs) {
+    return intents.stream()
+        .filter(intent -> nowMs - intent.stampMs() > STUCK_MS)
+        .map(Intent::home)
+        .distinct();
+  }
+
+  private static String name(int tenantId, TenantDirectory tenants) {
+    return tenants.find(tenantId).map(TenantRecord::getName).orElse("#" + tenantId);
+  }
+
+  private static Finding finding(String tenant, String groupId, String home) {
+    return Findings.warning(
+        "locks_stuck",
+        "keys of tenant %s in %s have been locked for more than %s by transactions that its home group %s has not finished"
+            .formatted(tenant, groupId, TimeSpan.words(STUCK_MS), home),
+        "Give %s a leader that can reach the leader of %s, or recover %1$s if it has lost its quorum. The locks then end by themselves; no command breaks them."
+            .formatted(home, groupId));
+  }
+}

@@ -1,0 +1,126 @@
+package io.quorate.storage.service.status;
+
+import static io.quorate.storage.data.commit.TxnCluster.KEYS;
+import static io.quorate.storage.data.commit.TxnCluster.add;
+import static io.quorate.storage.data.commit.TxnCluster.await;
+import static io.quorate.storage.data.commit.TxnCluster.txn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.ObservedTenant;
+import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.Await;
+import io.quorate.storage.data.commit.TxnCluster;
+import io.quorate.storage.service.metrics.GroupMetrics;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What operators see of a transaction that its home group can't finish. */
+final class StuckLocksTest {
+  @TempDir Path directory;
+  private TxnCluster cluster;
+
+  @BeforeEach
+  void open() {
+    cluster = new TxnCluster(directory);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void anOldIntentIsAFindingThatNamesItsTenantAndBothGroups() {
+    CompletableFuture<Outcome> transfer =
+        cluster.commitWithoutResolve(txn(add(KEYS.get(0), -1), add(KEYS.get(1), 1)));
+    long stampMs = cluster.open("g2").intentsOf(TxnCluster.SPREAD).get(0).stampMs();
+    assertThat(findings(stampMs + StuckLocks.STUCK_MS)).isEmpty();
+    assertThat(findings(stampMs + StuckLocks.STUCK_MS + 1))
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.getCode()).isEqualTo("locks_stuck");
+              assertThat(finding.toString())
+                  .contains("tenant t1 in g2", "home group g1", "recover g1");
+            });
+    assertThat(cluster.open("g2").oldestIntentMs(stampMs + 12_000)).isEqualTo(12_000);
+    cluster.heal();
+    var unused = await(transfer);
+    assertThat(findings(stampMs + 60_000)).isEmpty();
+    assertThat(cluster.open("g2").oldestIntentMs(stampMs + 60_000)).isZero();
+  }
+
+  private List<Finding> findings(long nowMs) {
+    return StuckLocks.of(cluster.group("g2"), nowMs, TenantDirectory.of(cluster.view()));
+  }
+
+  @Test
+  void metricsShowLocksWaitsAndResults() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    List<GroupMetrics> metrics =
+        List.of(
+            new GroupMetrics(registry, cluster.group("g1")),
+            new GroupMetrics(registry, cluster.group("g2")));
+    CompletableFuture<Outcome> transfer =
+        cluster.commitWithoutResolve(txn(add(KEYS.get(0), -1), add(KEYS.get(1), 1)));
+    CompletableFuture<String> read = cluster.get(KEYS.get(1), 0, false, 30_000);
+    Await.until(() -> gauge(registry, "lock_waits", "g2") == 1);
+    assertThat(gauge(registry, "intents", "g2")).isOne();
+    assertThat(gauge(registry, "commit_records", "g1")).isOne();
+    Await.until(() -> gauge(registry, "oldest_intent_seconds", "g2") > 0);
+
+    cluster.heal();
+    var unused = await(transfer);
+    assertThat(await(read)).isEqualTo("1");
+    unused = await(cluster.run(txn(add(KEYS.get(0), 1), add(KEYS.get(1), Long.MAX_VALUE))));
+    cluster.awaitIdle();
+    assertThat(
+            gauge(registry, "intents", "g2")
+                + gauge(registry, "lock_waits", "g2")
+                + gauge(registry, "commit_records", "g1"))
+        .isZero();
+    assertThat(List.of("committed", "aborted", "unknown"))
+        .map(
+            result ->
+                registry
+                    .get("quorate_group_txn_attempts")
+                    .tags("group", "g1", "result", result)
+                    .functionCounter()
+                    .count())
+        .containsExactly(1.0, 1.0, 0.0);
+    metrics.forEach(GroupMetrics::close);
+  }
+
+  private static double gauge(SimpleMeterRegistry registry, String name, String groupId) {
+    return registry.get("quorate_group_txn_" + name).tag("group", groupId).gauge().value();
+  }
+
+  @Test
+  void theStatusHasTheShareOfWritesThatSpanShards() {
+    for (int i = 0; i < 30; i++) {
+      var unused =
+          await(
+              cluster.run(
+                  i % 3 == 0
+                      ? txn(add(KEYS.get(1), 1), add(KEYS.get(2), 1))
+                      : txn(add(KEYS.get(1), 1))));
+      assertThat(await(cluster.get(KEYS.get(1), 0, false, 1_000)))
+          .isEqualTo(Integer.toString(i + 1));
+    }
+    ReplicaStatus.Builder status = ReplicaStatus.newBuilder();
+    ReplicaStatuses.serving(cluster.group("g2"), status);
+    assertThat(status.getTenantsList())
+        .filteredOn(tenant -> tenant.getTenantId() == TxnCluster.SPREAD)
+        .extracting(ObservedTenant::getSpanningPercent)
+        .containsExactly(33);
+  }
+}
