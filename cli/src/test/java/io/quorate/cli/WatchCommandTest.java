@@ -58,6 +58,18 @@ class WatchCommandTest {
   }
 
   @Test
+  void showsThePartsOfATransaction() {
+    var unused =
+        gateway.watchEvents(
+            "id: g2:9\nevent: change\ndata: {\"group\":\"g2\",\"revision\":9,\"transaction_id\":70,\"parts\":2,\"changes\":[]}\n\n");
+    assertThat(cli.run("kv", "watch", "--transactions", "--previous", "--count", "1").out())
+        .isEqualTo("txn    70  g2:9  one of 2 parts\n");
+    assertThat(gateway.requests()).contains("GET /v1/watch?previous=true&transactions=true");
+    assertThat(cli.run("kv", "watch", "--json", "--count", "1").out())
+        .contains("\"transaction_id\":70,\"parts\":2,\"changes\":[]");
+  }
+
+  @Test
   void asksForWhatItWasToldTo() {
     cli.run("kv", "watch", "k", "--previous", "--filter", "put", "--after", "g1:3", "--count", "1");
     assertThat(gateway.requests())

@@ -150,7 +150,9 @@ final class KvResponses {
         json.path("group").asText(),
         numberOrZero(json, "revision"),
         list(json, "changes", KvResponses::change),
-        event.id());
+        event.id(),
+        numberOrZero(json, "transaction_id"),
+        (int) numberOrZero(json, "parts"));
   }
 
   private static WatchEvent.Change change(JsonNode json) {

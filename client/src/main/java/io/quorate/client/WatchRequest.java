@@ -12,6 +12,7 @@ import io.quorate.proto.op.Limits;
  * @param after a {@link WatchEvent#resumeToken} to resume after; empty to start now
  * @param startRevision the first revision to deliver, which requires all keys to be in one group; 0
  *     for none
+ * @param transactions see {@link #withTransactions}
  */
 public record WatchRequest(
     byte[] start,
@@ -20,7 +21,8 @@ public record WatchRequest(
     boolean deletes,
     boolean previousValues,
     String after,
-    long startRevision) {
+    long startRevision,
+    boolean transactions) {
   private static final byte[] NONE = {};
 
   public WatchRequest {
@@ -30,6 +32,18 @@ public record WatchRequest(
     if (!after.isEmpty() && startRevision != 0) {
       throw new IllegalArgumentException("set a resume token or a start revision, not both");
     }
+  }
+
+  /** Creates a request without {@link #withTransactions}. */
+  public WatchRequest(
+      byte[] start,
+      byte[] end,
+      boolean puts,
+      boolean deletes,
+      boolean previousValues,
+      String after,
+      long startRevision) {
+    this(start, end, puts, deletes, previousValues, after, startRevision, false);
   }
 
   public static WatchRequest all() {
@@ -50,24 +64,36 @@ public record WatchRequest(
   }
 
   public WatchRequest putsOnly() {
-    return new WatchRequest(start, end, true, false, previousValues, after, startRevision);
+    return new WatchRequest(
+        start, end, true, false, previousValues, after, startRevision, transactions);
   }
 
   public WatchRequest deletesOnly() {
-    return new WatchRequest(start, end, false, true, previousValues, after, startRevision);
+    return new WatchRequest(
+        start, end, false, true, previousValues, after, startRevision, transactions);
   }
 
   /** Returns a request whose changes include each key's previous value. */
   public WatchRequest withPreviousValues() {
-    return new WatchRequest(start, end, puts, deletes, true, after, startRevision);
+    return new WatchRequest(start, end, puts, deletes, true, after, startRevision, transactions);
+  }
+
+  /**
+   * Returns a request that also gets the parts of a transaction over several groups that have no
+   * watched change, as events without changes. If the watched keys can be in any shard, each such
+   * transaction then arrives as exactly {@link WatchEvent#parts} events.
+   */
+  public WatchRequest withTransactions() {
+    return new WatchRequest(start, end, puts, deletes, previousValues, after, startRevision, true);
   }
 
   public WatchRequest after(String resumeToken) {
-    return new WatchRequest(start, end, puts, deletes, previousValues, resumeToken, 0);
+    return new WatchRequest(
+        start, end, puts, deletes, previousValues, resumeToken, 0, transactions);
   }
 
   public WatchRequest fromRevision(long revision) {
-    return new WatchRequest(start, end, puts, deletes, previousValues, "", revision);
+    return new WatchRequest(start, end, puts, deletes, previousValues, "", revision, transactions);
   }
 
   /** The URL path and query that resume after a token. */
@@ -77,6 +103,9 @@ public record WatchRequest(
     PercentEncoding.parameter(query, "end", end);
     if (previousValues) {
       query.append("&previous=true");
+    }
+    if (transactions) {
+      query.append("&transactions=true");
     }
     if (!puts || !deletes) {
       query.append("&filter=").append(puts ? "put" : "delete");

@@ -51,6 +51,11 @@ final class WatchCommand extends GatewayCommand {
   boolean previous;
 
   @Option(
+      names = "--transactions",
+      description = "Also show a transaction's parts without watched keys.")
+  boolean transactions;
+
+  @Option(
       names = "--after",
       paramLabel = "TOKEN",
       description = "Resume after the change with this resume_token.")
@@ -105,6 +110,9 @@ final class WatchCommand extends GatewayCommand {
     } else if (startRevision != 0) {
       request = request.fromRevision(startRevision);
     }
+    if (transactions) {
+      request = request.withTransactions();
+    }
     return previous ? request.withPreviousValues() : request;
   }
 
@@ -113,6 +121,11 @@ final class WatchCommand extends GatewayCommand {
     if (json) {
       out.println(json(event));
     } else {
+      if (event.transactionId() != 0) {
+        out.println(
+            "txn    %s  %s:%s  one of %s parts"
+                .formatted(event.transactionId(), event.group(), event.revision(), event.parts()));
+      }
       event.changes().forEach(change -> out.println(line(event, change)));
     }
     out.flush();
@@ -136,6 +149,9 @@ final class WatchCommand extends GatewayCommand {
   private static JsonNode json(WatchEvent event) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("group", event.group()).put("revision", event.revision());
+    if (event.transactionId() != 0) {
+      json.put("transaction_id", event.transactionId()).put("parts", event.parts());
+    }
     ArrayNode changes = json.putArray("changes");
     for (WatchEvent.Change change : event.changes()) {
       KeyValue put = change.put();

@@ -6,6 +6,7 @@ import io.quorate.gateway.problem.ProblemException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.TransactionPart;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.RevisionChanges;
 import io.vertx.core.buffer.Buffer;
@@ -73,6 +74,11 @@ final class ChangeEvents {
     json.writeStartObject();
     json.writeStringField("group", transaction.group());
     json.writeNumberField("revision", transaction.revision());
+    TransactionPart part = transaction.transaction();
+    if (part != null) {
+      json.writeNumberField("transaction_id", part.transactionId());
+      json.writeNumberField("parts", part.parts());
+    }
     json.writeArrayFieldStart("changes");
     for (Change change : transaction.changes()) {
       change(out, json, change);

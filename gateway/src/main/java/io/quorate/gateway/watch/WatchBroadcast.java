@@ -194,7 +194,8 @@ final class WatchBroadcast {
       WatchPage page = WatchPage.of(at, part.index, changed);
       at = page.after();
       long bytes =
-          changed.changes().stream().mapToLong(change -> CHANGE_BYTES + change.bytes()).sum();
+          changed.changes().stream().mapToLong(change -> CHANGE_BYTES + change.bytes()).sum()
+              + (long) CHANGE_BYTES * changed.parts().size();
       batches.forEach(batch -> batch.add(page, bytes));
       notifyNext();
       pollMore(part);

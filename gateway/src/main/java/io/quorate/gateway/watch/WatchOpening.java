@@ -4,6 +4,7 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.ShardLayout;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchCursor;
@@ -24,7 +25,12 @@ record WatchOpening(
 
   Future<Opened> open(WatchStart start) {
     return dispatcher.retryStale(
-        deadline(), () -> attempt(keys.layout(dispatcher.routing().table()), start));
+        deadline(),
+        () -> {
+          RoutingTable table = dispatcher.routing().table();
+          keys.requireSupported(table);
+          return attempt(keys.layout(table), start);
+        });
   }
 
   private long deadline() {

@@ -66,7 +66,7 @@ public final class WatchPage {
       int part = transaction.part();
       if (transaction.revision() > own.at(part)) {
         at = at.with(part, Math.max(at.at(part), transaction.at().at(part)));
-        missing.add(new RevisionChanges(part, transaction.revision(), at, transaction.changes()));
+        missing.add(transaction.withPosition(at));
       }
     }
     return new WatchPage(own, own.farthest(after), missing);

@@ -23,7 +23,16 @@ import java.util.Set;
 public record WatchRoute(DataPlane plane, WatchHub hub) {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
   private static final Set<String> PARAMETERS =
-      Set.of("key", "prefix", "start", "end", "after", "start_revision", "previous", "filter");
+      Set.of(
+          "key",
+          "prefix",
+          "start",
+          "end",
+          "after",
+          "start_revision",
+          "previous",
+          "filter",
+          "transactions");
 
   /**
    * Handles GET and HEAD.
@@ -58,13 +67,14 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
 
   private static ChangeFilter filter(RawQuery query) {
     boolean previous = query.flag("previous");
+    boolean transactions = query.flag("transactions");
     String filter = query.text("filter");
     if (filter == null) {
-      return new ChangeFilter(true, true, previous);
+      return new ChangeFilter(true, true, previous, transactions);
     }
     return switch (filter) {
-      case "put" -> new ChangeFilter(true, false, previous);
-      case "delete" -> new ChangeFilter(false, true, previous);
+      case "put" -> new ChangeFilter(true, false, previous, transactions);
+      case "delete" -> new ChangeFilter(false, true, previous, transactions);
       default ->
           throw invalidField("filter", "must be put or delete: the kind of event to receive");
     };

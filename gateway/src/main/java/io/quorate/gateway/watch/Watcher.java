@@ -170,7 +170,8 @@ final class Watcher implements OpenWatch {
   /** Whether a response may have been cut at a size limit, so that more changes may follow. */
   private static boolean isFull(ReadResult.Changed changed) {
     return changed.bytes() >= HistoryReads.PAGE_BYTES / 2
-        || changed.changes().size() >= Limits.MAX_CHANGES / 2;
+        || changed.changes().size() >= Limits.MAX_CHANGES / 2
+        || changed.parts().size() >= Limits.MAX_CHANGES / 2;
   }
 
   private void send(WatchPage page) {

@@ -14,6 +14,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.StepResult;
+import io.quorate.proto.op.TransactionPart;
 import io.quorate.proto.op.TxnStep;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,6 +47,7 @@ public final class FakeGroup {
   private final Map<Integer, NavigableMap<Long, Long>> leases = new HashMap<>();
   private final Map<RequestId, Outcome> remembered = new HashMap<>();
   private long revision;
+  private final List<TransactionPart> parts = new ArrayList<>();
   private long compactRevision;
   private final List<Runnable> writeListeners = new CopyOnWriteArrayList<>();
 
@@ -60,6 +62,11 @@ public final class FakeGroup {
 
   public synchronized long revision() {
     return revision;
+  }
+
+  /** Makes the next write a part of a transaction over several groups. */
+  public synchronized void markNextWrite(long transactionId, int count) {
+    parts.add(new TransactionPart(revision + 1, transactionId, count));
   }
 
   public synchronized void compact(long revision) {
@@ -424,11 +431,25 @@ public final class FakeGroup {
     for (int i = 0; i < changes.size(); i++) {
       Entry put = changes.get(i).put();
       if (bytes >= asked.maxBytes()) {
-        return new ReadResult.Changed(changes.get(i - 1).revision(), changes.subList(0, i));
+        return withParts(asked, changes.get(i - 1).revision(), changes.subList(0, i));
       }
       bytes += put == null ? 0 : put.value().length;
     }
-    return new ReadResult.Changed(revision, changes);
+    return withParts(asked, revision, changes);
+  }
+
+  private ReadResult withParts(ReadOperation.Changes asked, long upTo, List<Change> changes) {
+    return new ReadResult.Changed(
+        upTo,
+        changes,
+        parts.stream()
+            .filter(part -> part.revision() > asked.after() && part.revision() <= upTo)
+            .filter(
+                part ->
+                    asked.filter().transactions()
+                        || changes.stream()
+                            .anyMatch(change -> change.revision() == part.revision()))
+            .toList());
   }
 
   private static void changes(

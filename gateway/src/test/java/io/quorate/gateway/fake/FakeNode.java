@@ -292,7 +292,7 @@ public final class FakeNode {
           Reply<ReadResult> reply = refuse(request.groupId(), readFault);
           if (reply == null) {
             ReadResult result = group.read(request.operations().get(0));
-            if (result instanceof ReadResult.Changed changed && changed.changes().isEmpty()) {
+            if (result instanceof ReadResult.Changed changed && changed.isEmpty()) {
               return;
             }
             reply = new Reply.Results<>(List.of(result));

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.EventStream;
 import io.quorate.gateway.fake.EventStream.Event;
+import io.quorate.gateway.fake.Eventually;
+import io.quorate.gateway.fake.FakeGroup;
 import io.quorate.gateway.fake.FakeNode;
 import io.quorate.gateway.fake.RawHttp;
+import io.quorate.proto.catalog.FormatLevel;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +96,47 @@ final class WatchRouteTest {
 
   private static long revision(Event event) {
     return event.data().getLong("revision");
+  }
+
+  @Test
+  void thePartsOfATransactionHaveItsIdAndArriveEmptyOnRequest() throws InterruptedException {
+    assertRefused(watch("?transactions=true"), 400, "operation_unknown");
+    edge.cluster().raiseTo(FormatLevel.TRANSACTIONS);
+    Eventually.until(
+        () -> {
+          try (EventStream probe = watch("?transactions=true")) {
+            return probe.status() == 200;
+          }
+        });
+    try (EventStream plain = open("?key=%7Bt%7Da");
+        EventStream whole = open("?key=%7Bt%7Da&transactions=true")) {
+      String start = whole.lastId();
+      FakeGroup group = edge.cluster().group(start.substring(0, start.indexOf(':')));
+      group.markNextWrite(70, 2);
+      put("%7Bt%7Db", "1");
+      group.markNextWrite(71, 3);
+      put("%7Bt%7Da", "1");
+      put("%7Bt%7Da", "2");
+      assertThat(parts(plain, 2)).containsExactly("71/3 [{t}a=1]", "null/null [{t}a=2]");
+      List<String> all = List.of("70/2 []", "71/3 [{t}a=1]", "null/null [{t}a=2]");
+      assertThat(parts(whole, 3)).isEqualTo(all);
+      try (EventStream resumed = open("?key=%7Bt%7Da&transactions=true", "Last-Event-ID", start)) {
+        assertThat(parts(resumed, 3)).isEqualTo(all);
+      }
+    }
+  }
+
+  private static List<String> parts(EventStream stream, int count) {
+    return Stream.generate(stream::change)
+        .limit(count)
+        .map(
+            event ->
+                "%s/%s %s"
+                    .formatted(
+                        event.data().getLong("transaction_id"),
+                        event.data().getInteger("parts"),
+                        event.changes()))
+        .toList();
   }
 
   @Test

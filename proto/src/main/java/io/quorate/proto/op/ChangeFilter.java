@@ -6,9 +6,16 @@ package io.quorate.proto.op;
  * @param puts includes puts that leave the value unchanged
  * @param deletes includes expired keys
  * @param previousValues includes the values that were replaced or deleted
+ * @param transactions includes the parts of transactions over several groups that have no selected
+ *     change
  */
-public record ChangeFilter(boolean puts, boolean deletes, boolean previousValues) {
+public record ChangeFilter(
+    boolean puts, boolean deletes, boolean previousValues, boolean transactions) {
   public static final ChangeFilter ALL = new ChangeFilter(true, true, false);
+
+  public ChangeFilter(boolean puts, boolean deletes, boolean previousValues) {
+    this(puts, deletes, previousValues, false);
+  }
 
   public boolean wants(Change change) {
     return change.isPut() ? puts : deletes;

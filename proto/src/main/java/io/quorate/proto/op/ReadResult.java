@@ -49,8 +49,30 @@ public sealed interface ReadResult {
    * Changes, ascending by revision and then by key. A revision's changes are never split.
    *
    * @param upTo the changes are complete up to this revision; continue after it
+   * @param parts ascending by revision. One without changes occurs only with {@link
+   *     ChangeFilter#transactions}.
    */
-  record Changed(long upTo, List<Change> changes) implements ReadResult {
+  record Changed(long upTo, List<Change> changes, List<TransactionPart> parts)
+      implements ReadResult {
+    public Changed(long upTo, List<Change> changes) {
+      this(upTo, changes, List.of());
+    }
+
+    /** Whether it has nothing to deliver. */
+    public boolean isEmpty() {
+      return changes.isEmpty() && parts.isEmpty();
+    }
+
+    /** The beginning of this page, up to a revision. */
+    public Changed until(long last) {
+      return upTo <= last
+          ? this
+          : new Changed(
+              last,
+              changes.stream().filter(change -> change.revision() <= last).toList(),
+              parts.stream().filter(part -> part.revision() <= last).toList());
+    }
+
     /** Bytes of all keys and values. */
     public long bytes() {
       return changes.stream().mapToLong(Change::bytes).sum();

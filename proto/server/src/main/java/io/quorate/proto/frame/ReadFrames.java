@@ -14,6 +14,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.TransactionPart;
 import java.util.List;
 
 /**
@@ -26,7 +27,8 @@ import java.util.List;
  *             start:bytes end:bytes limit:varint maxBytes:varint flags:u8 (1 keys only, 2 reverse)
  *           | 3 tenant:varint epoch:varint after:varint count:varint shard:varint{count}
  *             start:bytes end:bytes maxBytes:varint waitMs:varint
- *             flags:u8 (1 from now, 2 no puts, 4 no deletes, 8 previous values)
+ *             flags:u8 (1 from now, 2 no puts, 4 no deletes, 8 previous values,
+ *                       16 parts without changes)
  *           | 4 tenant:varint shard:varint epoch:varint lease:varint keys:varint
  *             afterShard:varint afterKey:bytes
  *           | 5 tenant:varint shard:varint epoch:varint afterLease:varint limit:varint
@@ -50,6 +52,8 @@ import java.util.List;
  *           | 12 more:u8 count:varint (timeMs:varint entry){count}
  *           | 13 revision:varint last:varint next:varint untilMs:varint
  *           | 14 revision:varint more:u8 count:varint entry{count} lastCommit:varint
+ *           | 15 upTo:varint count:varint change{count}
+ *             count:varint (revision:varint transactionId:varint parts:varint){count}
  * entry     = key:bytes record
  * record    = value:bytes mod:varint create:varint version:varint end
  * end       = 0 (never) | n:varint [lease:varint when n is odd]
@@ -88,6 +92,7 @@ public final class ReadFrames {
   private static final int VERSION_PAGE = 12;
   private static final int COMMIT_POINT = 13;
   private static final int PAGE_AFTER_COMMIT = 14;
+  private static final int CHANGED_IN_PARTS = 15;
 
   /** The bytes of an entry's lengths and revisions. */
   private static final int USUAL_ENTRY_OVERHEAD = 24;
@@ -153,7 +158,8 @@ public final class ReadFrames {
           (changes.fromNow() ? 1 : 0)
               | (filter.puts() ? 0 : 2)
               | (filter.deletes() ? 0 : 4)
-              | (filter.previousValues() ? 8 : 0));
+              | (filter.previousValues() ? 8 : 0)
+              | (filter.transactions() ? 16 : 0));
     } else if (operation instanceof ReadOperation.Lease lease) {
       LeaseFrames.write(lease, out.u8(LEASE));
     } else if (operation instanceof ReadOperation.Leases leases) {
@@ -266,7 +272,7 @@ public final class ReadFrames {
     int maxBytes = in.boundedVarint("maxBytes", Limits.MAX_FRAME_BYTES);
     int waitMs = in.boundedVarint("waitMs", Limits.MAX_WATCH_WAIT_MS);
     int flags = in.u8();
-    if (flags > 15) {
+    if (flags > 31) {
       throw new MalformedException("changes with flags " + flags);
     }
     return new ReadOperation.Changes(
@@ -277,7 +283,7 @@ public final class ReadFrames {
         after,
         start,
         end,
-        new ChangeFilter((flags & 2) == 0, (flags & 4) == 0, (flags & 8) != 0),
+        new ChangeFilter((flags & 2) == 0, (flags & 4) == 0, (flags & 8) != 0, (flags & 16) != 0),
         maxBytes,
         waitMs);
   }
@@ -303,7 +309,12 @@ public final class ReadFrames {
     } else if (result instanceof ReadResult.CommitPoint point) {
       TenantFrames.write(point, out.u8(COMMIT_POINT));
     } else if (result instanceof ReadResult.Changed changed) {
-      out.u8(CHANGED).varint(changed.upTo()).list(changed.changes(), ReadFrames::writeChange);
+      out.u8(changed.parts().isEmpty() ? CHANGED : CHANGED_IN_PARTS)
+          .varint(changed.upTo())
+          .list(changed.changes(), ReadFrames::writeChange);
+      if (!changed.parts().isEmpty()) {
+        out.list(changed.parts(), ReadFrames::writePart);
+      }
     } else if (result instanceof ReadResult.Compacted compacted) {
       out.u8(COMPACTED).varint(compacted.after()).varint(compacted.compactRevision());
     } else if (result instanceof ReadResult.Refused refused) {
@@ -343,9 +354,13 @@ public final class ReadFrames {
               in.list("rows", Limits.MAX_SCAN_ROWS, ReadFrames::readEntry),
               kind == PAGE ? 0 : in.varint());
       case COMMIT_POINT -> TenantFrames.commitPoint(in);
-      case CHANGED ->
+      case CHANGED, CHANGED_IN_PARTS ->
           new ReadResult.Changed(
-              in.varint(), in.list("changes", Limits.MAX_REPLY_CHANGES, ReadFrames::readChange));
+              in.varint(),
+              in.list("changes", Limits.MAX_REPLY_CHANGES, ReadFrames::readChange),
+              kind == CHANGED
+                  ? List.of()
+                  : in.list("parts", Limits.MAX_CHANGES, ReadFrames::readPart));
       case COMPACTED -> new ReadResult.Compacted(in.varint(), in.varint());
       case REFUSED -> new ReadResult.Refused(ErrorCode.ofId(in.u8()), in.string("detail", 1 << 16));
       case LEASE_FOUND -> LeaseFrames.found(in);
@@ -356,6 +371,15 @@ public final class ReadFrames {
       case STATE_FOUND -> TenantFrames.stateFound(in);
       default -> throw new MalformedException("unknown result kind " + kind);
     };
+  }
+
+  private static void writePart(TransactionPart part, ByteWriter out) {
+    out.varint(part.revision()).varint(part.transactionId()).varint(part.parts());
+  }
+
+  private static TransactionPart readPart(ByteReader in) {
+    return new TransactionPart(
+        in.varint(), in.varint(), in.boundedVarint("parts", Shards.MAX_SHARDS));
   }
 
   private static void writeChange(Change change, ByteWriter out) {

@@ -35,7 +35,10 @@ public final class WatchMessages {
     }
     ChangeFilter filter =
         new ChangeFilter(
-            !request.getWithoutPuts(), !request.getWithoutDeletes(), request.getPreviousValues());
+            !request.getWithoutPuts(),
+            !request.getWithoutDeletes(),
+            request.getPreviousValues(),
+            request.getTransactions());
     if (key.length > 0) {
       return WatchedKeys.ofKey(tenantId, Keys.check(key), filter);
     }

@@ -2,6 +2,7 @@ package io.quorate.proto.rpc;
 
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.TransactionPart;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.v1.KeyChange;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * only in the last of these, so a client that reconnects in between receives all of it again.
  */
 public final class WatchResponses {
-  /** Per-change overhead: tags, lengths, and the group and revision of its transaction. */
+  /** Per-change overhead: tags, lengths, and the other fields of its transaction. */
   private static final int OVERHEAD_BYTES = 64;
 
   private WatchResponses() {}
@@ -36,6 +37,15 @@ public final class WatchResponses {
     Positions complete = before;
     long bytes = 0;
     for (RevisionChanges next : transactions) {
+      if (next.changes().isEmpty()) {
+        if (bytes + OVERHEAD_BYTES > Limits.MAX_GRPC_RESPONSE_BYTES) {
+          out.accept(response.setResumeToken(complete.text()).build());
+          response = WatchResponse.newBuilder();
+          bytes = 0;
+        }
+        var unused = add(next, response);
+        bytes += OVERHEAD_BYTES;
+      }
       WatchTransaction.Builder transaction = null;
       for (Change change : next.changes()) {
         KeyChange message = WatchMessages.message(change);
@@ -47,8 +57,7 @@ public final class WatchResponses {
           transaction = null;
         }
         if (transaction == null) {
-          transaction =
-              response.addTransactionsBuilder().setGroup(next.group()).setRevision(next.revision());
+          transaction = add(next, response);
         }
         transaction.addChanges(message);
         bytes += size + OVERHEAD_BYTES;
@@ -56,5 +65,16 @@ public final class WatchResponses {
       complete = next.at();
     }
     out.accept(response.setResumeToken(after.text()).build());
+  }
+
+  /** Adds a transaction without its changes. */
+  private static WatchTransaction.Builder add(
+      RevisionChanges event, WatchResponse.Builder response) {
+    WatchTransaction.Builder message =
+        response.addTransactionsBuilder().setGroup(event.group()).setRevision(event.revision());
+    TransactionPart part = event.transaction();
+    return part == null
+        ? message
+        : message.setTransactionId(part.transactionId()).setParts(part.parts());
   }
 }

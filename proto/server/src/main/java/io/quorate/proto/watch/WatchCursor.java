@@ -61,11 +61,7 @@ public record WatchCursor(ShardLayout layout, Positions at) {
 
   /** A group's response, without the changes that belong to a later layout. */
   public ReadResult.Changed bounded(int part, ReadResult.Changed changed) {
-    long last = layout.lastRevision(at.group(part));
-    return changed.upTo() <= last
-        ? changed
-        : new ReadResult.Changed(
-            last, changed.changes().stream().filter(change -> change.revision() <= last).toList());
+    return changed.until(layout.lastRevision(at.group(part)));
   }
 
   /** This cursor after all moves whose groups it has drained. */

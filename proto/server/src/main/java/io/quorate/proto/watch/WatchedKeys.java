@@ -1,5 +1,6 @@
 package io.quorate.proto.watch;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Keys;
@@ -26,6 +27,14 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
   /** Returns the groups and shards that may hold these keys. */
   public ShardLayout layout(RoutingTable table) {
     return table.tenant(tenantId).layout(start, end);
+  }
+
+  /** Rejects a watch that needs more than all nodes of the cluster understand. */
+  public void requireSupported(RoutingTable table) {
+    if (filter.transactions() && !table.hasTransactions()) {
+      throw ErrorCode.OPERATION_UNKNOWN.error(
+          "a watch with transactions needs all storage nodes to be upgraded; finish the upgrade, or watch without it");
+    }
   }
 
   public ReadOperation.Changes after(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.TransactionPart;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.v1.KeyChange;
@@ -47,6 +48,43 @@ final class WatchResponsesTest {
     }
     assertThat(keys)
         .containsExactly("7 k0", "8 k0", "8 k1", "8 k2", "8 k3", "8 k4", "8 k5", "9 k0");
+  }
+
+  @Test
+  void partsAreMergedWithTheChangesAndMayBeEmpty() {
+    add(8, 2, 1);
+    add(9, 1, 1);
+    List<TransactionPart> parts =
+        List.of(
+            new TransactionPart(7, 70, 2),
+            new TransactionPart(8, 71, 3),
+            new TransactionPart(10, 72, 2));
+    List<RevisionChanges> events =
+        RevisionChanges.split(BEFORE, 0, new ReadResult.Changed(12, changes, parts));
+    assertThat(events)
+        .extracting(event -> event.at().text())
+        .containsExactly("g1:7", "g1:8", "g1:9", "g1:12");
+    WatchResponses.pack(BEFORE, events, BEFORE.with(0, 12), responses::add);
+    assertThat(responses.get(0).getTransactionsList())
+        .map(
+            one ->
+                List.of(
+                        one.getRevision(),
+                        one.getTransactionId(),
+                        one.getParts(),
+                        one.getChangesCount())
+                    .toString())
+        .containsExactly("[7, 70, 2, 0]", "[8, 71, 3, 2]", "[9, 0, 0, 1]", "[10, 72, 2, 0]");
+  }
+
+  /** A watch that follows a move reads its source only up to the handover. */
+  @Test
+  void aPageThatIsCutLosesItsLaterParts() {
+    TransactionPart kept = new TransactionPart(7, 70, 2);
+    assertThat(
+            new ReadResult.Changed(12, List.of(), List.of(kept, new TransactionPart(9, 71, 2)))
+                .until(8))
+        .isEqualTo(new ReadResult.Changed(8, List.of(), List.of(kept)));
   }
 
   @Test

@@ -19,18 +19,25 @@ import io.quorate.storage.data.mvcc.RevisionException;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads pages of changes to a tenant's keys from a view. Has no side effects. */
 public final class ChangePages {
+  /** The store orders the changes of one revision by shard first. */
+  private static final Comparator<Change> BY_REVISION_AND_KEY =
+      Comparator.comparingLong(Change::revision)
+          .thenComparing(Change::key, Arrays::compareUnsigned);
+
   private ChangePages() {}
 
   /**
    * Reads one page of the changes after a revision, or returns why they cannot be read.
    *
    * @param nowMs the group time, for computing remaining TTLs
-   * @throws RevisionException if a compaction overtakes the search for the tenant's window
+   * @throws RevisionException if a compaction overtakes the search for the tenant's window, or for
+   *     the parts of transactions
    */
   static ReadResult read(
       StateView view,
@@ -54,6 +61,7 @@ public final class ChangePages {
     int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
     ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
     ChangePage page;
+    long from;
     try {
       long oldest = view.oldestRevision(request);
       long retained = history.retained(after, oldest);
@@ -66,7 +74,8 @@ public final class ChangePages {
       if (retained == RevisionHistory.COMPACTED) {
         return new ReadResult.Compacted(after, oldest);
       }
-      page = view.changes(ranges(request), Math.max(after, retained), budget);
+      from = Math.max(after, retained);
+      page = view.changes(ranges(request), from, budget);
     } catch (RevisionException e) {
       return e.isCompacted()
           ? new ReadResult.Compacted(after, e.position().compactRevision())
@@ -80,10 +89,12 @@ public final class ChangePages {
         return new ReadResult.Compacted(unchangedUpTo, windowStart);
       }
     }
-    return changed(page, request, history.record().compactRevision(), nowMs);
+    ReadResult.Changed changed = changed(page, request, history.record().compactRevision(), nowMs);
+    PartMarks marks = new PartMarks(view, request.tenantId());
+    return request.filter().transactions() ? marks.all(changed, from) : marks.ofChanges(changed);
   }
 
-  private static ReadResult changed(
+  private static ReadResult.Changed changed(
       ChangePage page, ReadOperation.Changes request, long compactRevision, long nowMs) {
     List<Change> changes = new ArrayList<>(page.changes().size());
     for (MvccStore.Change change : page.changes()) {
@@ -94,6 +105,9 @@ public final class ChangePages {
       if (request.filter().wants(shown)) {
         changes.add(shown);
       }
+    }
+    if (request.shards().length > 1) {
+      changes.sort(BY_REVISION_AND_KEY);
     }
     return new ReadResult.Changed(page.upTo(), changes);
   }

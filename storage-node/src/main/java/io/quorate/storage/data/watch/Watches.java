@@ -2,10 +2,13 @@ package io.quorate.storage.data.watch;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.LastCommit;
 import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
 import io.quorate.storage.data.reads.ReadTask;
@@ -27,7 +30,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Pending long polls for changes, at the leader of one group: they notify watchers when a key in
@@ -132,7 +134,10 @@ public final class Watches {
         + 2L * Integer.BYTES * request.shards().length;
   }
 
-  /** Records a changed key of a tenant. On the apply thread, before the batch is published. */
+  /**
+   * Records a changed key of a tenant, or its {@link LastCommit}. On the apply thread, before the
+   * batch is published.
+   */
   public void changed(byte[] storeKey) {
     changedKeys.add(storeKey);
   }
@@ -178,7 +183,7 @@ public final class Watches {
         index.forEachWith(
             WatchedRange.keyOf(storeKey),
             poll -> {
-              if (poll.range.hasShardOf(storeKey)) {
+              if (StoreKeys.isOwn(storeKey) || poll.range.hasShardOf(storeKey)) {
                 found.add(poll);
               }
             });
@@ -240,7 +245,7 @@ public final class Watches {
     // Guarded by this.
     private boolean reading = true; // Until it is known whether there is something to read.
     private boolean readAgain;
-    private IntervalIndex.@Nullable Node<LongPoll> node;
+    private List<IntervalIndex.Node<LongPoll>> nodes = List.of();
 
     LongPoll(ReadOperation.Changes request, Consumer<Reply<ReadResult>> done) {
       this.request = request;
@@ -252,15 +257,25 @@ public final class Watches {
 
     void register() {
       synchronized (index) {
-        IntervalIndex.Node<LongPoll> registered = index.add(range.start(), range.end(), this);
+        IntervalIndex.Node<LongPoll> ofKeys = index.add(range.start(), range.end(), this);
+        List<IntervalIndex.Node<LongPoll>> registered =
+            request.filter().transactions()
+                ? List.of(ofKeys, indexByLastCommit())
+                : List.of(ofKeys);
         synchronized (this) {
-          node = registered;
+          nodes = registered;
         }
       }
       pending.put(number, this);
       if (completed) {
         pending.remove(number);
       }
+    }
+
+    /** Each part of a transaction over several groups writes that record, whatever its keys are. */
+    private IntervalIndex.Node<LongPoll> indexByLastCommit() {
+      byte[] key = WatchedRange.keyOf(LastCommit.storeKey(request.tenantId()));
+      return index.add(key, Keys.successor(key), this);
     }
 
     /**
@@ -312,7 +327,7 @@ public final class Watches {
               ChangePages.read(
                   view, request, scannedUpTo, windows.get(), nowMs.applyAsLong(view.position()));
           if (!(result instanceof ReadResult.Changed changed)
-              || !changed.changes().isEmpty()
+              || !changed.isEmpty()
               || request.waitMs() == 0) {
             complete(Reply.of(result));
             return;
@@ -349,17 +364,17 @@ public final class Watches {
     }
 
     void complete(Reply<ReadResult> reply) {
-      IntervalIndex.Node<LongPoll> registered;
+      List<IntervalIndex.Node<LongPoll>> registered;
       synchronized (this) {
         if (completed) {
           return;
         }
         completed = true;
-        registered = node;
+        registered = nodes;
       }
-      if (registered != null) {
+      if (!registered.isEmpty()) {
         synchronized (index) {
-          index.remove(registered);
+          registered.forEach(index::remove);
         }
         pending.remove(number);
       }

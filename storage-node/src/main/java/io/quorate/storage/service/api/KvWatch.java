@@ -210,7 +210,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     private void deliver(int part, ReadResult.Changed changed) {
       Positions before = at;
       at = before.with(part, changed.upTo());
-      boolean hasNews = isChecked[part] || !changed.changes().isEmpty() || !layout.isCurrent();
+      boolean hasNews = isChecked[part] || !changed.isEmpty() || !layout.isCurrent();
       isChecked[part] = true;
       if (IntStream.range(0, isChecked.length).allMatch(one -> isChecked[one])) {
         routed();

@@ -136,7 +136,7 @@ final class TxnTable {
   void committed(int tenantId, LastCommit commit) {
     // Only a recovery can bring a number that is not the highest.
     if (commit.writers() > 1 && commit.number() > lastCommit(tenantId)) {
-      writer.put(LastCommit.storeKey(tenantId), commit.value(), commit.revision());
+      writer.putWatched(LastCommit.storeKey(tenantId), commit.value(), commit.revision());
     }
   }
 

@@ -73,6 +73,12 @@ public final class KeyWriter {
     write(storeKey, previous, next(previous, 0, 0, value, revision));
   }
 
+  /** As {@link #put}, for an internal record that watches wait for. */
+  public void putWatched(byte[] storeKey, byte[] value, long revision) {
+    put(storeKey, value, revision);
+    changed.accept(storeKey);
+  }
+
   /** The version that follows {@code previous}, which is null when the key is absent. */
   public static Version next(
       @Nullable Version previous, long expiresAtMs, long leaseId, byte[] value, long revision) {
