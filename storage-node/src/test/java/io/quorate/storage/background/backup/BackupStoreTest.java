@@ -4,273 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.internal.v1.BackupWork;
-import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.backup.StoredBackups;
-import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.proto.secret.MasterKeys;
-import io.quorate.storage.data.apply.state.StoreKeys;
-import io.quorate.storage.platform.config.BackupConfig;
-import io.quorate.storage.platform.config.BackupConfig.Addressing;
-import io.quorate.storage.platform.config.BackupConfig.S3Bucket;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
-import java.util.ServiceLoader;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * The contract of a backup store. Its subclasses are not nested, because Maven skips nested
+ * classes.
+ */
 abstract class BackupStoreTest {
 
-  private static final String ID = "acme-20261231-3f9a1c-12";
+  static final String ID = "acme-20261231-3f9a1c-12";
 
   /** Where the store's files are. */
   Path directory;
 
   BackupStore store;
-
-  /** In a directory. */
-  static final class DirectoryTest extends BackupStoreTest {
-    @BeforeEach
-    void open(@TempDir Path home) {
-      directory = home;
-      store = store(home, MasterKeySource.NONE);
-    }
-
-    @Test
-    void aStoreThatIsNotThereIsNotFilled() {
-      BackupStore none =
-          new BackupStore(
-              new BackupConfig(Optional.empty(), Optional.empty(), MasterKeySource.NONE));
-      assertThat(failure(none::list)).isEqualTo(ErrorCode.BACKUP_STORE_MISSING);
-      BackupStore unmounted = store(directory.resolve("absent"), MasterKeySource.NONE);
-      assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
-      assertThat(failure(() -> unmounted.read(ID))).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
-      ChangeArchive archive = new ChangeArchive(unmounted, "c1c2c3c4", "g1");
-      assertThat(failure(() -> unmounted.access(() -> archive.list(0))))
-          .as("the archive does not seem empty")
-          .isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
-      assertThat(failure(() -> unmounted.access(() -> unmounted.create(ID, "a.qsnap"))))
-          .isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
-    }
-
-    /** As the command line does, without a cluster. */
-    @Test
-    void aStoreIsOpenedAsAService() throws IOException {
-      super.write(ID, "2026-12-31T00:00:00Z");
-      StoredBackups backups =
-          ServiceLoader.load(StoredBackups.Opener.class)
-              .findFirst()
-              .orElseThrow()
-              .open(Optional.empty(), Optional.of(directory), Optional.empty());
-      assertThat(backups.list()).containsExactly(backups.verify(ID));
-    }
-
-    @Test
-    void aKeyThatIsShorterThanThePrefixIsNotRestored() throws IOException {
-      super.write(ID, "2026-12-31T00:00:00Z");
-      byte[] prefix = {'a', 0};
-      BackupWork.Builder work =
-          BackupWork.newBuilder().setBackupId(ID).setPrefix(ByteString.copyFrom(prefix));
-      work.getTenantBuilder().setTenantId(3).setShards(2);
-      CatalogView.Builder catalog = CatalogView.newBuilder();
-      catalog.addRoutesBuilder().setTenantId(3).setLastShard(1).setGroupId("g2");
-      BackupReader reader =
-          new BackupReader(
-              store,
-              null,
-              work.build(),
-              BackgroundThrottle.unlimited(),
-              () -> false,
-              new LongAdder(),
-              0);
-      // Leaves the reader with the routes of the backup's last group, g2.
-      reader.requireFewChanges(catalog.build());
-      assertThat(reader.place(StoreKeys.of(3, 0, prefix), prefix)).isPresent();
-      byte[] shorter = {'a'};
-      assertThat(reader.place(StoreKeys.of(3, 0, shorter), shorter)).isEmpty();
-    }
-
-    @Test
-    void aFullStoreSaysSo() throws IOException {
-      Path full = Path.of("/dev/full");
-      Files.createDirectories(directory.resolve(ID));
-      Files.createSymbolicLink(directory.resolve(ID).resolve("a.qsnap.tmp"), full);
-      assertThat(
-              failure(() -> store.access(() -> write(store, ID, "a.qsnap", "more than nothing"))))
-          .isEqualTo(ErrorCode.BACKUP_STORE_FULL);
-    }
-
-    @Test
-    void anEncryptedFileWhoseHeaderCanNotBeWrittenIsRemoved() throws IOException {
-      Path home = Files.createDirectories(directory.resolve(ID));
-      Files.createSymbolicLink(home.resolve("a.qsnap.tmp"), Path.of("/dev/full"));
-      BackupStore sealed = store(directory, MasterKeySource.text(MasterKeys.newKey()));
-      assertThat(failure(() -> sealed.access(() -> sealed.create(ID, "a.qsnap"))))
-          .isEqualTo(ErrorCode.BACKUP_STORE_FULL);
-      assertThat(store.files().list(ID)).isEmpty();
-    }
-
-    @Test
-    void aDirectoryThatTheNodeMayNotAccessSaysSo() {
-      assertThat(store.files().codeOf(new AccessDeniedException("/backups")))
-          .isEqualTo(ErrorCode.BACKUP_STORE_DENIED);
-    }
-
-    @Test
-    void encryptedFilesNeedTheirKeyAndPlace() throws IOException {
-      MasterKeySource key = MasterKeySource.text(MasterKeys.newKey());
-      BackupStore sealed = store(directory, key);
-      byte[] content = new byte[3 << 20];
-      new Random(1).nextBytes(content);
-      for (String file : List.of("a.qsnap", "b.qsnap")) {
-        try (BackupFile out = sealed.create(ID, file)) {
-          out.write(content);
-          out.commit();
-          assertThat(out.size()).isGreaterThan(content.length);
-          assertThat(out.sha256())
-              .isEqualTo(Sha256.of(Files.readAllBytes(directory.resolve(ID).resolve(file))));
-        }
-      }
-      assertThat(content(key, "a.qsnap")).isEqualTo(content);
-
-      MasterKeySource other = MasterKeySource.text(MasterKeys.newKey());
-      for (MasterKeySource wrong : List.of(other, MasterKeySource.NONE)) {
-        assertThat(failure(() -> content(wrong, "a.qsnap")))
-            .isEqualTo(ErrorCode.BACKUP_KEY_UNKNOWN);
-      }
-      Files.move(
-          directory.resolve(ID).resolve("b.qsnap"),
-          directory.resolve(ID).resolve("a.qsnap"),
-          StandardCopyOption.REPLACE_EXISTING);
-      assertThat(failure(() -> content(key, "a.qsnap"))).isEqualTo(ErrorCode.BACKUP_KEY_UNKNOWN);
-    }
-
-    @Test
-    void aFileThatCanNotBeDecryptedIsClosed() throws IOException {
-      write(store(directory, MasterKeySource.text(MasterKeys.newKey())), ID, "a.qsnap", "keys");
-      Encryption withoutKey = new Encryption(MasterKeySource.NONE);
-      try (var file = Files.newByteChannel(directory.resolve(ID).resolve("a.qsnap"))) {
-        assertThat(failure(() -> withoutKey.decrypt(file, ID + "/a.qsnap")))
-            .isEqualTo(ErrorCode.BACKUP_KEY_UNKNOWN);
-        assertThat(file.isOpen()).isFalse();
-      }
-    }
-
-    private byte[] content(MasterKeySource key, String file) throws IOException {
-      Encryption encryption = new Encryption(key);
-      try (var in =
-          encryption.decrypt(
-              Files.newByteChannel(directory.resolve(ID).resolve(file)), ID + "/" + file)) {
-        return Channels.newInputStream(in).readAllBytes();
-      }
-    }
-
-    private static BackupStore store(Path directory, MasterKeySource keys) {
-      return new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), keys));
-    }
-  }
-
-  /** In a bucket. */
-  static final class S3Test extends BackupStoreTest {
-    private static S3Server server;
-
-    @BeforeAll
-    static void start(@TempDir Path home) {
-      server = new S3Server(home);
-    }
-
-    @AfterAll
-    static void stop() {
-      server.close();
-    }
-
-    @BeforeEach
-    void open(TestInfo test) {
-      String prefix = test.getDisplayName().replaceAll("[^a-zA-Z]", "");
-      directory = server.objects().resolve(prefix);
-      S3Server.setCredentials("");
-      store = store(server.bucket(prefix));
-    }
-
-    @Test
-    void largeFilesAreUploadedInParts() throws IOException {
-      byte[] content = new byte[(33 << 20) + 5];
-      new Random(2).nextBytes(content);
-      try (BackupFile out = store.create(ID, "a.qsnap")) {
-        for (int at = 0; at < content.length; at += 1 << 20) {
-          out.write(content, at, Math.min(1 << 20, content.length - at));
-        }
-        assertThat(store.files().list(ID)).isEmpty();
-        out.commit();
-      }
-      try (var in = store.files().open(ID, "a.qsnap")) {
-        assertThat(Channels.newInputStream(in).readAllBytes()).isEqualTo(content);
-        ByteBuffer end = ByteBuffer.allocate(10);
-        assertThat(in.position(content.length - 3).read(end)).isEqualTo(3);
-        assertThat(end.get(2)).isEqualTo(content[content.length - 1]);
-      }
-
-      try (BackupFile abandoned = store.create(ID, "b.qsnap")) {
-        abandoned.write(content);
-      }
-      assertThat(store.files().list(ID)).containsExactly("a.qsnap");
-    }
-
-    @Test
-    void whatCanNotBeReachedSaysWhy() {
-      S3Bucket bucket = server.bucket("x");
-      BackupStore absent =
-          store(
-              new S3Bucket(
-                  "absent", "", "us-east-1", bucket.endpoint(), Optional.empty(), Addressing.AUTO));
-      assertThat(failure(absent::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
-      BackupStore unreachable =
-          store(
-              new S3Bucket(
-                  "backups",
-                  "",
-                  "us-east-1",
-                  Optional.of(URI.create("http://127.0.0.1:1")),
-                  Optional.empty(),
-                  Addressing.AUTO));
-      assertThat(failure(unreachable::list)).isEqualTo(ErrorCode.BACKUP_STORE_FAILED);
-      S3Server.setCredentials("wrong");
-      assertThat(failure(store(bucket)::list)).isEqualTo(ErrorCode.BACKUP_STORE_DENIED);
-    }
-
-    private static BackupStore store(S3Bucket bucket) {
-      return new BackupStore(
-          new BackupConfig(Optional.empty(), Optional.of(bucket), MasterKeySource.NONE));
-    }
-  }
 
   @Test
   void aBackupExistsOnceItIsComplete() throws IOException {
@@ -358,7 +121,7 @@ abstract class BackupStoreTest {
       Path file = directory.resolve(ID).resolve(name);
       byte[] bytes = Files.readAllBytes(file);
       // Each request to a bucket takes a while.
-      for (int i = 0; i < bytes.length; i += this instanceof S3Test ? 37 : 1) {
+      for (int i = 0; i < bytes.length; i += this instanceof S3BackupStoreTest ? 37 : 1) {
         byte[] changed = bytes.clone();
         changed[i] ^= 1;
         Files.write(file, changed);
