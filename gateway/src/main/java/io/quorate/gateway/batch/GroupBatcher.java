@@ -284,6 +284,13 @@ final class GroupBatcher<O, R> {
         && (refusal == ErrorCode.KEY_LOCKED || refusal == ErrorCode.CROSS_SHARD_TXN);
   }
 
+  /** A late wait would end so close to the deadline that a slow reply makes the outcome unknown. */
+  private boolean mayWaitAgain(PendingOperation<O, R> pending) {
+    long timeoutNanos = pending.deadlineNanos - pending.sinceNanos;
+    return pending.deadlineNanos - timer.nanoTime()
+        > Math.max(LEAST_ATTEMPT_NANOS, timeoutNanos / 3);
+  }
+
   private String target(long now) {
     if (!traits.anyReplica()) {
       return leader.target(group.replicas(), now);
@@ -374,8 +381,7 @@ final class GroupBatcher<O, R> {
       }
       if (mustWait(frame, refusal)) {
         sendWaiting(pending);
-      } else if (refusal == ErrorCode.KEY_LOCKED
-          && pending.deadlineNanos - timer.nanoTime() > LEAST_ATTEMPT_NANOS) {
+      } else if (refusal == ErrorCode.KEY_LOCKED && mayWaitAgain(pending)) {
         leftOut.add(pending);
       } else if (!traits.isAlone() && refusal == ErrorCode.STALE_EPOCH) {
         stale.add(pending);

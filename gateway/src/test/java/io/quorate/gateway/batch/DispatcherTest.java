@@ -892,12 +892,13 @@ final class DispatcherTest {
   }
 
   @Test
-  void aKeyThatStaysLockedIsReportedAsNotWritten() {
+  void aKeyThatStaysLockedIsReportedAsNotWrittenThoughRepliesAreSlow() {
     Future<Outcome> locked = put("a");
     loop.run();
+    int replyMs = (int) nodes.last().timeoutMs() / 12;
     for (int calls = 0; !locked.isComplete() && calls < 20; calls++) {
       FakeNodes.Call call = nodes.last();
-      loop.advance(waitMs(call));
+      loop.advance(waitMs(call) + replyMs);
       call.answer(Reply.of(new Outcome.Refused(ErrorCode.KEY_LOCKED)));
       loop.advance(1);
     }
