@@ -1,30 +1,38 @@
 package io.quorate.system.fault.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.system.fault.recovery.RecoveryJudge.Success;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes unique values to keys of all groups on a thread of its own, and takes locks. Each write is
- * sent after the previous one is acknowledged, so the writes form one causal chain, and a state
- * with a later write but not an earlier one is wrong. A write is retried with its idempotency key
- * until it succeeds, so the history has no unknown outcomes. One other thread controls it.
+ * Writes unique values to keys of all groups on a thread of its own, transfers amounts between
+ * accounts, and takes locks. Each write is sent after the previous one is acknowledged, so the
+ * writes form one causal chain, and a state with a later write but not an earlier one is wrong. A
+ * write is retried with its idempotency key until it succeeds, so the history has no unknown
+ * outcomes. One other thread controls it.
  */
 final class ChainWriter implements AutoCloseable {
   static final String PREFIX = "k/";
   private static final int KEY_COUNT = 32;
+  static final List<String> ACCOUNTS =
+      IntStream.range(0, 12).mapToObj(i -> PREFIX + "account-" + i).toList();
   static final Set<String> KEYS =
-      IntStream.range(0, KEY_COUNT)
-          .mapToObj(i -> PREFIX + i)
+      Stream.concat(IntStream.range(0, KEY_COUNT).mapToObj(i -> PREFIX + i), ACCOUNTS.stream())
           .collect(Collectors.toUnmodifiableSet());
 
   private static final int LOCKS = 4;
@@ -44,6 +52,7 @@ final class ChainWriter implements AutoCloseable {
 
   private volatile JudgedGateway gateway;
   private volatile long writes;
+  private volatile boolean onlyTransfers;
   private volatile @Nullable Throwable failure;
 
   /** Starts paused. The name sets its values apart from those of other writers. */
@@ -71,6 +80,13 @@ final class ChainWriter implements AutoCloseable {
   }
 
   void resume() {
+    onlyTransfers = false;
+    turn.release();
+  }
+
+  /** Resumes with nothing but transfers. */
+  void resumeTransfers() {
+    onlyTransfers = true;
     turn.release();
   }
 
@@ -114,6 +130,50 @@ final class ChainWriter implements AutoCloseable {
   }
 
   private void writeNext() throws InterruptedException {
+    if (onlyTransfers || random.nextInt(3) == 0) {
+      transfer();
+    }
+    if (!onlyTransfers) {
+      writeKey();
+    }
+  }
+
+  /** The amounts differ, so that two torn transfers don't cancel each other out. */
+  private void transfer() throws InterruptedException {
+    int from = random.nextInt(ACCOUNTS.size());
+    int to = (from + random.nextInt(1, ACCOUNTS.size())) % ACCOUNTS.size();
+    long amount = random.nextLong(1, 1_000_000_000);
+    List<String> keys = List.of(ACCOUNTS.get(from), ACCOUNTS.get(to));
+    ObjectNode request = Json.object();
+    Map<String, String> written = new HashMap<>();
+    for (String key : keys) {
+      long by = key.equals(keys.get(0)) ? -amount : amount;
+      request
+          .withArrayProperty("success")
+          .addObject()
+          .putObject("increment")
+          .put("key", key)
+          .put("by", by);
+      written.put(
+          key, Long.toString(Long.parseLong(history.current().getOrDefault(key, "0")) + by));
+    }
+    long sentMs = System.currentTimeMillis();
+    JsonNode results =
+        acknowledged("POST", "/v1/txn", request.toString()).json().required("results");
+    history.commit(sentMs, System.currentTimeMillis(), written);
+    for (int i = 0; i < keys.size(); i++) {
+      JsonNode result = results.required(i).required("increment");
+      String balance = result.required("value").asText();
+      numbers.written(keys.get(i), result.required("mod_revision").asLong(), balance);
+      if (!balance.equals(written.get(keys.get(i)))) {
+        judge.violated(
+            "a transfer has left %s in %s, and not %s".formatted(balance, keys.get(i), written));
+      }
+    }
+    judge.succeeded(Success.TRANSFER);
+  }
+
+  private void writeKey() throws InterruptedException {
     long number = writes + 1;
     String key = PREFIX + random.nextInt(KEY_COUNT);
     boolean deletes = random.nextInt(8) == 0 && history.current().containsKey(key);
@@ -130,27 +190,31 @@ final class ChainWriter implements AutoCloseable {
 
   /** Puts a value, or deletes the key for null, without adding that to the history. */
   void write(String key, @Nullable String value) throws InterruptedException {
-    String id = UUID.randomUUID().toString();
-    String method = value == null ? "DELETE" : "PUT";
-    String body = value == null ? "" : value;
     Response response =
-        Await.value(
-            method + " " + key + " is acknowledged",
-            JudgedGateway.PATIENCE,
-            () -> {
-              Response attempt =
-                  gateway.send(gateway.user, method, "/v1/kv/" + key, body, "Idempotency-Key", id);
-              if (attempt.status() >= 300 && attempt.status() != 404) {
-                Thread.sleep(RETRY_MS);
-                throw new IOException(attempt.text());
-              }
-              return attempt;
-            });
+        acknowledged(value == null ? "DELETE" : "PUT", "/v1/kv/" + key, value == null ? "" : value);
     if (response.status() == 404) {
       judge.violated("the acknowledged key " + key + " is missing: " + response.text());
     } else if (value != null) {
       numbers.written(key, response.etagRevision(), value);
     }
+  }
+
+  /** Retries a write until it succeeds, or finds no key. */
+  private Response acknowledged(String method, String target, String body)
+      throws InterruptedException {
+    String id = UUID.randomUUID().toString();
+    return Await.value(
+        method + " " + target + " is acknowledged",
+        JudgedGateway.PATIENCE,
+        () -> {
+          Response attempt =
+              gateway.send(gateway.user, method, target, body, "Idempotency-Key", id);
+          if (attempt.status() >= 300 && attempt.status() != 404) {
+            Thread.sleep(RETRY_MS);
+            throw new IOException(attempt.text());
+          }
+          return attempt;
+        });
   }
 
   /** A lock whose release fails expires. */

@@ -12,6 +12,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -268,7 +269,9 @@ final class RecoveryFaults {
     }
   }
 
-  /** The survivor has missed the last writes of the other two. */
+  /**
+   * The survivor has missed the last writes of the other two, and possibly a part of a transfer.
+   */
   private void loseQuorum() throws IOException, InterruptedException {
     ServerProcess survivor = pick(cluster().nodes(), random);
     List<ServerProcess> others =
@@ -277,9 +280,13 @@ final class RecoveryFaults {
     long forkMs = System.currentTimeMillis();
     cluster().awaitReplicated();
     // The survivor misses the end of this move, at another point in each of its groups.
+    Map<String, String> before = sequence.history.current();
+    writer.resumeTransfers();
     Pending move = sequence.startMove();
     Thread.sleep(random.nextInt(150));
     survivor.kill();
+    long killedMs = System.currentTimeMillis();
+    writer.pause();
     move.finish();
     writeDoomedStates();
     long lostMs = System.currentTimeMillis();
@@ -289,17 +296,23 @@ final class RecoveryFaults {
     cluster().recoverMeta(survivor);
     survivor.restart();
     JudgedGateway gateway = sequence.gateway();
+    List<String> warnings = new ArrayList<>();
     for (String group : DATA_GROUPS) {
       JsonNode job = gateway.insist("POST", "groups/" + group + ":recover", "{}").required("job");
       sequence.judge.numbers().issued("the job id", job.required("job_id").asLong());
-      if (gateway.awaitOk(job).isEmpty()) {
-        throw new AssertionError("the recovery of " + group + " has failed");
-      }
+      JsonNode ended =
+          gateway
+              .awaitOk(job)
+              .orElseThrow(() -> new AssertionError("the recovery of " + group + " has failed"));
+      warnings.add(ended.path("warning").asText(""));
     }
     for (ServerProcess node : others) {
       gateway.admin("DELETE", "nodes/" + node.id(), "");
     }
-    continueFrom(forkMs, lostMs);
+    Map<String, String> state = sequence.reads.current();
+    sequence.judge.recovered(before, state, forkMs, killedMs, warnings);
+    sequence.history.replace(lostMs, System.currentTimeMillis(), state, Set.of());
+    writer.resume();
   }
 
   private void loseCluster() throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Collects what one sequence observed, and judges it: a success equals the history at its stated
@@ -19,9 +20,12 @@ final class RecoveryJudge {
   /** How far before a requested time the time that an operation reaches may be. */
   static final long PRECISION_MS = 1_000;
 
+  private static final Pattern TORN_WARNING = Pattern.compile("may have torn.*\\bdefault\\b");
+
   /** The kinds of success, each with the number that a sequence needs to mean anything. */
   enum Success {
     WRITE(100),
+    TRANSFER(20),
     LOCK(4),
     BACKUP(2),
     SCHEDULED_BACKUP(0),
@@ -75,6 +79,42 @@ final class RecoveryJudge {
   /** Records a state that a read returned or that the cluster must have now. */
   synchronized void observed(Claim claim) {
     claims.add(claim);
+  }
+
+  /**
+   * Records the state after a quorum recovery. Only transfers ran in the period in which the
+   * survivor was lost, so each key has a value of that period. The accounts must have their earlier
+   * total, unless a job of the recovery warns about the tenant.
+   *
+   * @param before the state at the start of the period
+   */
+  synchronized void recovered(
+      Map<String, String> before,
+      Map<String, String> state,
+      long fromMs,
+      long toMs,
+      List<String> warnings) {
+    Set<String> keys = new HashSet<>(ChainWriter.KEYS);
+    keys.addAll(state.keySet());
+    keys.addAll(before.keySet());
+    for (String key : keys) {
+      Set<String> others = new HashSet<>(keys);
+      others.remove(key);
+      claims.add(
+          new Claim("the recovered key " + key, List.of(history), state, fromMs, toMs, others));
+    }
+    boolean isNamed = warnings.stream().anyMatch(warning -> TORN_WARNING.matcher(warning).find());
+    if (total(state) != total(before) && !isNamed) {
+      violations.add(
+          "the recovery has torn a transfer without a warning: the total is %s, and was %s; warnings: %s"
+              .formatted(total(state), total(before), warnings));
+    }
+  }
+
+  private static long total(Map<String, String> state) {
+    return ChainWriter.ACCOUNTS.stream()
+        .mapToLong(key -> Long.parseLong(state.getOrDefault(key, "0")))
+        .sum();
   }
 
   /** An operation stated the instant that it reached, which must be in a period. */

@@ -62,6 +62,54 @@ final class RecoveryJudgeTest {
     assertRejected("never had that state");
   }
 
+  /** Transfers 5 at 3,000 ms, and returns the state with the given balances. */
+  private Map<String, String> afterTransfer(String debited, String credited) {
+    String from = ChainWriter.ACCOUNTS.get(0);
+    String to = ChainWriter.ACCOUNTS.get(1);
+    history.commit(2_200, 2_300, Map.of(from, "-1", to, "1"));
+    history.commit(3_000, 3_100, Map.of(from, "-6", to, "6"));
+    return Map.of("a", "1", "b", "2", from, debited, to, credited);
+  }
+
+  private void recovered(Map<String, String> state, String warning) {
+    judge.recovered(A_AND_B, state, 2_500, 3_050, List.of("", warning));
+  }
+
+  @Test
+  void aRestoreWithHalfATransferIsRejectedWhileThatIsInFlight() {
+    restored(afterTransfer("-6", "1"), 3_050);
+    assertRejected("never had that state");
+  }
+
+  @Test
+  void aRecoveryWithAWholeTransferNeedsNoWarning() {
+    recovered(afterTransfer("-6", "6"), "");
+    assertThat(judge.violations()).isEmpty();
+  }
+
+  @Test
+  void aRecoveryMayTearATransferIfItsJobNamesTheTenant() {
+    recovered(
+        afterTransfer("-6", "1"),
+        "the recovery of g1 may have torn transactions of tenant default");
+    assertThat(judge.violations()).isEmpty();
+  }
+
+  @Test
+  void aRecoveryThatTearsATransferSilentlyIsRejected() {
+    recovered(
+        afterTransfer("-6", "1"), "the recovery of g1 may have torn transactions of tenant acme");
+    assertRejected("torn a transfer without a warning");
+  }
+
+  @Test
+  void aWarningDoesNotExcuseABalanceThatNeverExisted() {
+    recovered(
+        afterTransfer("-6", "11"),
+        "the recovery of g1 may have torn transactions of tenant default");
+    assertRejected("the recovered key " + ChainWriter.ACCOUNTS.get(1));
+  }
+
   @Test
   void aDeletedKeyThatReturnsIsRejected() {
     history.write(3_000, 3_100, "a", null);

@@ -53,6 +53,13 @@ final class TenantHistory {
     changes.add(new Change(sentMs, acknowledgedMs, Map.copyOf(next), true, Set.of()));
   }
 
+  /** Records an acknowledged transaction. */
+  synchronized void commit(long sentMs, long acknowledgedMs, Map<String, String> written) {
+    Map<String, String> next = new HashMap<>(current());
+    next.putAll(written);
+    changes.add(new Change(sentMs, acknowledgedMs, Map.copyOf(next), true, Set.of()));
+  }
+
   /** Records a change of many keys that is not atomic, such as a restore in place or a recovery. */
   synchronized void replace(
       long fromMs, long toMs, Map<String, String> state, Set<String> unknownKeys) {
