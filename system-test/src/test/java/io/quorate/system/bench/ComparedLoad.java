@@ -28,7 +28,13 @@ enum ComparedLoad {
   ETCD_GET("etcd's API: get, 64 streams", etcdApi(LoadSpec.Wire.ETCD, Mix.GETS)),
   ETCD_LIST("etcd's API: list of 10,000 keys, 4 streams", lists(10_000)),
   PUT_64K("HTTP put of 64 KiB, 16 connections", largeValues(1_000, 64 << 10)),
-  PUT_1M("HTTP put of 1 MiB, 16 connections", largeValues(100, 1 << 20));
+  PUT_1M("HTTP put of 1 MiB, 16 connections", largeValues(100, 1 << 20)),
+  TXN_ONE_GROUP(
+      "gRPC transaction of two puts in one group, 8 connections × 32 streams",
+      pairs(LoadSpec.Wire.PAIR_IN_ONE_GROUP)),
+  TXN_TWO_GROUPS(
+      "gRPC transaction of two puts in two groups, 8 connections × 32 streams",
+      pairs(LoadSpec.Wire.PAIR_IN_TWO_GROUPS));
 
   static final String HELP =
       "Measure these of ${COMPLETION-CANDIDATES}. The default is ${DEFAULT-VALUE}.";
@@ -45,6 +51,10 @@ enum ComparedLoad {
 
   private static LoadSpec etcdApi(LoadSpec.Wire wire, Mix mix) {
     return new LoadSpec(LoadSpec.workload(mix), wire, 4, 16, 0);
+  }
+
+  private static LoadSpec pairs(LoadSpec.Wire wire) {
+    return new LoadSpec(LoadSpec.workload(Mix.PUTS), wire, 8, 32, 0);
   }
 
   private static LoadSpec lists(int keys) {

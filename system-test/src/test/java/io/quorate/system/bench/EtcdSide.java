@@ -63,6 +63,7 @@ public final class EtcdSide implements Side {
     return switch (load.wire()) {
       case HTTP -> http(load.workload());
       case GRPC, ETCD, ETCD_TXN -> EtcdApi.protocol(leader, load);
+      case PAIR_IN_ONE_GROUP, PAIR_IN_TWO_GROUPS -> PairTransactions.ofEtcd(leader, load);
     };
   }
 

@@ -14,6 +14,7 @@ import io.quorate.cli.dev.DevCommand;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.bench.etcd.EtcdApi;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.move.Moves;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
@@ -100,12 +101,20 @@ public final class QuorateSide implements Side {
               Server.http1(url),
               () -> new QuorateHttp(workload, values, url.getAuthority(), credentials));
       case ETCD, ETCD_TXN -> EtcdApi.protocol(etcdUrl(), load);
+      case PAIR_IN_ONE_GROUP, PAIR_IN_TWO_GROUPS ->
+          PairTransactions.ofQuorate(url, load, groupsOfShards(), credentials);
       case GRPC ->
           new GrpcProtocol(
               Server.http2(url),
               load.streams(),
               () -> new QuorateGrpc(workload, values, credentials));
     };
+  }
+
+  private List<String> groupsOfShards() {
+    try (Moves staff = new Moves(cluster.client("system"))) {
+      return staff.owners("default");
+    }
   }
 
   @Override

@@ -8,6 +8,8 @@ import io.quorate.client.admin.MoveRequests.MoveTenant;
 import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.system.harness.Await;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Starts moves and waits for jobs, as staff. */
@@ -21,7 +23,8 @@ public record Moves(QuorateClient staff) implements AutoCloseable {
     return move(tenant, group, null);
   }
 
-  JobInfo move(String tenant, String group, String shards) throws InterruptedException {
+  /** The same for a range of shards, such as {@code 0-7}. */
+  public JobInfo move(String tenant, String group, String shards) throws InterruptedException {
     JobInfo job = start(tenant, group, shards);
     return job == null ? null : awaitOk(job);
   }
@@ -44,6 +47,15 @@ public record Moves(QuorateClient staff) implements AutoCloseable {
 
   public List<ShardRange> shards(String tenant) {
     return staff.admin().call(new ListShards(tenant));
+  }
+
+  /** The group of each of a tenant's shards. */
+  public List<String> owners(String tenant) {
+    List<String> owners = new ArrayList<>();
+    for (ShardRange range : shards(tenant)) {
+      owners.addAll(Collections.nCopies(range.lastShard() - range.firstShard() + 1, range.group()));
+    }
+    return owners;
   }
 
   @Override

@@ -26,7 +26,13 @@ public record LoadSpec(
     /** etcd's gRPC API on both systems. */
     ETCD,
     /** The same, with each put in a transaction that compares the key's revision. */
-    ETCD_TXN;
+    ETCD_TXN,
+    /**
+     * Each system's gRPC API, with transactions that put two keys of different shards in one group.
+     */
+    PAIR_IN_ONE_GROUP,
+    /** The same, with keys that Quorate has in two groups. */
+    PAIR_IN_TWO_GROUPS;
 
     public boolean isEtcdApi() {
       return this == ETCD || this == ETCD_TXN;
