@@ -58,6 +58,13 @@ public final class ClientThreads implements AutoCloseable {
     }
   }
 
+  /** Whether a client has failed, in which case {@link #close} throws. */
+  public boolean hasFailed() {
+    synchronized (errors) {
+      return !errors.isEmpty();
+    }
+  }
+
   /** Lets every client end what it does; fails when one of them met what it should not. */
   @Override
   public void close() {

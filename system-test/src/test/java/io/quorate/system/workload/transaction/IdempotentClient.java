@@ -1,5 +1,6 @@
 package io.quorate.system.workload.transaction;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.NotSentException;
 import io.quorate.system.harness.http.Response;
@@ -7,9 +8,11 @@ import io.quorate.system.harness.http.Targets;
 import io.quorate.system.workload.RegisterLoad.SignedInGateway;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -85,6 +88,14 @@ public final class IdempotentClient implements AutoCloseable {
       startAgain(TIMEOUT_MS);
       sendsAgain.accept(attempt.why());
     }
+  }
+
+  /** Runs one transaction under a new idempotency key, and returns the body of its response. */
+  public JsonNode transact(JsonNode request) {
+    byte[] body = request.toString().getBytes(StandardCharsets.UTF_8);
+    return send("POST", "/v1/txn", body, UUID.randomUUID().toString(), why -> {})
+        .expect(200)
+        .json();
   }
 
   private Attempt attempt(String method, String target, byte[] body, String idempotencyKey) {

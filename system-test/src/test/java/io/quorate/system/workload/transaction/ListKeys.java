@@ -18,7 +18,11 @@ public record ListKeys(LoadKeys keys) {
   }
 
   String list(String tag, int number) {
-    return prefix() + "list/{" + tag + "}" + number % PER_TAG;
+    return listPrefix() + "{" + tag + "}" + number % PER_TAG;
+  }
+
+  String listPrefix() {
+    return prefix() + "list/";
   }
 
   String counter(String tag, int number) {
@@ -48,18 +52,28 @@ public record ListKeys(LoadKeys keys) {
     return elements;
   }
 
+  /** Reads of all lists that find these rows. */
+  List<Step> reads(Map<String, String> rows) {
+    return keys.tags().stream().flatMap(tag -> reads(tag, rows).stream()).toList();
+  }
+
+  private List<Step> reads(String tag, Map<String, String> rows) {
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < PER_TAG; i++) {
+      String key = list(tag, i);
+      steps.add(new Step.Read(key, elements(rows.getOrDefault(key, ""))));
+    }
+    return steps;
+  }
+
   /** What is stored at the end, as reads by transactions of one shard each. */
   List<Transaction> lastReads(Map<String, String> stored, int firstId) {
     List<Transaction> reads = new ArrayList<>();
     long now = System.nanoTime();
     for (String tag : keys.tags()) {
-      List<Step> steps = new ArrayList<>();
-      for (int i = 0; i < PER_TAG; i++) {
-        String key = list(tag, i);
-        steps.add(new Step.Read(key, elements(stored.getOrDefault(key, ""))));
-      }
       int id = firstId + reads.size();
-      reads.add(new Transaction(id, -1, steps, now, now, Transaction.Completion.COMMITTED));
+      reads.add(
+          new Transaction(id, -1, reads(tag, stored), now, now, Transaction.Completion.COMMITTED));
     }
     return reads;
   }

@@ -1,24 +1,20 @@
 package io.quorate.system.workload.transaction;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.system.harness.http.HttpConnection;
-import io.quorate.system.harness.http.Json;
-import io.quorate.system.harness.http.NotSentException;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Targets;
 import io.quorate.system.workload.RegisterLoad.SignedInGateway;
 import io.quorate.system.workload.transaction.Transaction.Completion;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Sends each transaction and increment once, and records its result by the same rules as the client
- * of single keys. For one thread.
+ * Sends each request once, and records its result by the same rules as the client of single keys.
+ * Its methods return false if the request was rejected. For one thread.
  */
 final class TransactionClient implements AutoCloseable {
   private static final byte[] NONE = {};
@@ -35,98 +31,69 @@ final class TransactionClient implements AutoCloseable {
     this.recorder = recorder;
   }
 
-  /**
-   * A guard on a list: the steps happen if the key was written that often at least, else it is only
-   * read.
-   */
-  record Guard(String key, int writes) {}
-
-  /** The response is null unless the request has committed. */
-  private record Reply(Completion fate, @Nullable Response answer, long calledNanos) {}
-
-  /** Runs and records a transaction of appends and reads; false when it was refused. */
-  boolean transact(int transactionId, List<Step> steps, @Nullable Guard guard) {
-    ObjectNode body = Json.object();
-    ArrayNode success = body.putArray("success");
-    steps.forEach(step -> add(step, success));
-    if (guard != null) {
-      body.putArray("compare")
-          .addObject()
-          .put("key", guard.key())
-          .put("op", ">=")
-          .put("version", guard.writes());
-      body.putArray("failure").addObject().putObject("get").put("key", guard.key());
-    }
-    Reply reply = send("/v1/txn", utf8(body.toString()), "Content-Type", "application/json");
-    List<Step> happened = steps;
-    if (reply.answer() != null) {
-      JsonNode answer = reply.answer().json();
-      boolean succeeded = answer.required("succeeded").asBoolean();
-      List<Step> branch =
-          succeeded || guard == null ? steps : List.of(new Step.Read(guard.key(), List.of()));
-      happened = found(branch, answer.required("results"));
-    }
-    recorder.add(
-        new Transaction(
-            transactionId, id, happened, reply.calledNanos(), System.nanoTime(), reply.fate()));
-    return reply.fate() != Completion.ABORTED;
+  boolean transact(ListRequest request) {
+    byte[] body = request.body().toString().getBytes(UTF_8);
+    Sent sent = send("POST", "/v1/txn", body, "Content-Type", "application/json");
+    return add(request.id(), sent, request.steps(), response -> request.happened(response.json()));
   }
 
-  /** Runs and records an increment; false when it was refused. */
+  /** Records a get as a transaction of one read. */
+  boolean get(int transactionId, String key) {
+    return add(
+        transactionId,
+        send("GET", Targets.kv(key), NONE),
+        List.of(),
+        response ->
+            List.of(
+                new Step.Read(
+                    key, ListKeys.elements(response.status() == 404 ? "" : response.text()))));
+  }
+
+  /** Records a snapshot scan as a transaction that reads all lists. */
+  boolean scanSnapshot(int transactionId, ListKeys lists) {
+    String target =
+        "/v1/kv?consistency=snapshot&limit=1000&prefix="
+            + Targets.percentEncode(lists.listPrefix());
+    Sent sent = send("GET", target, NONE);
+    return add(
+        transactionId,
+        sent,
+        List.of(),
+        response -> {
+          Map<String, String> rows = new HashMap<>();
+          response
+              .json()
+              .required("items")
+              .forEach(
+                  item -> rows.put(item.required("key").asText(), item.required("value").asText()));
+          // A late page ends early, and then says nothing about the lists that it lacks.
+          boolean isComplete = !response.json().hasNonNull("next_page_token");
+          return lists.reads(rows).stream()
+              .filter(read -> isComplete || rows.containsKey(read.key()))
+              .toList();
+        });
+  }
+
   boolean increment(String key) {
-    Reply reply = send(Targets.kv(key) + "?op=increment", NONE);
-    Long value = reply.answer() == null ? null : Long.valueOf(reply.answer().text());
+    Sent sent = send("POST", Targets.kv(key) + "?op=increment", NONE);
+    Response response = sent.response();
+    Long value = response == null ? null : Long.valueOf(response.text());
+    recorder.add(new Increment(id, key, sent.calledNanos(), System.nanoTime(), sent.fate(), value));
+    return sent.fate() != Completion.ABORTED;
+  }
+
+  private boolean add(
+      int transactionId, Sent sent, List<Step> requested, Function<Response, List<Step>> happened) {
+    long returned = System.nanoTime();
+    Response response = sent.response();
+    List<Step> steps = response == null ? requested : happened.apply(response);
     recorder.add(
-        new Increment(id, key, reply.calledNanos(), System.nanoTime(), reply.fate(), value));
-    return reply.fate() != Completion.ABORTED;
+        new Transaction(transactionId, id, steps, sent.calledNanos(), returned, sent.fate()));
+    return sent.fate() != Completion.ABORTED;
   }
 
-  private static void add(Step step, ArrayNode operations) {
-    if (step instanceof Step.Append append) {
-      operations
-          .addObject()
-          .putObject("append")
-          .put("key", append.key())
-          .put("value", ListKeys.element(append.value()));
-    } else {
-      operations.addObject().putObject("get").put("key", step.key());
-    }
-  }
-
-  private static List<Step> found(List<Step> steps, JsonNode results) {
-    List<Step> found = new ArrayList<>();
-    for (int i = 0; i < steps.size(); i++) {
-      Step step = steps.get(i);
-      if (step instanceof Step.Append) {
-        found.add(step);
-      } else {
-        JsonNode record = results.required(i).required("get");
-        String list = record.isNull() ? "" : record.required("value").textValue();
-        found.add(new Step.Read(step.key(), ListKeys.elements(list)));
-      }
-    }
-    return found;
-  }
-
-  private Reply send(String target, byte[] body, String... headers) {
-    long called = System.nanoTime();
-    try {
-      Response answer = endpoint.session().send(connection, "POST", target, body, headers);
-      return switch (answer.status()) {
-        case 200, 201 -> new Reply(Completion.COMMITTED, answer, called);
-        case 401, 429, 503 -> new Reply(Completion.ABORTED, null, called);
-        case 500, 504 -> new Reply(Completion.UNKNOWN, null, called);
-        default -> throw new IllegalStateException(target + " answered " + answer);
-      };
-    } catch (NotSentException e) {
-      return new Reply(Completion.ABORTED, null, called);
-    } catch (IOException e) {
-      return new Reply(Completion.UNKNOWN, null, called);
-    }
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+  private Sent send(String method, String target, byte[] body, String... headers) {
+    return Sent.once(endpoint.session(), connection, method, target, body, headers);
   }
 
   @Override

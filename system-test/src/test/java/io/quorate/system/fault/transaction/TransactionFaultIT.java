@@ -1,0 +1,202 @@
+package io.quorate.system.fault.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.system.fault.inject.Fault;
+import io.quorate.system.fault.inject.FaultContext;
+import io.quorate.system.fault.inject.FaultKind;
+import io.quorate.system.fault.transaction.BankCopies.Backup;
+import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.ServerProcess;
+import io.quorate.system.harness.net.FaultTools;
+import io.quorate.system.harness.net.NetworkedCluster;
+import io.quorate.system.move.Moves;
+import io.quorate.system.workload.RegisterLoad.SignedInGateway;
+import io.quorate.system.workload.transaction.Bank;
+import io.quorate.system.workload.transaction.BankAudit;
+import io.quorate.system.workload.transaction.Transaction;
+import io.quorate.system.workload.transaction.TransactionLoad;
+import io.quorate.system.workload.transaction.TransferLoad;
+import io.quorate.testreport.LongTest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Transactions over several groups are strictly serializable, and nothing shows half of one. Each
+ * round injects a fault during a move and a backup, under list-append transactions and transfers.
+ *
+ * <p>The test ends after {@code -Dtransactions.rounds} (4) rounds, once {@code
+ * -Dtransactions.count} (500) list-append transactions have committed in several groups. After each
+ * fault, {@code -Dtransactions.calm} (100) transfers are applied. {@code -Dfault.seed=N} replays
+ * the choices.
+ */
+@LongTest(seconds = 200)
+final class TransactionFaultIT {
+  private static final long SEED = Long.getLong("fault.seed", new Random().nextInt(1_000_000));
+  private static final int ROUNDS = Integer.getInteger("transactions.rounds", 4);
+  private static final int COUNT = Integer.getInteger("transactions.count", 500);
+  private static final int CALM_TRANSFERS = Integer.getInteger("transactions.calm", 100);
+
+  /**
+   * Their number and those of the moves and the copies have no common divisor, so all get combined.
+   */
+  private static final List<FaultKind> FAULTS =
+      List.of(
+          FaultKind.KILL_LEADER,
+          FaultKind.PARTITION,
+          FaultKind.KILL_GATEWAY,
+          FaultKind.ISOLATED_LEADER,
+          FaultKind.PAUSE_LEADER,
+          FaultKind.ONE_WAY_PARTITION,
+          FaultKind.KILL_MAJORITY);
+
+  /** What is made of a round's backup and history. */
+  private enum Copy {
+    TENANT_BACKUP,
+    REVERT,
+    RESTORE_TO_A_TIME,
+    CLUSTER_BACKUP,
+    RESTORE_IN_PLACE
+  }
+
+  private final Random random = new Random(SEED);
+  @AutoClose private NetworkedCluster cluster;
+  @AutoClose private Moves moves;
+  @AutoClose private QuorateClient owner;
+  private AdminApi admin;
+  private List<SignedInGateway> endpoints;
+  private BankCopies copies;
+
+  @BeforeEach
+  void start() throws Exception {
+    FaultTools.require();
+    System.out.println("seed " + SEED);
+    NetworkedCluster.Options fast =
+        new NetworkedCluster.Options(3, 2, ShardMoves.GROUPS.size(), Map.of(), Map.of(), "")
+            .withFastStart();
+    Map<String, String> node = new HashMap<>(fast.nodeEnvironment());
+    node.put("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "2000");
+    cluster =
+        NetworkedCluster.start(
+            "transaction-faults", fast.withEnvironments(node, fast.gatewayEnvironment()));
+    admin = cluster.admin("gw1");
+    admin.send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
+    endpoints = TransactionCalls.endpoints(cluster);
+    moves = new Moves(TransactionCalls.signIn(cluster, "system"));
+    owner = TransactionCalls.signIn(cluster, "default");
+    copies = new BankCopies(cluster.url("gw1"), admin, moves, owner);
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void historiesHaveNoAnomalyAndTransfersKeepTheirTotal() throws Exception {
+    long spanning = 0;
+    for (int round = 0; round < ROUNDS || spanning < COUNT; round++) {
+      long inRound = run(SEED + round);
+      assertThat(inRound).as("transactions over several groups in a round").isPositive();
+      spanning += inRound;
+      System.out.printf("%s rounds: %s transactions over several groups%n", round + 1, spanning);
+    }
+
+    TransactionCalls.deleteUnlocked(endpoints, Bank.PREFIX);
+    cluster.health().awaitAgreement();
+    for (ServerProcess process : cluster.processes()) {
+      try (Stream<String> lines = Files.lines(process.log(), StandardCharsets.ISO_8859_1)) {
+        assertThat(lines.filter(line -> line.contains("this replica stops serving"))).isEmpty();
+      }
+    }
+  }
+
+  /** Returns the number of list-append transactions that have committed in several groups. */
+  private long run(long seed) throws Exception {
+    FaultKind kind = FAULTS.get(Math.floorMod(seed, FAULTS.size()));
+    ShardMoves.Kind moveKind =
+        ShardMoves.Kind.values()[Math.floorMod(seed, ShardMoves.Kind.values().length)];
+    Copy copy = Copy.values()[Math.floorMod(seed, Copy.values().length)];
+    ShardMoves shards = new ShardMoves(moves, random);
+    TransactionCalls.transact(endpoints, Bank.opening());
+    long startMs = System.currentTimeMillis();
+    TransactionLoad lists =
+        new TransactionLoad(
+            endpoints, TransactionCalls.keys("r" + seed), TransactionLoad.Reach.ANY_KEYS, seed);
+    Backup backup;
+    Instant calm;
+    try (lists;
+        TransferLoad transfers = new TransferLoad(endpoints, seed);
+        BankAudit audit = new BankAudit(endpoints, nodeAddresses(), startMs, seed)) {
+      transfers.awaitMore(CALM_TRANSFERS / 2);
+      backup = copies.startBackup(copy == Copy.CLUSTER_BACKUP);
+      ShardMoves.Started move = shards.start(moveKind);
+      System.out.println(Instant.now() + " " + move.job().description());
+      inject(kind);
+      shards.finish(move);
+      moves.awaitOk(backup.job());
+
+      // Direct scans need one leader. The next fault then meets one, or several, by chance.
+      lead(false);
+      transfers.awaitMore(CALM_TRANSFERS / 2);
+      calm = Instant.now();
+      audit.awaitMore(1);
+      lead(random.nextInt(4) > 0);
+      transfers.awaitMore(CALM_TRANSFERS / 2);
+      System.out.printf(
+          "%s %s transfers, reads %s, last failures %s%n",
+          Instant.now(), transfers.applied(), audit.successes(), audit.failures());
+    }
+    ListJudge.judge(lists.recorder(), endpoints);
+    Bank.requireConsistent("the last state", copies.current());
+    System.out.println(Instant.now() + " " + copy + ", shards in " + shards.owners());
+    switch (copy) {
+      case TENANT_BACKUP, CLUSTER_BACKUP -> copies.restore(backup);
+      case RESTORE_TO_A_TIME -> copies.restoreAt(backup, calm);
+      case RESTORE_IN_PLACE -> copies.restoreInPlace(backup, calm);
+      case REVERT -> copies.revert(calm);
+    }
+    return lists.recorder().transactions().stream()
+        .filter(Transaction::isCommitted)
+        .filter(transaction -> transaction.steps().size() <= TransactionLoad.MOST_STEPS)
+        .filter(shards::spansGroups)
+        .count();
+  }
+
+  private void inject(FaultKind kind) throws Exception {
+    Fault fault = kind.in(new FaultContext(cluster, random));
+    // The fault hits the jobs at a random point, or after their end.
+    Thread.sleep(random.nextInt(1_500));
+    String target = fault.inject();
+    System.out.println(Instant.now() + " " + kind.label() + ": " + target);
+    Thread.sleep(kind.duration(random).toMillis());
+    fault.heal();
+    cluster.health().awaitServing();
+  }
+
+  private void lead(boolean isSpread) throws IOException, InterruptedException {
+    int first = cluster.nodeIds().indexOf(admin.group("g1").leader());
+    for (int i = 0; i < ShardMoves.GROUPS.size(); i++) {
+      admin.makeLeader(
+          ShardMoves.GROUPS.get(i),
+          cluster
+              .nodeIds()
+              .get(Math.floorMod(first + (isSpread ? i : 0), cluster.nodeIds().size())));
+    }
+  }
+
+  private List<String> nodeAddresses() {
+    return cluster.nodeIds().stream()
+        .map(node -> cluster.network().address(node) + ":" + NetworkedCluster.NODE_PORT)
+        .toList();
+  }
+}
