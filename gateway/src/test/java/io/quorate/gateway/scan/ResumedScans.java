@@ -2,8 +2,9 @@ package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.proto.scan.ScanRange;
+import java.util.Map;
 
-/** Resumes scans as the HTTP route does, for tests that have no route. */
+/** Starts and resumes scans as the HTTP route does, for tests that have no route. */
 public final class ResumedScans {
   private ResumedScans() {}
 
@@ -11,5 +12,11 @@ public final class ResumedScans {
   public static Scanner of(Dispatcher dispatcher, int tenantId, ScanRange range, String token) {
     PageToken decoded = PageToken.decode(token, tenantId, range.fingerprint());
     return new Scanner(dispatcher, tenantId, range, false, decoded, null, Listing.PLAIN);
+  }
+
+  /** Starts a scan at a past position. */
+  public static Scanner at(
+      Dispatcher dispatcher, int tenantId, ScanRange range, Map<String, Long> revisions) {
+    return Scanner.beginAt(dispatcher, tenantId, range, new ReadPoint.AtPosition(revisions));
   }
 }

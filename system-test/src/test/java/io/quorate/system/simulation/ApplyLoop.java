@@ -255,6 +255,8 @@ final class ApplyLoop {
     private final long to;
     private long index;
 
+    private Runnable afterEntry = () -> {};
+
     Run(long first, long to) {
       this.first = first;
       this.to = to;
@@ -274,9 +276,13 @@ final class ApplyLoop {
 
     @Override
     public boolean next() {
+      afterEntry.run();
       do {
         index++;
       } while (index <= to && (disk.record(index).data() == null || Sabotage.skips(site, index)));
+      byte[] data = index <= to ? disk.record(index).data() : null;
+      afterEntry =
+          data == null ? () -> {} : TxnSabotage.hideTransactions(site.mistake(), machine, data);
       return index <= to;
     }
 
@@ -296,14 +302,14 @@ final class ApplyLoop {
       if (data == null) {
         throw new IllegalStateException("no data at " + index);
       }
-      return Sabotage.entry(site, data);
+      return Sabotage.entry(site, data, term());
     }
 
     @Override
     public @Nullable Proposal proposal() {
       LeaderState leadership = raft.leadership();
       Proposal proposal = leadership == null ? null : leadership.take(index);
-      return proposal == null ? null : JudgedProposal.of(site, reference, index, proposal);
+      return proposal == null ? null : JudgedProposal.of(site, reference, index, term(), proposal);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.system.simulation.ReferenceState.Place;
@@ -30,13 +31,17 @@ final class Catalog {
 
   private final Map<Place, Route> routes = new LinkedHashMap<>();
   private final Map<Integer, List<ShardRangeRecord>> records = new TreeMap<>();
+  private final List<String> groupIds;
+  private final boolean hasTransactions;
   private long epoch = 1;
   private RoutingTable table;
 
-  Catalog(World world) {
+  Catalog(World world, List<String> groupIds, boolean hasTransactions) {
+    this.groupIds = groupIds;
+    this.hasTransactions = hasTransactions;
     for (int tenant : TENANTS) {
       for (int shard = 0; shard < SHARDS; shard++) {
-        String group = Cluster.GROUPS.get(world.below(Cluster.GROUPS.size()));
+        String group = groupIds.get(world.below(groupIds.size()));
         routes.put(new Place(tenant, shard), new Route(group, epoch));
         records
             .computeIfAbsent(tenant, first -> new ArrayList<>())
@@ -101,10 +106,13 @@ final class Catalog {
 
   private RoutingTable table() {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(epoch).setEpoch(epoch);
+    if (hasTransactions) {
+      view.getClusterBuilder().setFormatLevel(FormatLevel.TRANSACTIONS.number());
+    }
     for (String node : Cluster.NODES) {
       view.addNodes(NodeRecord.newBuilder().setNodeId(node).setAddress("host:1"));
     }
-    for (String group : Cluster.GROUPS) {
+    for (String group : groupIds) {
       view.addGroups(GroupRecord.newBuilder().setGroupId(group).addAllReplicas(Cluster.NODES));
     }
     for (int tenant : TENANTS) {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** The nodes and gateways of a run, and the delivery of messages between the nodes. */
 final class Cluster {
   static final List<String> NODES = List.of("n1", "n2", "n3");
-  static final List<String> GROUPS = List.of("g1", "g2");
 
   private final World world;
   private final FaultRates rates;
@@ -23,20 +22,30 @@ final class Cluster {
   private final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
   private final List<SimulatedGateway> gateways = new ArrayList<>();
   private final Catalog catalog;
+  private final boolean hasTransactions;
+  private final List<String> groupIds;
+  private final SerialModel serial;
 
-  Cluster(World world, Mistake mistake, boolean usesMapDb, Path home) {
+  Cluster(World world, Mistake mistake, boolean hasTransactions, boolean usesMapDb, Path home) {
+    this.hasTransactions = hasTransactions;
+    // With three groups, a transaction can have two participants.
+    this.groupIds =
+        hasTransactions && Math.floorMod(world.seed(), 4) != 0
+            ? List.of("g1", "g2", "g3")
+            : List.of("g1", "g2");
+    this.serial = new SerialModel(world);
     this.world = world;
     this.rates = FaultRates.drawn(world);
     this.movesShards = world.chance(800);
     this.network = new SimulatedNetwork(world, rates);
     this.mistake = mistake;
     this.usesMapDb = usesMapDb;
-    GROUPS.forEach(
+    groupIds.forEach(
         group ->
             references.put(
                 group,
-                new ReferenceGroup(world, group, () -> reference(otherGroup(group)).state())));
-    this.catalog = new Catalog(world);
+                new ReferenceGroup(world, group, other -> reference(other).state(), serial)));
+    this.catalog = new Catalog(world, groupIds, hasTransactions);
     for (String id : NODES) {
       nodes.put(id, new SimulatedNode(this, id, home));
     }
@@ -56,8 +65,18 @@ final class Cluster {
     return network;
   }
 
-  static String otherGroup(String groupId) {
-    return GROUPS.get(1 - GROUPS.indexOf(groupId));
+  /** Any group but that one. */
+  String otherGroup(String groupId) {
+    List<String> others = groupIds.stream().filter(other -> !other.equals(groupId)).toList();
+    return others.get(others.size() == 1 ? 0 : world.below(others.size()));
+  }
+
+  boolean hasTransactions() {
+    return hasTransactions;
+  }
+
+  SerialModel serial() {
+    return serial;
   }
 
   /** Whether shards go to other groups in this run. */
@@ -82,7 +101,7 @@ final class Cluster {
   }
 
   List<String> groupIds() {
-    return GROUPS;
+    return groupIds;
   }
 
   ReferenceGroup reference(String groupId) {
@@ -91,6 +110,19 @@ final class Cluster {
       throw new IllegalStateException(groupId);
     }
     return reference;
+  }
+
+  /** A tenant's current keys, according to the models of the groups that the catalog names. */
+  List<ReferenceState.Row> rowsOf(int tenantId) {
+    return catalog.routes().stream()
+        .filter(route -> route.getKey().tenantId() == tenantId)
+        .flatMap(
+            route ->
+                reference(route.getValue().groupId())
+                    .state()
+                    .at(route.getKey(), "", "", Long.MAX_VALUE)
+                    .stream())
+        .toList();
   }
 
   SimulatedNode node(String id) {

@@ -6,8 +6,6 @@ import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadResult;
-import io.vertx.core.Future;
-import java.util.function.Consumer;
 
 /**
  * A client's operations on keys with TTLs and on leases. These keys are not part of the history,
@@ -15,6 +13,7 @@ import java.util.function.Consumer;
  * at the end of a run.
  */
 final class ExpiryCalls {
+  static final String PREFIX = "e";
   private static final int KEYS = 6;
   private static final int LEASES = 3;
 
@@ -36,7 +35,7 @@ final class ExpiryCalls {
   }
 
   private String key() {
-    return "e" + world.below(KEYS);
+    return PREFIX + world.below(KEYS);
   }
 
   private long ttlMs() {
@@ -48,17 +47,20 @@ final class ExpiryCalls {
     return world.chance(300) ? LeaseIds.ofShard(shard, number << 20) : number;
   }
 
+  Lifetime lifetime(String key) {
+    int shard = SimulatedKeys.placeOf(client.tenantId(), key).shard();
+    return switch (world.below(3)) {
+      case 0 -> Lifetime.ofTtl(ttlMs());
+      case 1 -> Lifetime.ofLease(leaseId(shard));
+      default -> new Lifetime(ttlMs(), leaseId(shard));
+    };
+  }
+
   private void put() {
     String key = key();
-    int shard = SimulatedKeys.placeOf(client.tenantId(), key).shard();
-    Lifetime lifetime =
-        switch (world.below(3)) {
-          case 0 -> Lifetime.ofTtl(ttlMs());
-          case 1 -> Lifetime.ofLease(leaseId(shard));
-          default -> new Lifetime(ttlMs(), leaseId(shard));
-        };
+    Lifetime lifetime = lifetime(key);
     byte[] value = SimulatedKeys.bytes(client.value());
-    call(
+    client.call(
         "put that ends",
         (gateway, deadline) ->
             gateway
@@ -85,7 +87,7 @@ final class ExpiryCalls {
             : isLater && world.chance(400)
                 ? new Operation.RevokeLease(tenantId, shard, 0, leaseId)
                 : new Operation.GrantLease(tenantId, shard, 0, leaseId, ttlMs());
-    call(
+    client.call(
         "lease",
         (gateway, deadline) -> gateway.dispatcher().write(client.origin(), operation, deadline),
         answer -> {});
@@ -93,7 +95,7 @@ final class ExpiryCalls {
 
   private void read() {
     String key = key();
-    call(
+    client.call(
         "get of what ends",
         (gateway, deadline) ->
             gateway
@@ -104,29 +106,5 @@ final class ExpiryCalls {
             client.requireOwn(ReferenceState.text(found.entry().value()));
           }
         });
-  }
-
-  private interface Call<T> {
-    Future<T> at(SimulatedGateway gateway, long deadlineNanos);
-  }
-
-  private <T> void call(String name, Call<T> call, Consumer<T> answered) {
-    SimulatedGateway gateway = client.gateway();
-    long timeout = client.timeoutNanos();
-    CallWatch watch = new CallWatch(world, client.process(), gateway, name, timeout, client::next);
-    Future<T> future = call.at(gateway, world.nowNanos() + timeout);
-    gateway.counts(client.tenantId(), future);
-    future.onComplete(
-        answer ->
-            watch.answered(
-                answer,
-                it -> {
-                  if (it.succeeded()) {
-                    answered.accept(it.result());
-                  } else {
-                    var unused = ClientResults.of(world, it.cause());
-                  }
-                  client.next();
-                }));
   }
 }

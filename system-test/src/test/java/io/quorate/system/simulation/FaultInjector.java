@@ -69,7 +69,7 @@ final class FaultInjector {
 
   private void strike() {
     SimulatedNode node = cluster.node(Cluster.NODES.get(world.below(Cluster.NODES.size())));
-    String group = Cluster.GROUPS.get(world.below(Cluster.GROUPS.size()));
+    String group = cluster.groupIds().get(world.below(cluster.groupIds().size()));
     switch (world.chance(400) ? favourite : world.below(KINDS)) {
       case 0, 1, 2 -> crash(node);
       case 3 -> stop(node);

@@ -44,10 +44,12 @@ final class FinalChecks {
     judgement.deletions();
     judgement.replicas();
     judgement.linearizable();
+    Catalog.TENANTS.forEach(
+        tenantId -> cluster.serial().judgeEnd(tenantId, cluster.rowsOf(tenantId)));
   }
 
   private @Nullable Long revisionOf(String value) {
-    for (String groupId : Cluster.GROUPS) {
+    for (String groupId : cluster.groupIds()) {
       Long revision = cluster.reference(groupId).state().revisionOf(value);
       if (revision != null) {
         return revision;
@@ -67,20 +69,14 @@ final class FinalChecks {
       }
     }
     Map<String, String> stored = new TreeMap<>();
-    cluster
-        .catalog()
-        .routes()
-        .forEach(
-            route ->
-                cluster
-                    .reference(route.getValue().groupId())
-                    .state()
-                    .at(route.getKey(), "", "", Long.MAX_VALUE)
-                    .forEach(
-                        row ->
-                            stored.put(
-                                SimulatedKeys.named(route.getKey().tenantId(), row.key()),
-                                String.valueOf(row.value()))));
+    for (int tenantId : Catalog.TENANTS) {
+      cluster.rowsOf(tenantId).stream()
+          .filter(row -> !RandomTxns.isOwn(row.key()))
+          .forEach(
+              row ->
+                  stored.put(
+                      SimulatedKeys.named(tenantId, row.key()), String.valueOf(row.value())));
+    }
     List<String> contradictions = FinalReads.contradictions(history, stored);
     world.require(
         contradictions.isEmpty(),
@@ -114,7 +110,7 @@ final class FinalChecks {
       }
     }
     Map<String, Integer> done = new HashMap<>();
-    for (String groupId : Cluster.GROUPS) {
+    for (String groupId : cluster.groupIds()) {
       cluster
           .reference(groupId)
           .state()
@@ -132,7 +128,7 @@ final class FinalChecks {
   /** Every replica holds what the log says, now and back to each tenant's compact revision. */
   private void replicas() {
     for (SimulatedNode node : cluster.nodes()) {
-      for (String groupId : Cluster.GROUPS) {
+      for (String groupId : cluster.groupIds()) {
         SimulatedReplica replica = node.replica(groupId);
         if (replica != null) {
           try (StateView view = replica.group().machine().view()) {

@@ -4,6 +4,17 @@ package io.quorate.system.simulation;
 enum Invariant {
   /** The history of every key is linearizable. */
   LINEARIZABLE("Linearizable"),
+  /** Transactions and single operations take effect in one order, each during its call. */
+  STRICTLY_SERIALIZABLE("StrictlySerializable"),
+  /** A committed transaction is applied in all of its groups. */
+  TRANSACTIONS_ARE_ATOMIC("TransactionsAreAtomic"),
+  /** A scan has all writes of a transaction, or none. */
+  NOBODY_SEES_HALF("NobodySeesHalf"),
+  /**
+   * After the faults, conflicting transactions commit, no intent or record remains, and all keys
+   * and leases expire.
+   */
+  LOCKS_END("LocksEnd"),
   /** An acknowledged write is in the log with its reported revision, and stays there. */
   NOTHING_ACKNOWLEDGED_IS_LOST("NothingAcknowledgedIsLost"),
   /** A write takes effect once or not at all, whatever became of its answer. */

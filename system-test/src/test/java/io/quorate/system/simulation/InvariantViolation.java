@@ -10,8 +10,8 @@ final class InvariantViolation extends AssertionError {
 
   private final transient Invariant invariant;
 
-  InvariantViolation(long seed, World.Breach breach, Trace trace) {
-    super(message(seed, breach, trace));
+  InvariantViolation(long seed, boolean hasTransactions, World.Breach breach, Trace trace) {
+    super(message(seed, breach, trace) + (hasTransactions ? " -Dsim.transactions=true" : ""));
     this.invariant = breach.invariant();
   }
 

@@ -9,16 +9,17 @@ import java.util.List;
 
 /** A pending proposal whose results are compared with the reference model. */
 record JudgedProposal(
-    ReplicaSite site, ReferenceGroup reference, long index, AppliedProposal proposal)
+    ReplicaSite site, ReferenceGroup reference, long index, long term, AppliedProposal proposal)
     implements AppliedProposal {
 
-  static Proposal of(ReplicaSite site, ReferenceGroup reference, long index, Proposal proposal) {
-    return new JudgedProposal(site, reference, index, (AppliedProposal) proposal);
+  static Proposal of(
+      ReplicaSite site, ReferenceGroup reference, long index, long term, Proposal proposal) {
+    return new JudgedProposal(site, reference, index, term, (AppliedProposal) proposal);
   }
 
   @Override
   public LogEntry entry() {
-    return Sabotage.entry(site, proposal.entry());
+    return Sabotage.entry(site, proposal.entry(), term);
   }
 
   @Override

@@ -50,5 +50,34 @@ enum Mistake {
   /** A gateway's timers are lost now and then. */
   LOST_TIMER,
   /** Gateways let wait what comes. */
-  UNBOUNDED_QUEUE
+  UNBOUNDED_QUEUE,
+
+  // The following ones need a run with transactions.
+
+  /** A get reads a key that an intent is about to write. */
+  GET_IGNORES_INTENTS,
+  /** An intent does not lock the keys that it compares. */
+  NO_SHARED_LOCKS,
+  /** An intent that compares a range locks only the keys that exist. */
+  RANGES_LOCK_EXISTING_KEYS,
+  /** A record is deleted although a participant has not acknowledged it. */
+  FINISH_BEFORE_RESOLVE,
+  /** A resolve applies whichever intent has its id. */
+  RESOLVE_IGNORES_REVISION,
+  /** A participant discards an old intent without asking its home group. */
+  TIMEOUT_DISCARDS_INTENT,
+  /** A participant never discards an intent whose coordinator is gone. */
+  ORPHANS_STAY,
+  /** A move freezes a tenant that has intents or records. */
+  FREEZE_IGNORES_TRANSACTIONS,
+  /** A locked key expires. */
+  EXPIRY_IGNORES_TRANSACTIONS,
+  /** A scan does not compare the last transactions of its first pages. */
+  SCAN_IGNORES_COMMITS,
+  /** A decide applies in a later term than the one in which its attempt began. */
+  DECIDE_IGNORES_TERM;
+
+  boolean isOfTransactions() {
+    return compareTo(GET_IGNORES_INTENTS) >= 0;
+  }
 }

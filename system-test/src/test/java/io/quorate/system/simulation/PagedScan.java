@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A scan whose pages go to random gateways. Its rows are compared with the reference model. */
@@ -30,15 +31,29 @@ final class PagedScan {
   private @Nullable String token;
   private @Nullable Map<String, Long> revisions;
 
-  PagedScan(SimulatedClient client) {
+  private final String prefix;
+  private long calledNanos;
+
+  /** The position of a scan of the past; else empty. */
+  private final Map<String, Long> past = new TreeMap<>();
+
+  PagedScan(SimulatedClient client, String prefix) {
     this.client = client;
     this.world = client.world();
-    String prefix = List.of("", "a", "b").get(world.below(3));
+    this.prefix = prefix;
     this.range = ScanRange.ofPrefix(SimulatedKeys.bytes(prefix), false, world.chance(300));
     this.limit = 1 + world.below(6);
   }
 
+  /** Scans the revisions that the groups have at this moment, a little later. */
+  void startInThePast() {
+    Cluster cluster = client.cluster();
+    cluster.groupIds().forEach(id -> past.put(id, cluster.reference(id).state().revision()));
+    client.process().after(world.between(0, 200 * MS), "scans the past", this::page);
+  }
+
   void start() {
+    calledNanos = world.nowNanos();
     for (int shard = 0; shard < Catalog.SHARDS; shard++) {
       Place place = new Place(client.tenantId(), shard);
       floors.put(place, client.floors().of(place));
@@ -54,7 +69,7 @@ final class PagedScan {
       String from = token;
       scanner =
           from == null
-              ? Scanner.begin(gateway.dispatcher(), client.tenantAtGateway(), range, false)
+              ? begin(gateway)
               : ResumedScans.of(gateway.dispatcher(), client.tenantId(), range, from);
     } catch (QuorateException e) {
       ClientResults.of(world, e);
@@ -85,10 +100,18 @@ final class PagedScan {
                     }));
   }
 
+  private Scanner begin(SimulatedGateway gateway) {
+    return past.isEmpty()
+        ? Scanner.begin(gateway.dispatcher(), client.tenantAtGateway(), range, false)
+        : ResumedScans.at(gateway.dispatcher(), client.tenantId(), range, past);
+  }
+
   private void took(Scanner scanner, Scanner.Chunk chunk) {
     for (Entry entry : chunk.rows()) {
       String value = ReferenceState.text(entry.value());
-      client.requireOwn(value);
+      if (!ReferenceState.text(entry.key()).startsWith(RandomTxns.ACCOUNTS)) {
+        client.requireOwn(value);
+      }
       rows.add(
           new Row(
               ReferenceState.text(entry.key()),
@@ -113,15 +136,19 @@ final class PagedScan {
     revisions = first;
     List<Row> expected = new ArrayList<>();
     int owned = 0;
+    Map<Place, SerialModel.ShardPosition> position = new HashMap<>();
     for (String group : first.keySet()) {
       long revision = first.get(group);
       for (int shard = 0; shard < Catalog.SHARDS; shard++) {
         Place place = new Place(client.tenantId(), shard);
-        if (!client.cluster().reference(group).state().ownedAt(place, revision)) {
+        long since = client.cluster().reference(group).state().ownedSince(place, revision);
+        // At the revisions of a handover, both groups have the same keys of the shard.
+        if (since <= 0 || (!past.isEmpty() && position.containsKey(place))) {
           continue;
         }
         owned++;
-        if (isFirst) {
+        position.put(place, new SerialModel.ShardPosition(since, revision));
+        if (isFirst && past.isEmpty()) {
           client.floors().told(place, floors.getOrDefault(place, 0L), revision);
         }
         expected.addAll(
@@ -148,5 +175,12 @@ final class PagedScan {
         fits,
         Invariant.SCAN_IS_ONE_REVISION,
         () -> "at " + first + ", then " + pageRevisions + ": " + rows + " instead of " + expected);
+    if (isFirst) {
+      client.cluster().serial().judgeScan(client.tenantId(), prefix, position, calledNanos);
+      if (first.entrySet().stream()
+          .anyMatch(read -> read.getValue() < past.getOrDefault(read.getKey(), 0L))) {
+        world.count(Coverage.EARLIER_POSITION);
+      }
+    }
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The expected invariant finds each planted bug within a bounded number of seeds. */
-@LongTest(seconds = 70)
+@LongTest(seconds = 150)
 final class PlantedMistakesTest {
   @TempDir(factory = MemoryDirectory.class)
   private Path home;
@@ -104,7 +104,18 @@ final class PlantedMistakesTest {
         found(Mistake.MOVE_LOSES_REQUESTS, 100, Invariant.MOVES_KEEP_EVERYTHING),
         found(Mistake.WATCH_SKIPS_THE_SOURCE, 200, Invariant.WATCHES_TELL_THE_LOG),
         found(Mistake.LOST_TIMER, 20, Invariant.EVERY_CALL_ENDS),
-        found(Mistake.UNBOUNDED_QUEUE, 400, Invariant.QUEUES_ARE_BOUNDED));
+        found(Mistake.UNBOUNDED_QUEUE, 400, Invariant.QUEUES_ARE_BOUNDED),
+        found(Mistake.GET_IGNORES_INTENTS, 50, Invariant.STRICTLY_SERIALIZABLE),
+        found(Mistake.NO_SHARED_LOCKS, 50, Invariant.STRICTLY_SERIALIZABLE),
+        found(Mistake.RANGES_LOCK_EXISTING_KEYS, 100, Invariant.STRICTLY_SERIALIZABLE),
+        found(Mistake.FINISH_BEFORE_RESOLVE, 20, Invariant.TRANSACTIONS_ARE_ATOMIC),
+        found(Mistake.RESOLVE_IGNORES_REVISION, 100, Invariant.NOTHING_IS_APPLIED_TWICE),
+        found(Mistake.TIMEOUT_DISCARDS_INTENT, 50, Invariant.TRANSACTIONS_ARE_ATOMIC),
+        found(Mistake.ORPHANS_STAY, 20, Invariant.LOCKS_END),
+        found(Mistake.FREEZE_IGNORES_TRANSACTIONS, 20, Invariant.REPLICAS_AGREE),
+        found(Mistake.EXPIRY_IGNORES_TRANSACTIONS, 200, Invariant.REPLICAS_AGREE),
+        found(Mistake.SCAN_IGNORES_COMMITS, 100, Invariant.NOBODY_SEES_HALF),
+        found(Mistake.DECIDE_IGNORES_TERM, 100, Invariant.REPLICAS_AGREE));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -117,7 +128,7 @@ final class PlantedMistakesTest {
         System.out.printf("%s: %s, with seed %d%n", mistake, broken.invariant(), seed);
         assertThat(by).as("%s", broken.getMessage()).contains(broken.invariant());
         // Without the mistake, this seed must break nothing.
-        Simulation.run(seed, Mistake.NONE, home, null);
+        Simulation.run(seed, Mistake.NONE, mistake.isOfTransactions(), home, null);
         return;
       }
     }

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +36,9 @@ final class ReferenceGroup {
   /** When an entry was made; the same bytes may be made more than once. */
   private record Proposed(long firstNanos, long lastNanos) {}
 
-  ReferenceGroup(World world, String groupId, Supplier<ReferenceState> other) {
-    this.state = new ReferenceState(world, other);
+  ReferenceGroup(
+      World world, String groupId, Function<String, ReferenceState> groups, SerialModel serial) {
+    this.state = new ReferenceState(world, groups, serial);
     this.world = world;
     this.groupId = groupId;
   }
@@ -95,7 +96,7 @@ final class ReferenceGroup {
       Proposed made = proposed.getOrDefault(ByteBuffer.wrap(data), new Proposed(0, 0));
       state.begin(entry.stampMs(), made.firstNanos(), made.lastNanos());
       for (Command command : entry.commands()) {
-        expected.add(state.apply(command));
+        expected.add(state.apply(command, record.term()));
         kinds.append(kinds.length() == 0 ? "" : " ").append(nameOf(command));
       }
       state.end(entry.wallMs(), record.term());
@@ -118,6 +119,8 @@ final class ReferenceGroup {
   private static String nameOf(Command command) {
     if (command instanceof Command.Move move) {
       return move.step().getStepCase().name();
+    } else if (command instanceof Command.CommitStep commit) {
+      return commit.step().getStepCase().name();
     }
     return command instanceof Command.Data data
         ? data.operation().getClass().getSimpleName()
@@ -130,7 +133,11 @@ final class ReferenceGroup {
     for (int i = 0; i < expected.size(); i++) {
       Outcome wanted = expected.get(i);
       if (wanted != null && results.get(i) instanceof CommandResult.Data data) {
-        Outcome outcome = data.outcome();
+        // The clients compare the results of transactions with the serial model.
+        Outcome outcome =
+            data.outcome() instanceof Outcome.Committed committed
+                ? new Outcome.Committed(committed.succeeded(), 0, List.of())
+                : data.outcome();
         boolean isStale = wanted.equals(new Outcome.Refused(ErrorCode.STALE_EPOCH));
         world.require(
             wanted.equals(outcome),

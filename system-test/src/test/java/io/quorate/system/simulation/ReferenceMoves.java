@@ -25,8 +25,8 @@ import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -38,7 +38,7 @@ final class ReferenceMoves {
 
   private final World world;
   private final ReferenceState state;
-  private final Supplier<ReferenceState> other;
+  private final Function<String, ReferenceState> groups;
   private final Map<Integer, Attempt> attempts = new HashMap<>();
   private final Map<Integer, Long> minEpochs = new HashMap<>();
 
@@ -49,6 +49,7 @@ final class ReferenceMoves {
     ByteString cursor = ByteString.EMPTY;
     long firstRevision;
     long pausedMs;
+    long pausedRevision;
 
     Attempt(ShardMove move) {
       this.move = move;
@@ -75,10 +76,14 @@ final class ReferenceMoves {
     }
   }
 
-  ReferenceMoves(World world, ReferenceState state, Supplier<ReferenceState> other) {
+  ReferenceMoves(World world, ReferenceState state, Function<String, ReferenceState> groups) {
     this.world = world;
     this.state = state;
-    this.other = other;
+    this.groups = groups;
+  }
+
+  private ReferenceState sourceOf(Attempt attempt) {
+    return groups.apply(attempt.move.getSource());
   }
 
   private Attempt of(int tenantId) {
@@ -127,14 +132,16 @@ final class ReferenceMoves {
           isDecision
               ? MOVE_PHASE_KEEPING
               : command.hasBeginExport() ? MOVE_PHASE_EXPORTING : MOVE_PHASE_IMPORTING;
-    } else if (move.getMoveId() < last.move.getMoveId()) {
+    } else if (move.getMoveId() < last.move.getMoveId()
+        || ((command.hasFreeze() || command.getStage().getLast())
+            && state.commits.has(move.getTenantId()))) {
       return;
     } else if (command.hasStage()
         && last.isIn(MOVE_PHASE_IMPORTING)
         && command.getStage().getCursor().equals(last.cursor)) {
       stage(last, command.getStage(), stampMs);
     } else if (command.hasFreeze() && last.isIn(MOVE_PHASE_EXPORTING)) {
-      state.advanceBeyond(0);
+      last.pausedRevision = state.advanceBeyond(0);
       last.phase = MOVE_PHASE_FROZEN;
       last.pausedMs = stampMs;
     } else if (isDecision && !last.isIn(MOVE_PHASE_DONE, MOVE_PHASE_KEEPING, MOVE_PHASE_DROPPING)) {
@@ -150,7 +157,7 @@ final class ReferenceMoves {
     for (MovePage.Key key : page.getKeysList()) {
       Place place = new Place(tenantId, key.getShard());
       String name = key.getKey().toStringUtf8();
-      End original = other.get().endOf(place, name);
+      End original = sourceOf(attempt).endOf(place, name);
       state.stage(
           place,
           key.getVersion() == 0
@@ -169,7 +176,7 @@ final class ReferenceMoves {
     }
     for (MovePage.Request request : page.getRequestsList()) {
       RequestId id = new RequestId(request.getIdHigh(), request.getIdLow());
-      state.remembers |= state.answers.putIfAbsent(id, other.get().answers.get(id)) == null;
+      state.remembers |= state.answers.putIfAbsent(id, sourceOf(attempt).answers.get(id)) == null;
       state.tenantsOfRequests.put(id, tenantId);
     }
     for (MovePage.Lease lease : page.getLeasesList()) {
@@ -179,12 +186,13 @@ final class ReferenceMoves {
           new Lease(
               lease.getTtlMs(),
               stampMs + lease.getRemainingMs(),
-              other.get().leases.getOrDefault(name, Lease.ENDING).bornNanos()));
+              sourceOf(attempt).leases.getOrDefault(name, Lease.ENDING).bornNanos()));
     }
     attempt.cursor = page.getNextCursor();
     if (page.getLast()) {
       attempt.phase = MOVE_PHASE_SEALED;
       attempt.pausedMs = stampMs;
+      attempt.pausedRevision = revision;
       if (isNewcomer(attempt)) {
         state.hide(tenantId, compactRevisionOf(page));
       }
@@ -208,12 +216,12 @@ final class ReferenceMoves {
   }
 
   private boolean isFrozenAtSource(Attempt attempt) {
-    Attempt source = other.get().moves.of(attempt.move.getTenantId());
+    Attempt source = sourceOf(attempt).moves.of(attempt.move.getTenantId());
     return source.move.equals(attempt.move) && source.isIn(MOVE_PHASE_FROZEN);
   }
 
   private void compare(Attempt attempt) {
-    ReferenceState source = other.get();
+    ReferenceState source = sourceOf(attempt);
     for (Place place : attempt.places(true)) {
       require(contents(source, place).equals(contents(state, place)), "the keys of " + place);
     }
@@ -254,13 +262,16 @@ final class ReferenceMoves {
   private void resolve(Attempt attempt, MoveCommand command, long stampMs) {
     int tenantId = attempt.move.getTenantId();
     long pauseMs = isPaused(tenantId) ? stampMs - attempt.pausedMs : 0;
-    long revision = state.advanceBeyond(0);
+    state.advanceBeyond(0);
     boolean isTarget = command.hasResolveTarget();
     long epoch = (isTarget ? command.getResolveTarget() : command.getResolveSource()).getEpoch();
     if (epoch != 0) {
       boolean hasOthers =
           attempt.places(false).stream().anyMatch(place -> state.ownedSince(place) > 0);
       minEpochs.put(tenantId, epoch);
+      // A past position finds the shards in the source until its freeze, and in the target from its
+      // seal.
+      long revision = attempt.pausedRevision + (isTarget ? 0 : 1);
       attempt.places(true).forEach(place -> state.own(place, isTarget ? epoch : -epoch, revision));
       if (isTarget) {
         adopt(attempt, hasOthers);
@@ -278,7 +289,7 @@ final class ReferenceMoves {
             name.tenantId() != tenantId || lease.equals(Lease.ENDING)
                 ? lease
                 : new Lease(lease.ttlMs(), lease.expiresAtMs() + pauseMs, lease.bornNanos()));
-    state.resumeExpiry();
+    state.resumeExpiry(tenantId);
   }
 
   private void adopt(Attempt attempt, boolean hasOthers) {
@@ -314,6 +325,7 @@ final class ReferenceMoves {
   }
 
   private void clean(Attempt attempt) {
+    state.resumeExpiry(attempt.move.getTenantId());
     long revision = state.advanceBeyond(0);
     if (attempt.isIn(MOVE_PHASE_DROPPING)) {
       for (Place place : attempt.places(true)) {

@@ -3,6 +3,7 @@ package io.quorate.system.simulation;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
@@ -23,7 +24,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,13 +62,16 @@ final class ReferenceState {
   private final Map<String, Integer> deletions = new HashMap<>();
   final Map<RequestId, Outcome> answers = new HashMap<>();
   final Map<RequestId, Integer> tenantsOfRequests = new HashMap<>();
-  private final Map<Place, TreeMap<Long, Boolean>> ownerships = new HashMap<>();
+  private final Map<Place, TreeMap<Long, Long>> ownerships = new HashMap<>();
 
   /** The revisions at which moves have staged or dropped rows. */
   private final IdentityHashMap<Row, Long> movedAt = new IdentityHashMap<>();
 
   private final Set<Parked> parked = new HashSet<>();
   final ReferenceMoves moves;
+  final ReferenceCommits commits;
+  private final World world;
+  private final SerialModel serial;
   private final Map<Place, Map<String, End>> ends = new HashMap<>();
   final Map<LeaseName, Lease> leases = new HashMap<>();
   private final Map<Long, Long> compactByKeyspace = new HashMap<>();
@@ -92,18 +96,31 @@ final class ReferenceState {
   private long stampMs;
   private long keys;
 
-  ReferenceState(World world, Supplier<ReferenceState> other) {
-    this.moves = new ReferenceMoves(world, this, other);
+  ReferenceState(World world, Function<String, ReferenceState> groups, SerialModel serial) {
+    this.world = world;
+    this.serial = serial;
+    this.moves = new ReferenceMoves(world, this, groups);
+    this.commits = new ReferenceCommits(world, this, groups, serial);
   }
 
   boolean isByMove(Row row) {
     return movedAt.containsKey(row);
   }
 
-  boolean ownedAt(Place place, long asOf) {
-    Map.Entry<Long, Boolean> then =
-        ownerships.getOrDefault(place, new TreeMap<>()).floorEntry(asOf);
-    return then != null && then.getValue();
+  /** As {@link #ownedSince}, at a past revision. */
+  long ownedSince(Place place, long asOf) {
+    Map.Entry<Long, Long> then = ownerships.getOrDefault(place, new TreeMap<>()).floorEntry(asOf);
+    return then == null ? 0 : then.getValue();
+  }
+
+  SerialModel.ShardPosition positionOf(Place place) {
+    return new SerialModel.ShardPosition(ownedSince(place), revision);
+  }
+
+  /** Whether the group serves one of an operation's shards. */
+  boolean owns(Operation operation, int shard) {
+    long since = ownedSince(new Place(operation.tenantId(), shard));
+    return since > 0 && operation.epoch() >= since && !moves.rejects(operation);
   }
 
   /** Takes a revision that is also above another group's. */
@@ -114,7 +131,7 @@ final class ReferenceState {
 
   void own(Place place, long signedEpoch, long atRevision) {
     owned.put(place, signedEpoch);
-    ownerships.computeIfAbsent(place, first -> new TreeMap<>()).put(atRevision, signedEpoch > 0);
+    ownerships.computeIfAbsent(place, first -> new TreeMap<>()).put(atRevision, signedEpoch);
   }
 
   /** Writes or deletes a key for a move. */
@@ -129,8 +146,8 @@ final class ReferenceState {
     ends.computeIfAbsent(place, first -> new HashMap<>()).put(row.key(), end);
   }
 
-  void resumeExpiry() {
-    parked.removeIf(key -> moves.mayExpire(key.place()));
+  void resumeExpiry(int tenantId) {
+    parked.removeIf(key -> key.place().tenantId() == tenantId && moves.mayExpire(key.place()));
   }
 
   static String text(byte[] bytes) {
@@ -179,7 +196,7 @@ final class ReferenceState {
     return written.get(value);
   }
 
-  /** How often a key's single deletion took effect. */
+  /** How often the single deletion of a key of the history took effect. */
   Map<String, Integer> deletions() {
     return deletions;
   }
@@ -235,13 +252,15 @@ final class ReferenceState {
   }
 
   /** What a client's operation comes to; null for other commands. */
-  @Nullable Outcome apply(Command command) {
+  @Nullable Outcome apply(Command command, long term) {
     if (command instanceof Command.Data data) {
       return apply(data.operation());
     } else if (command instanceof Command.AssignShards assign) {
       assign(assign);
     } else if (command instanceof Command.Move move) {
       moves.apply(move.step(), stampMs);
+    } else if (command instanceof Command.CommitStep step) {
+      commits.apply(step, term, stampMs);
     } else if (command instanceof Command.Compact compact) {
       compactRevision =
           Math.max(
@@ -290,7 +309,8 @@ final class ReferenceState {
             .filter(
                 entry ->
                     entry.getValue().expiresAtMs() <= upToMs
-                        && !moves.isPaused(entry.getKey().tenantId()))
+                        && !moves.isPaused(entry.getKey().tenantId())
+                        && !commits.pins(entry.getKey()))
             .map(Map.Entry::getKey)
             .toList();
     if (due.isEmpty() && over.isEmpty()) {
@@ -301,7 +321,12 @@ final class ReferenceState {
     }
     revision++;
     for (Due each : due) {
-      if (!moves.mayExpire(each.place())) {
+      boolean isLocked =
+          commits.blocks(each.place().tenantId(), List.of(ReferenceLock.onKey(each.key(), true)));
+      if (isLocked) {
+        world.count(Coverage.LOCKED_EXPIRY);
+      }
+      if (isLocked || !moves.mayExpire(each.place())) {
         parked.add(new Parked(each.place(), each.key()));
         continue;
       }
@@ -347,6 +372,8 @@ final class ReferenceState {
       lease = new Lease(grant.ttlMs(), 0, 0);
     } else if (lease == null || lease.equals(Lease.ENDING)) {
       return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
+    } else if (operation instanceof Operation.RevokeLease && commits.pins(name)) {
+      return new Outcome.Refused(ErrorCode.KEY_LOCKED);
     }
     revision++;
     if (name.leaseId() >= RetriedRequests.FIRST_LEASE && !LeaseIds.isOfShard(name.leaseId())) {
@@ -425,11 +452,19 @@ final class ReferenceState {
     if (operation.epoch() == ReadOperation.FORMER_OWNER && since != 0) {
       return compact((Operation.Revise) operation);
     }
-    if (since <= 0 || operation.epoch() < since || moves.rejects(operation)) {
+    if (!owns(operation, operation.shard())) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
-    if (operation instanceof Operation.Idempotent idempotent) {
+    if (operation.plain() instanceof Operation.TransactShards several
+        && !commits.ownsAll(several, several.shards())) {
+      return new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN);
+    } else if (operation instanceof Operation.Idempotent idempotent) {
       return idempotent(idempotent);
+    } else if (commits.blocks(operation.tenantId(), ReferenceLock.of(operation))) {
+      world.count(Coverage.LOCKED_WRITE);
+      return new Outcome.Refused(ErrorCode.KEY_LOCKED);
+    } else if (operation instanceof Operation.OfTxn transaction) {
+      return commits.transact(transaction);
     }
     Map<String, List<Row>> shard = rows.computeIfAbsent(place, p -> new TreeMap<>());
     if (operation instanceof Operation.Put put) {
@@ -461,21 +496,42 @@ final class ReferenceState {
       return new Outcome.ConditionFailed(mod);
     }
     long leaseId = put.lifetime().leaseId();
-    boolean isOfOtherShard = leaseId >= 1L << 62 && leaseId % (1 << 14) != place.shard();
-    if (leaseId != 0
-        && (isOfOtherShard
-            || leases
-                .getOrDefault(new LeaseName(place.tenantId(), leaseId), Lease.ENDING)
-                .equals(Lease.ENDING))) {
+    if (leaseId != 0 && !mayHaveLease(place, leaseId)) {
       return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
     }
     revision++;
-    long ttlMs = put.lifetime().ttlMs();
+    serial.changed(place.tenantId(), key, value, positionOf(place));
+    Row next = store(place, key, value, put.lifetime());
+    return new Outcome.Written(next.mod(), next.create(), next.version());
+  }
+
+  boolean mayHaveLease(Place place, long leaseId) {
+    boolean isOfOtherShard = leaseId >= 1L << 62 && leaseId % (1 << 14) != place.shard();
+    return !isOfOtherShard
+        && !leases
+            .getOrDefault(new LeaseName(place.tenantId(), leaseId), Lease.ENDING)
+            .equals(Lease.ENDING);
+  }
+
+  /** Changes a key for a transaction, at the current revision. */
+  void write(Place place, String key, ReferenceTxn.Write write) {
+    String value = write.value();
+    if (value == null) {
+      erase(place, rows.computeIfAbsent(place, first -> new TreeMap<>()), key);
+    } else {
+      store(place, key, value, write.lifetime());
+    }
+  }
+
+  private Row store(Place place, String key, String value, Lifetime lifetime) {
+    Map<String, List<Row>> shard = rows.computeIfAbsent(place, first -> new TreeMap<>());
+    Row before = present(shard, key);
+    long ttlMs = lifetime.ttlMs();
     Map<String, End> endsHere = ends.computeIfAbsent(place, p -> new HashMap<>());
     endsHere.remove(key);
-    if (ttlMs != 0 || leaseId != 0) {
+    if (!lifetime.isForever()) {
       long expiresAtMs = ttlMs == 0 ? 0 : stampMs + ttlMs;
-      endsHere.put(key, new End(expiresAtMs, leaseId, ttlMs, lastMadeNanos));
+      endsHere.put(key, new End(expiresAtMs, lifetime.leaseId(), ttlMs, lastMadeNanos));
     }
     keys += before == null ? 1 : 0;
     Row next =
@@ -483,10 +539,11 @@ final class ReferenceState {
             ? new Row(key, value, revision, revision, 1)
             : new Row(key, value, revision, before.create(), before.version() + 1);
     shard.computeIfAbsent(key, k -> new ArrayList<>()).add(next);
-    if (written.put(value, revision) != null) {
+    // All values but those of accounts are unique.
+    if (!key.startsWith(RandomTxns.ACCOUNTS) && written.put(value, revision) != null) {
       twice = value;
     }
-    return new Outcome.Written(next.mod(), next.create(), next.version());
+    return next;
   }
 
   private Outcome delete(
@@ -501,11 +558,18 @@ final class ReferenceState {
     }
     revision++;
     remove(place, shard, key);
-    deletions.merge(place.tenantId() + "/" + key, 1, Integer::sum);
+    if (!RandomTxns.isOwn(key)) {
+      deletions.merge(place.tenantId() + "/" + key, 1, Integer::sum);
+    }
     return new Outcome.Deleted(revision, 1, false);
   }
 
   private void remove(Place place, Map<String, List<Row>> shard, String key) {
+    serial.changed(place.tenantId(), key, null, positionOf(place));
+    erase(place, shard, key);
+  }
+
+  private void erase(Place place, Map<String, List<Row>> shard, String key) {
     ends.getOrDefault(place, new HashMap<>()).remove(key);
     shard.computeIfAbsent(key, k -> new ArrayList<>()).add(new Row(key, null, revision, 0, 0));
     keys--;

@@ -120,7 +120,7 @@ final class RetriedRequests {
   }
 
   private long applications() {
-    return Cluster.GROUPS.stream()
+    return cluster.groupIds().stream()
         .mapToLong(groupId -> cluster.reference(groupId).state().tenantWideWrites(tenantId))
         .sum();
   }

@@ -22,11 +22,11 @@ final class Sabotage {
     return site.mistake() == Mistake.SKIPPED_ENTRY && site.nodeId().equals("n2") && index % 16 == 7;
   }
 
-  static byte[] entry(ReplicaSite site, byte[] data) {
-    return changes(site.mistake()) ? encoded(entry(site, EntryCodec.read(data))) : data;
+  static byte[] entry(ReplicaSite site, byte[] data, long term) {
+    return changes(site.mistake()) ? encoded(entry(site, EntryCodec.read(data), term)) : data;
   }
 
-  static LogEntry entry(ReplicaSite site, LogEntry entry) {
+  static LogEntry entry(ReplicaSite site, LogEntry entry, long term) {
     if (!changes(site.mistake())) {
       return entry;
     }
@@ -37,9 +37,9 @@ final class Sabotage {
     List<Command> commands = new ArrayList<>();
     for (Command command : entry.commands()) {
       commands.add(
-          command instanceof Command.Data data
+          command instanceof Command.Data data && !site.mistake().isOfTransactions()
               ? new Command.Data(changed(site.mistake(), data.operation()))
-              : command);
+              : TxnSabotage.command(site.mistake(), command, term));
     }
     return new LogEntry(entry.stampMs(), entry.wallMs(), commands);
   }
@@ -63,7 +63,8 @@ final class Sabotage {
   private static boolean changes(Mistake mistake) {
     return mistake == Mistake.SKIPPED_CONDITION
         || mistake == Mistake.IGNORED_EPOCH
-        || mistake == Mistake.OWN_CLOCK;
+        || mistake == Mistake.OWN_CLOCK
+        || mistake == Mistake.DECIDE_IGNORES_TERM;
   }
 
   private static Operation changed(Mistake mistake, Operation operation) {

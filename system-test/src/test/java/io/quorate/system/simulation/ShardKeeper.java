@@ -76,12 +76,15 @@ final class ShardKeeper {
             .setFirstShard(place.shard())
             .setLastShard(last)
             .setSource(source)
-            .setTarget(Cluster.otherGroup(source))
+            .setTarget(cluster.otherGroup(source))
             .build());
   }
 
   void renew(Place place) {
-    if (mayBegin()) {
+    if (cluster.hasTransactions()) {
+      // Only a recovery takes a shard away without a move, and that may tear transactions.
+      move(place);
+    } else if (mayBegin()) {
       Catalog catalog = cluster.catalog();
       renewal =
           new Renewal(

@@ -17,7 +17,9 @@ import io.quorate.system.workload.history.Recorder;
 import io.quorate.system.workload.history.Result;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * A client of one tenant that sends operations in sequence to random gateways, and records the
@@ -35,6 +37,7 @@ final class SimulatedClient {
   private final Map<String, Long> seen = new HashMap<>();
   private int left;
   private int values;
+  private final TransactionCalls transactions;
 
   SimulatedClient(
       Cluster cluster,
@@ -51,6 +54,7 @@ final class SimulatedClient {
     this.history = history;
     this.floors = floors;
     this.process = new Actor(world, "c" + id);
+    this.transactions = new TransactionCalls(this);
     next();
   }
 
@@ -74,6 +78,10 @@ final class SimulatedClient {
     return floors;
   }
 
+  TransactionCalls transactions() {
+    return transactions;
+  }
+
   boolean isDone() {
     return left < 0;
   }
@@ -86,6 +94,10 @@ final class SimulatedClient {
   }
 
   private void act() {
+    if (cluster.hasTransactions() && world.chance(750)) {
+      transactions.start();
+      return;
+    }
     String key = key();
     switch (world.below(23)) {
       case 0, 1, 2, 3, 4, 5 -> read(key, this::next);
@@ -93,7 +105,7 @@ final class SimulatedClient {
       case 10, 11 -> writeIfMatch(key);
       case 12 -> write(key, new Action.PutIfAbsent(value()), this::next);
       case 13, 14 -> write(key, new Action.Delete(), this::next);
-      case 15, 16 -> new PagedScan(this).start();
+      case 15, 16 -> new PagedScan(this, List.of("", "a", "b").get(world.below(3))).start();
       case 17 -> new BatchCall(this).start();
       case 18 -> rare();
       case 19, 20, 21 -> new ExpiryCalls(this).start();
@@ -307,5 +319,30 @@ final class SimulatedClient {
         value.startsWith("t" + tenantId + "-"),
         Invariant.TENANTS_ARE_SEPARATE,
         () -> "a client of tenant " + tenantId + " got " + value);
+  }
+
+  interface Call<T> {
+    Future<T> at(SimulatedGateway gateway, long deadlineNanos);
+  }
+
+  /** Makes a call that is not part of the history, and then continues with the next operation. */
+  <T> void call(String name, Call<T> call, Consumer<T> answered) {
+    SimulatedGateway gateway = gateway();
+    long timeout = timeoutNanos();
+    CallWatch watch = new CallWatch(world, process, gateway, name, timeout, this::next);
+    Future<T> future = call.at(gateway, world.nowNanos() + timeout);
+    gateway.counts(tenantId, future);
+    future.onComplete(
+        answer ->
+            watch.answered(
+                answer,
+                it -> {
+                  if (it.succeeded()) {
+                    answered.accept(it.result());
+                  } else {
+                    var unused = ClientResults.of(world, it.cause());
+                  }
+                  next();
+                }));
   }
 }

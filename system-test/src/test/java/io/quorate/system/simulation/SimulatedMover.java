@@ -16,7 +16,9 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.control.job.move.MoveDriver;
 import io.quorate.storage.control.job.move.MoveService;
+import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.handover.ShardExport;
+import io.quorate.storage.data.command.Command;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -103,6 +105,7 @@ final class SimulatedMover {
                 .setTarget(move.getTarget())
                 .setSourceRevision(drainedTo)
                 .setTargetRevision(sealed.getTargetRevision())
+                .setLastCommit(sealed.getLastCommit())
                 .build());
     cluster.gateways().forEach(gateway -> gateway.look(world.between(MS, 300 * MS)));
     return sealed.toBuilder().setEpoch(epoch).build();
@@ -187,6 +190,13 @@ final class SimulatedMover {
     }
 
     private void serve(SimulatedReplica leader, MoveCall call, CompletableFuture<MoveReply> reply) {
+      if (MoveRun.pauses(call.getCommand())
+          && leader.group().machine().transactions().has(move.getTenantId())) {
+        world.count(Coverage.DRAIN);
+        if (cluster.mistake() == Mistake.FREEZE_IGNORES_TRANSACTIONS) {
+          var unusedResult = leader.group().propose(new Command.Move(call.getCommand()));
+        }
+      }
       var unused =
           MoveService.call(leader.group(), call, 1 + world.below(12))
               .whenComplete(

@@ -12,12 +12,16 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.data.commit.TxnCoordinator;
+import io.quorate.storage.data.commit.TxnPeers;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.WaitingCalls;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +84,10 @@ final class SimulatedNode {
     return 1_000_000_000 + world.nowNanos() / MS + clockOffsetMs;
   }
 
+  boolean hasTransactions() {
+    return cluster.hasTransactions();
+  }
+
   boolean isDiskFull() {
     return diskFull;
   }
@@ -101,6 +109,10 @@ final class SimulatedNode {
   }
 
   private void open() {
+    Optional<TxnPeers> peers =
+        cluster.hasTransactions()
+            ? Optional.of(new SimulatedPeers(cluster, process))
+            : Optional.empty();
     for (String groupId : cluster.groupIds()) {
       ReplicaSite site =
           new ReplicaSite(
@@ -112,9 +124,10 @@ final class SimulatedNode {
               groupId,
               id,
               cluster.nodeIds());
-      replicas.put(
-          groupId,
-          SimulatedReplica.open(site, disk(groupId), engine, cluster.reference(groupId), this));
+      SimulatedReplica replica =
+          SimulatedReplica.open(site, disk(groupId), engine, cluster.reference(groupId), this);
+      peers.ifPresent(calls -> TxnCoordinator.attach(replica.group(), calls));
+      replicas.put(groupId, replica);
     }
   }
 
@@ -179,6 +192,8 @@ final class SimulatedNode {
       Group group = serving(frame.groupId());
       if (group == null) {
         done.accept(new Reply.Failed<>(ErrorCode.NOT_LEADER, "not here", ""));
+      } else if (frame.waitMs() > 0) {
+        new WaitingCalls(group, frame.waitMs()).write(frame.operations(), done);
       } else {
         group.write(frame.operations(), done);
         requireBounded(group);
@@ -190,8 +205,20 @@ final class SimulatedNode {
       if (group == null) {
         done.accept(new Reply.Failed<>(ErrorCode.NOT_LEADER, "not here", ""));
       } else {
-        group.read(hastened(frame), done);
+        read(group, frame, TxnSabotage.reads(cluster.mistake(), group, frame, done));
       }
+    }
+  }
+
+  private void read(Group group, ReadFrames.Request frame, Consumer<Reply<ReadResult>> done) {
+    if (frame.operations().get(0) instanceof ReadOperation.Commits commits && commits.upTo() != 0) {
+      world.count(Coverage.ALIGNED_SCAN);
+    }
+    if (frame.waitMs() > 0) {
+      world.count(Coverage.WAITING_READ);
+      new WaitingCalls(group, frame.waitMs()).read(frame, done);
+    } else {
+      group.read(hastened(frame), done);
     }
   }
 
@@ -230,7 +257,11 @@ final class SimulatedNode {
     return replica == null || replica.group().machine().failure() != null ? null : replica.group();
   }
 
-  private static Buffer writeReply(Reply<Outcome> reply) {
+  private Buffer writeReply(Reply<Outcome> reply) {
+    world.require(
+        !(reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.INTERNAL),
+        Invariant.NOTHING_ELSE_IS_THROWN,
+        reply::toString);
     ByteWriter out = new ByteWriter(256);
     WriteFrames.writeReply(reply, out);
     return Buffer.buffer(out.toByteArray());

@@ -30,11 +30,6 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
   private static final Housekeeping.Settings WITH_BYTE_LIMIT =
       new Housekeeping.Settings(60, 1_200, 60, 200, 150);
 
-  private static final CatalogView UPGRADED =
-      CatalogView.newBuilder()
-          .setCluster(ClusterRecord.newBuilder().setFormatLevel(FormatLevel.LARGE_DATA.number()))
-          .build();
-
   static SimulatedReplica open(
       ReplicaSite site,
       ReplicaDisk disk,
@@ -80,11 +75,18 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
         new Housekeeping(
             group,
             isByTenant ? WITH_BYTE_LIMIT : HOUSEKEEPING,
-            FixedHost.of(isByTenant ? UPGRADED : CatalogView.getDefaultInstance()),
+            FixedHost.of(isByTenant ? upgraded(node) : CatalogView.getDefaultInstance()),
             tenantId -> 0,
             () -> world.nowNanos() / MS);
     tick(site, housekeeping, group);
     return new SimulatedReplica(site.nodeId(), group, raft, home.resolve("state"));
+  }
+
+  private static CatalogView upgraded(SimulatedNode node) {
+    FormatLevel level = node.hasTransactions() ? FormatLevel.TRANSACTIONS : FormatLevel.LARGE_DATA;
+    return CatalogView.newBuilder()
+        .setCluster(ClusterRecord.newBuilder().setFormatLevel(level.number()))
+        .build();
   }
 
   /** Gives what cancels it. */

@@ -79,7 +79,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
         revisions.put(at.group(part), at.at(part));
       }
       // A tenant in one group was in the other only at lower revisions, and will be at higher ones.
-      revisions.putIfAbsent(Cluster.otherGroup(at.group(0)), at.at(0));
+      revisions.putIfAbsent(at.group(0).equals("g1") ? "g2" : "g1", at.at(0));
       return revisions;
     }
   }

@@ -50,17 +50,26 @@ final class Simulation {
       long virtualNanos,
       boolean hasCompactedATenant,
       int retries,
-      Map<String, Integer> moves) {}
+      Map<String, Integer> moves,
+      Map<Coverage, Integer> coverage) {}
 
-  private Simulation(long seed, Mistake mistake, Path home, @Nullable Consumer<String> listener) {
+  private Simulation(
+      long seed,
+      Mistake mistake,
+      boolean hasTransactions,
+      Path home,
+      @Nullable Consumer<String> listener) {
     this.seed = seed;
     this.trace = new Trace(listener);
     this.world = new World(seed, trace);
-    boolean usesMapDb = mistake == Mistake.NONE && Math.floorMod(seed, MAP_DB_EVERY) == 17;
-    this.cluster = new Cluster(world, mistake, usesMapDb, home);
+    boolean usesMapDb =
+        mistake == Mistake.NONE
+            && Math.floorMod(seed, MAP_DB_EVERY) == (hasTransactions ? 117 : 17);
+    this.cluster = new Cluster(world, mistake, hasTransactions, usesMapDb, home);
     this.keeper = new ShardKeeper(cluster);
     this.faults = new FaultInjector(cluster, keeper);
-    for (int i = 0; i < WATCHERS; i++) {
+    // The checks of watches infer the position of a group from that of the only other one.
+    for (int i = 0; cluster.groupIds().size() == 2 && i < WATCHERS; i++) {
       int tenantId = Catalog.TENANTS.get(i % Catalog.TENANTS.size());
       watchers.add(new SimulatedWatcher(cluster, i, tenantId));
     }
@@ -87,9 +96,19 @@ final class Simulation {
    * @throws InvariantViolation when an invariant is
    */
   static Report run(long seed, Mistake mistake, Path parent, @Nullable Consumer<String> listener) {
+    return run(seed, mistake, mistake.isOfTransactions(), parent, listener);
+  }
+
+  /** Runs a seed, with or without transactions. */
+  static Report run(
+      long seed,
+      Mistake mistake,
+      boolean hasTransactions,
+      Path parent,
+      @Nullable Consumer<String> listener) {
     Path home = parent.resolve("seed-" + seed);
     try {
-      return new Simulation(seed, mistake, home, listener).run();
+      return new Simulation(seed, mistake, hasTransactions, home, listener).run();
     } finally {
       delete(home);
     }
@@ -103,6 +122,9 @@ final class Simulation {
         () -> "clients still wait");
     faults.relent();
     watchers.forEach(SimulatedWatcher::settle);
+    if (cluster.hasTransactions() && world.breach() == null) {
+      requireLocksToEnd();
+    }
     runUntil(this::isCalm, CALM_NANOS);
     world.require(
         isCalm(), Invariant.REPLICAS_CONVERGE, () -> "not calm after " + CALM_NANOS / MS + " ms");
@@ -113,10 +135,11 @@ final class Simulation {
     World.Breach breach = world.breach();
     cluster.nodes().forEach(node -> node.crash(false));
     if (breach != null) {
-      throw new InvariantViolation(seed, breach, trace);
+      throw new InvariantViolation(seed, cluster.hasTransactions(), breach, trace);
     }
     boolean hasCompactedATenant =
-        Cluster.GROUPS.stream().anyMatch(id -> cluster.reference(id).state().hasCompactedATenant());
+        cluster.groupIds().stream()
+            .anyMatch(id -> cluster.reference(id).state().hasCompactedATenant());
     return new Report(
         trace.hash(),
         trace.steps(),
@@ -124,7 +147,41 @@ final class Simulation {
         world.nowNanos(),
         hasCompactedATenant,
         retrying.stream().mapToInt(RetriedRequests::retries).sum(),
-        keeper.mover().counts());
+        keeper.mover().counts(),
+        world.coverage());
+  }
+
+  /** A deadlock would last until the transfers' deadlines, which are later than this waits. */
+  private void requireLocksToEnd() {
+    runUntil(() -> keeper.isIdle() && !hasLocksOrExpiries(), CALM_NANOS);
+    world.require(
+        !hasLocksOrExpiries(),
+        Invariant.LOCKS_END,
+        () -> "an intent, a record, a lease or a key with a TTL remains");
+    List<SerialModel.Request> transfers =
+        Stream.concat(clients.stream(), clients.stream())
+            .map(client -> client.transactions().transferPatiently())
+            .toList();
+    Condition areDone =
+        () ->
+            transfers.stream().allMatch(SerialModel.Request::isCommitted) && !hasLocksOrExpiries();
+    runUntil(areDone, 5_000 * MS);
+    world.require(
+        areDone.holds(),
+        Invariant.LOCKS_END,
+        () -> "concurrent transfers have not ended without faults");
+  }
+
+  private boolean hasLocksOrExpiries() {
+    return cluster.groupIds().stream()
+            .map(id -> cluster.reference(id).state())
+            .anyMatch(
+                state ->
+                    !state.leases.isEmpty()
+                        || Catalog.TENANTS.stream().anyMatch(state.commits::has))
+        || Catalog.TENANTS.stream()
+            .flatMap(tenantId -> cluster.rowsOf(tenantId).stream())
+            .anyMatch(row -> row.key().startsWith(ExpiryCalls.PREFIX));
   }
 
   private interface Condition {
@@ -142,7 +199,7 @@ final class Simulation {
     return keeper.isIdle()
         && cluster.gateways().stream().allMatch(gateway -> gateway.dispatcher().idle())
         && watchers.stream().allMatch(SimulatedWatcher::isAtEnd)
-        && Cluster.GROUPS.stream().allMatch(this::hasConverged);
+        && cluster.groupIds().stream().allMatch(this::hasConverged);
   }
 
   private boolean hasConverged(String groupId) {

@@ -111,7 +111,12 @@ final class SimulationTest {
       disabledReason = "it replays the run that -Dsim.seed names")
   void replay() {
     Simulation.Report report =
-        Simulation.run(Long.getLong("sim.seed"), Mistake.NONE, home, System.out::println);
+        Simulation.run(
+            Long.getLong("sim.seed"),
+            Mistake.NONE,
+            Boolean.getBoolean("sim.transactions"),
+            home,
+            System.out::println);
     assertThat(report.history()).isNotEmpty();
   }
 }

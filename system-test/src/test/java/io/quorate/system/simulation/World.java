@@ -1,5 +1,7 @@
 package io.quorate.system.simulation;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ final class World {
   private final SplittableRandom random;
   private final Trace trace;
   private final PriorityQueue<Event> events = new PriorityQueue<>();
+  private final Map<Coverage, Integer> coverage = new EnumMap<>(Coverage.class);
   private long nowNanos;
   private long order;
   private @Nullable Breach breach;
@@ -57,6 +60,14 @@ final class World {
 
   void note(String who, String what, String detail, long number) {
     trace.add(nowNanos, who, what, detail, number);
+  }
+
+  void count(Coverage reached) {
+    coverage.merge(reached, 1, Integer::sum);
+  }
+
+  Map<Coverage, Integer> coverage() {
+    return coverage;
   }
 
   void after(long delayNanos, Actor process, String what, Runnable task) {

@@ -1,0 +1,67 @@
+package io.quorate.system.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.MemoryDirectory;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs seeds with transactions. It takes the properties of {@link SimulationTest}. */
+final class SimulatedTransactionsTest {
+  private static final int SEEDS = Integer.getInteger("sim.seeds", 20);
+  private static final long FROM = Long.getLong("sim.from", 1);
+
+  /** Only a long run is certain to reach these cases. */
+  private static final EnumSet<Coverage> RARE =
+      EnumSet.of(Coverage.PREPARE_OF_OVERDUE_KEY, Coverage.EARLIER_POSITION);
+
+  @TempDir(factory = MemoryDirectory.class)
+  private Path home;
+
+  @Test
+  void noInvariantBreaks() {
+    runSeeds(FROM, SEEDS);
+  }
+
+  @Test
+  @LongTest(seconds = 1_800)
+  void noInvariantBreaksInManyMoreRuns() {
+    runSeeds(FROM + SEEDS, 2_000);
+  }
+
+  private void runSeeds(long from, long count) {
+    long started = System.nanoTime();
+    Map<Coverage, Integer> coverage = new EnumMap<>(Coverage.class);
+    int moves = 0;
+    for (long seed = from; seed < from + count; seed++) {
+      Simulation.Report report = run(seed);
+      report.coverage().forEach((what, times) -> coverage.merge(what, times, Integer::sum));
+      moves += report.moves().getOrDefault("COMMIT", 0);
+    }
+    System.out.printf(
+        "%d seeds from %d: %d moves, %s, %d ms%n",
+        count, from, moves, coverage, (System.nanoTime() - started) / 1_000_000);
+    assertThat(coverage.keySet())
+        .containsAll(count < 200 ? EnumSet.complementOf(RARE) : EnumSet.allOf(Coverage.class));
+    assertThat(coverage.get(Coverage.TWO_GROUPS)).isGreaterThan((int) (10 * count));
+    assertThat(coverage.get(Coverage.THREE_GROUPS)).isGreaterThan((int) (2 * count));
+    assertThat(moves).isGreaterThan((int) count);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 4})
+  void theSameSeedIsTheSameRun(long seed) {
+    assertThat(run(seed).traceHash()).isEqualTo(run(seed).traceHash());
+  }
+
+  private Simulation.Report run(long seed) {
+    return Simulation.run(seed, Mistake.NONE, true, home, null);
+  }
+}
