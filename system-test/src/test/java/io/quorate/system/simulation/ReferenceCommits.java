@@ -186,7 +186,7 @@ final class ReferenceCommits {
         LongStream.concat(txn.leaseIds(), ends.stream().mapToLong(End::leaseId))
             .mapToObj(leaseId -> new LeaseName(tenantId, leaseId))
             .collect(Collectors.toSet());
-    if (ends.stream().anyMatch(end -> end.expiresAtMs() != 0 && end.expiresAtMs() < stampMs)
+    if (state.hasOverdueKey(tenantId, ReferenceLock.of(txn))
         || pins.stream()
             .flatMap(name -> Stream.ofNullable(state.leases.get(name)))
             .mapToLong(Lease::expiresAtMs)

@@ -146,6 +146,22 @@ final class ReferenceState {
     ends.computeIfAbsent(place, first -> new HashMap<>()).put(row.key(), end);
   }
 
+  /** Whether some locks cover a key whose TTL has ended, and whose expiry no move has put off. */
+  boolean hasOverdueKey(int tenantId, List<ReferenceLock> locks) {
+    for (int shard = 0; shard < Catalog.SHARDS; shard++) {
+      Place place = new Place(tenantId, shard);
+      for (Map.Entry<String, End> key : ends.getOrDefault(place, Map.of()).entrySet()) {
+        if (key.getValue().expiresAtMs() != 0
+            && key.getValue().expiresAtMs() < stampMs
+            && !(moves.hides(place) && parked.contains(new Parked(place, key.getKey())))
+            && locks.stream().anyMatch(ReferenceLock.onKey(key.getKey(), true)::conflictsWith)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   void resumeExpiry(int tenantId) {
     parked.removeIf(key -> key.place().tenantId() == tenantId && moves.mayExpire(key.place()));
   }
