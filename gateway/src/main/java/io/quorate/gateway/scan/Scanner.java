@@ -40,6 +40,9 @@ public final class Scanner {
   /** Limit on consecutive fetches that return no rows but report more. */
   private static final int MAX_EMPTY_FETCHES = 16;
 
+  /** How far some groups of a past scan may be behind the others, to leave a transaction out. */
+  private static final long MAX_SETBACK_MS = 500;
+
   private final Dispatcher dispatcher;
   private final int tenantId;
   private final ScanRange range;
@@ -165,9 +168,7 @@ public final class Scanner {
         && asOf != null
         && asOf.toEpochMilli() < layout.begunBy().getAtMs()) {
       // A move lies between the time that was reached and the requested one.
-      point = new ReadPoint.Past(asOf.toEpochMilli(), past.wallClockMs());
-      route();
-      return pin(deadlineNanos);
+      return pinAt(new ReadPoint.Past(asOf.toEpochMilli(), past.wallClockMs()), deadlineNanos);
     }
     ToLongFunction<String> revisionOf =
         groupId -> layout.clamp(groupId, chosen.revisionOf().applyAsLong(groupId));
@@ -179,12 +180,27 @@ public final class Scanner {
     }
     return new WholePosition(dispatcher, tenantId, layout, deadlineNanos)
         .before(new ReadPoint.Chosen(revisionOf, asOf))
-        .map(
-            whole -> {
-              asOf = whole.asOf();
-              merge.pin(whole.revisionOf());
-              return whole;
-            });
+        .compose(whole -> pinWhole(whole, deadlineNanos).mapEmpty());
+  }
+
+  private Future<?> pinWhole(ReadPoint.Chosen whole, long deadlineNanos) {
+    Instant reached = whole.asOf();
+    if (point instanceof ReadPoint.Past past
+        && asOf != null
+        && reached != null
+        && reached.plusMillis(MAX_SETBACK_MS).isBefore(asOf)) {
+      // A transaction was incomplete for long, so the groups that it did not touch go back too.
+      return pinAt(new ReadPoint.Past(reached.toEpochMilli(), past.wallClockMs()), deadlineNanos);
+    }
+    asOf = reached;
+    merge.pin(whole.revisionOf());
+    return Future.succeededFuture();
+  }
+
+  private Future<?> pinAt(ReadPoint earlier, long deadlineNanos) {
+    point = earlier;
+    route();
+    return pin(deadlineNanos);
   }
 
   /** Starts a scan at the beginning of its range; used by streams. */

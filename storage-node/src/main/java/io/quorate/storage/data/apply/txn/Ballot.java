@@ -9,7 +9,7 @@ import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.Version;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
@@ -19,7 +19,7 @@ import java.util.TreeSet;
 final class Ballot {
   private final TxnApplier applier;
   private final GroupPart part;
-  private final SortedSet<Long> leases = new TreeSet<>();
+  private final NavigableSet<Long> leases = new TreeSet<>();
 
   Ballot(TxnApplier applier, GroupPart part) {
     this.applier = applier;
@@ -85,7 +85,7 @@ final class Ballot {
   }
 
   /** The leases that the part names, and those of the keys that it has read. */
-  SortedSet<Long> leases() {
+  NavigableSet<Long> leases() {
     return leases;
   }
 
