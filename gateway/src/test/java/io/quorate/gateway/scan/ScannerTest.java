@@ -82,6 +82,29 @@ final class ScannerTest {
   }
 
   @Test
+  void aScanOfThePastLeavesOutATransactionThatOneGroupLacked() {
+    World world =
+        new World(3, new SplittableRandom(1), FormatLevel.TRANSACTIONS.number()).withHistory();
+    world.tornAtMs = NOW_MS - 6_200;
+    Scanner scanner = world.scanner(PAST);
+
+    assertThat(world.read(scanner).result().rows()).hasSize(19);
+    assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(world.tornAtMs));
+  }
+
+  @Test
+  void allGroupsGoBackIfATransactionWasIncompleteForLong() {
+    World world =
+        new World(3, new SplittableRandom(1), FormatLevel.TRANSACTIONS.number()).withHistory();
+    world.tornAtMs = NOW_MS - 60_000;
+    Scanner scanner = world.scanner(PAST);
+
+    assertThat(world.read(scanner).succeeded()).isTrue();
+    assertThat(world.askedMs.get("g2")).endsWith(world.tornAtMs);
+    assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(world.tornAtMs));
+  }
+
+  @Test
   void aScanOfThePastIsRefusedIfClocksDisagree() {
     World world = new World(3, new SplittableRandom(1)).withHistory();
     for (long skewMs : new long[] {-751, 751}) {
@@ -308,6 +331,22 @@ final class ScannerTest {
           chosen.getOrDefault(groupId, 0L), reachedMs, leaderClockMs);
     }
 
+    /** When g0 applied transaction 7, which g1 still lacks at all later times that are read. */
+    private long tornAtMs;
+
+    private ReadResult commitPoint(String groupId, ReadOperation.Commits read) {
+      boolean isTorn =
+          askedMs.values().stream().flatMap(List::stream).allMatch(ms -> ms > tornAtMs);
+      if (groupId.equals("g0") && read.upTo() == 6) {
+        return new ReadResult.CommitPoint(read.revision() - 1, 0, 7, tornAtMs);
+      }
+      return new ReadResult.CommitPoint(
+          read.revision(),
+          isTorn && groupId.equals("g0") ? 7 : 0,
+          isTorn && groupId.equals("g1") ? 7 : 0,
+          0);
+    }
+
     Future<Scanner.Chunk> read(Scanner scanner) {
       Future<Scanner.Chunk> chunk = scanner.next(budget(1_000, 1 << 20));
       run();
@@ -362,7 +401,9 @@ final class ScannerTest {
                   read ->
                       read instanceof ReadOperation.RevisionAt at
                           ? past(frame.groupId(), at)
-                          : group.read(read))
+                          : read instanceof ReadOperation.Commits commits
+                              ? commitPoint(frame.groupId(), commits)
+                              : group.read(read))
               .toList();
       for (ReadResult result : results) {
         rowsRead += result instanceof ReadResult.Page page ? page.entries().size() : 0;

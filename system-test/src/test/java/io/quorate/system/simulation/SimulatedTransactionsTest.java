@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -26,6 +27,7 @@ final class SimulatedTransactionsTest {
   private Path home;
 
   @Test
+  @SlowTest(seconds = 100)
   void noInvariantBreaks() {
     runSeeds(FROM, SEEDS);
   }

@@ -202,7 +202,7 @@ class TxnPlacementTest {
 
   private static Compare compare(SplittableRandom random) {
     Compare.Relation relation =
-        Compare.Relation.values()[random.nextInt(Compare.Relation.values().length)];
+        List.of(Compare.Relation.values()).get(random.nextInt(Compare.Relation.values().length));
     return switch (random.nextInt(4)) {
       case 0 -> new Compare.OfCounter(key(random), relation, random.nextInt(-3, 6));
       case 1 ->

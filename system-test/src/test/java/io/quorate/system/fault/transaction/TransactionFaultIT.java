@@ -124,7 +124,7 @@ final class TransactionFaultIT {
   private long run(long seed) throws Exception {
     FaultKind kind = FAULTS.get(Math.floorMod(seed, FAULTS.size()));
     ShardMoves.Kind moveKind =
-        ShardMoves.Kind.values()[Math.floorMod(seed, ShardMoves.Kind.values().length)];
+        List.of(ShardMoves.Kind.values()).get(Math.floorMod(seed, ShardMoves.Kind.values().length));
     Copy copy = Copy.values()[Math.floorMod(seed, Copy.values().length)];
     ShardMoves shards = new ShardMoves(moves, random);
     TransactionCalls.transact(endpoints, Bank.opening());

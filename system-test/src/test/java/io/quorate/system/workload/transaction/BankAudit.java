@@ -47,7 +47,8 @@ public final class BankAudit implements AutoCloseable {
       readers.start(
           PATIENCE_MS,
           () -> new BankReader(endpoint, nodes, grpc, sinceMs, random),
-          reader -> read(reader, Way.values()[turn.getAndIncrement() % Way.values().length]),
+          reader ->
+              read(reader, List.of(Way.values()).get(turn.getAndIncrement() % Way.values().length)),
           BankReader::close);
     }
   }

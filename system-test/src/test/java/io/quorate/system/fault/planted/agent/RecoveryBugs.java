@@ -1,5 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
+import io.quorate.internal.v1.ConfirmRequest;
 import net.bytebuddy.asm.Advice;
 
 /** Bugs that make a recovery silently wrong. */
@@ -55,11 +56,11 @@ final class RecoveryBugs {
     static void enter(
         @Advice.Argument(0) String groupId,
         @Advice.Argument(value = 2, readOnly = false) long revision,
-        @Advice.Argument(value = 3, readOnly = false) int tenantId) {
+        @Advice.Argument(value = 3, readOnly = false) ConfirmRequest request) {
       if (groupId.equals("g1") && revision > 5 && Switch.strikes(Plant.CUT_UNCONFIRMED)) {
         revision -= 5;
         // No key of this tenant ever changes, so the earlier revision is confirmed.
-        tenantId = 1 << 30;
+        request = request.toBuilder().setTenantId(1 << 30).build();
       }
     }
   }
