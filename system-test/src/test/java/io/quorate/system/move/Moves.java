@@ -37,7 +37,7 @@ public record Moves(QuorateClient staff) implements AutoCloseable {
     return ended;
   }
 
-  JobInfo awaitEnd(JobInfo job) throws InterruptedException {
+  public JobInfo awaitEnd(JobInfo job) throws InterruptedException {
     return Await.until(
         "job " + job.jobId() + " ends",
         Duration.ofMinutes(3),

@@ -38,7 +38,7 @@ public final class CutParticipant {
   static final int CONFIRM_TIMEOUT_MS = 400;
 
   /** How long a pause waits for the committed transactions to be applied in all their groups. */
-  static final int PAUSE_DRAIN_MS = 50;
+  static final int PAUSE_DRAIN_MS = 250;
 
   private final Groups groups;
   private final HoldLimiter limiter = new HoldLimiter(System.nanoTime());
@@ -107,7 +107,7 @@ public final class CutParticipant {
     pauses.put(key, pause);
     TaskTimer timer = group.clock().timer();
     timer.after(
-        PAUSE_DRAIN_MS + Math.min(request.getHoldMs(), MAX_HOLD_MS),
+        PAUSE_DRAIN_MS + MAX_HOLD_MS,
         () -> {
           pauses.remove(key);
           pause.leave();

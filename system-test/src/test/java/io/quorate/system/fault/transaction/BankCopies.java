@@ -22,6 +22,9 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record BankCopies(URI gateway, AdminApi admin, Moves jobs, QuorateClient owner) {
   private static final int TIMEOUT_MS = 30_000;
+  private static final Pattern NO_CUT = Pattern.compile("has no state between (\\S+) and");
 
   /** A backup of the tenant, or of the cluster. */
   record Backup(JobInfo job, boolean isOfCluster) {
@@ -60,15 +64,27 @@ record BankCopies(URI gateway, AdminApi admin, Moves jobs, QuorateClient owner) 
    * one.
    */
   Instant restoreAt(Backup backup, Instant time) throws IOException, InterruptedException {
-    String copy = "copy-" + UUID.randomUUID();
     JobInfo job =
-        jobs.awaitOk(
-            Await.value(
-                "the archive has " + time,
-                Await.PATIENCE,
-                () -> jobs.staff().admin().call(restoreRequest(backup, copy, time.toString()))));
-    checkAndDelete(copy, "the restore to " + time);
+        restoreNear(
+            time,
+            at ->
+                jobs.staff().admin().call(restoreRequest(backup, "copy-" + UUID.randomUUID(), at)));
+    checkAndDelete(Objects.requireNonNull(job.tenant()), "the restore to " + time);
     return Instant.parse(Objects.requireNonNull(job.reachedAt()));
+  }
+
+  /**
+   * Restores to a time. If an election has left no cut near it, it takes the earlier time that the
+   * error offers.
+   */
+  private JobInfo restoreNear(Instant time, Function<String, JobInfo> start)
+      throws InterruptedException {
+    JobInfo job =
+        jobs.awaitEnd(
+            Await.value(
+                "the archive has " + time, Await.PATIENCE, () -> start.apply(time.toString())));
+    Matcher gap = NO_CUT.matcher(String.valueOf(job.error()));
+    return jobs.awaitOk(gap.find() ? start.apply(gap.group(1)) : job);
   }
 
   private static RestoreBackup restoreRequest(Backup backup, String copy, @Nullable String time) {
@@ -78,11 +94,10 @@ record BankCopies(URI gateway, AdminApi admin, Moves jobs, QuorateClient owner) 
 
   /** No transfer may run, because a restore in place keeps later writes. */
   void restoreInPlace(Backup backup, Instant time) throws InterruptedException {
-    RestoreInPlace request =
-        new RestoreInPlace(backup.id(), "default", time.toString(), Bank.PREFIX);
-    jobs.awaitOk(
-        Await.value(
-            "the archive has " + time, Await.PATIENCE, () -> jobs.staff().admin().call(request)));
+    restoreNear(
+        time,
+        at ->
+            jobs.staff().admin().call(new RestoreInPlace(backup.id(), "default", at, Bank.PREFIX)));
     Bank.requireConsistent("the restore in place to " + time, current());
   }
 
