@@ -285,6 +285,27 @@ class TransactionTest {
     assertThat(run(three)).isInstanceOf(Outcome.Committed.class);
   }
 
+  /** Released replicas apply this deletion, so a replica that refused it would diverge. */
+  @Test
+  void aSmallRangeDeletionInOneShardNeedsNoBudgetOfTheEntry() {
+    for (int i = 0; i < 9; i++) {
+      run(put("large" + i, "x".repeat((1 << 20) - 1)));
+    }
+    run(put("small", "1"));
+    TxnStep exhausting = new TxnStep.Range(RangeQuery.of(bytes("l"), bytes("m"), 9, true, false));
+    List<CommandResult> together =
+        fixture.apply(
+            Stream.of(exhausting, range("s", "t"))
+                .map(step -> new Txn(List.of(), List.of(step), List.of()))
+                .map(txn -> new Command.Data(new Operation.Transact(1, 0, 1, txn)))
+                .toArray(Command[]::new));
+    assertThat(((CommandResult.Data) together.get(0)).outcome())
+        .isEqualTo(new Outcome.StepRefused(true, 0, ErrorCode.RANGE_TOO_LARGE));
+    assertThat(((CommandResult.Data) together.get(1)).outcome())
+        .isInstanceOf(Outcome.Committed.class);
+    assertThat(value("small")).isEqualTo("absent");
+  }
+
   @Test
   void onceIsOnce() {
     Operation increment =

@@ -69,9 +69,14 @@ final class TxnBudget {
             + storeKeys.stream().mapToInt(storeKey -> VISIT_BYTES + storeKey.length).sum());
   }
 
-  /** Charges the search in each shard of a range but the first. */
+  /**
+   * Charges the search in each shard of a range but the first. Even a charge of 0 fails once the
+   * entry's budget is spent, and released replicas make no such check for one shard.
+   */
   void visitsShards(int[] shards) throws StepRejected {
-    visits((shards.length - 1) * VISIT_BYTES);
+    if (shards.length > 1) {
+      visits((shards.length - 1) * VISIT_BYTES);
+    }
   }
 
   /** Charges the keys of a range deletion that is not large. */
