@@ -89,11 +89,17 @@ final class OrphanedIntents {
         .call(TxnCall.newBuilder().setGroupId(inquiry.home()).setCommand(command).build(), CALL_MS)
         .thenApply(TxnReply::getAbortedList)
         .exceptionally(
-            unanswered ->
-                intents.stream()
-                    .filter(intent -> peers.isRemoved(intent.home(), intent.epoch()))
-                    .map(Intent::id)
-                    .toList())
+            unanswered -> {
+              LOG.debug(
+                  "home group did not respond group={} home={}",
+                  group.groupId(),
+                  inquiry.home(),
+                  unanswered);
+              return intents.stream()
+                  .filter(intent -> peers.isRemoved(intent.home(), intent.epoch()))
+                  .map(Intent::id)
+                  .toList();
+            })
         .thenCompose(aborted -> discard(inquiry.tenantId(), aborted))
         .whenComplete(
             (reply, error) -> {
