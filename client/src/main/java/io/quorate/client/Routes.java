@@ -99,7 +99,7 @@ final class Routes {
   }
 
   /**
-   * The group that has all these ranges. If there is none, it is the group of the first shard,
+   * The group that has all these ranges. If they span groups, it is the group of the first shard,
    * which coordinates transactions over several groups. Null as for one key.
    */
   @Nullable String groupOf(List<KeyRange> ranges) {

@@ -29,8 +29,8 @@ public sealed interface ReadResult {
   /**
    * The result of a {@link ReadOperation.Commits}.
    *
-   * @param last the highest commit number that the revision includes; 0 if there is none
-   * @param next of a described revision, the number that the group applied next; 0 if there is none
+   * @param last the highest commit number that the revision includes, or 0 if it includes no commit
+   * @param next of a described revision, the number that the group applied next, or 0 if absent
    * @param untilMs if the revision is below the requested one, a Unix time before the next write;
    *     else 0
    */
