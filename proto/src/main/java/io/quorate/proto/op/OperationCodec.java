@@ -49,9 +49,6 @@ public final class OperationCodec {
   private static final int REVISE = 11;
   private static final int TRANSACT_SHARDS = 12;
 
-  /** The bytes that precede the plain operation in an idempotent one. */
-  private static final int IDEMPOTENT_BYTES = 1 + 3 * Long.BYTES;
-
   private static final List<Action> ACTIONS = List.of(Action.TRACK, Action.COMPACT, Action.RAISE);
 
   private OperationCodec() {}
@@ -109,12 +106,6 @@ public final class OperationCodec {
         yield write(idempotent.operation(), out.i64(idempotent.fingerprint()));
       }
     };
-  }
-
-  /** Whether encoded bytes are a transaction of several shards, without decoding them. */
-  public static boolean isOfSeveralShards(byte[] encoded) {
-    int at = encoded.length > 0 && encoded[0] == IDEMPOTENT ? IDEMPOTENT_BYTES : 0;
-    return at < encoded.length && encoded[at] == TRANSACT_SHARDS;
   }
 
   /** Reads one operation that fills the reader; anything else is a {@link MalformedException}. */

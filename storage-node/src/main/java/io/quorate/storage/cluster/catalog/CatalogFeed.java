@@ -5,6 +5,7 @@ import io.quorate.proto.catalog.CatalogOrder;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.routing.RoutingTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +22,9 @@ public final class CatalogFeed {
   private volatile @Nullable CatalogView current;
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile CatalogContent local = CatalogContent.EMPTY;
+  private volatile @Nullable Routing routing;
+
+  private record Routing(long revision, RoutingTable table) {}
 
   /** The tenants of the current view; none before the first view. */
   public TenantDirectory tenants() {
@@ -55,6 +59,21 @@ public final class CatalogFeed {
           "this node has not loaded the catalog yet; retry in a few seconds");
     }
     return known;
+  }
+
+  /**
+   * Returns the routing table of the current view, which is built on first use.
+   *
+   * @throws QuorateException UNAVAILABLE before the first view
+   */
+  public RoutingTable routing() {
+    long revision = require().getRevision();
+    Routing known = routing;
+    if (known == null || known.revision() != revision) {
+      known = new Routing(revision, RoutingTable.of(tenants));
+      routing = known;
+    }
+    return known.table();
   }
 
   /**

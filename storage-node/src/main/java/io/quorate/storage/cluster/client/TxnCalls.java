@@ -9,7 +9,6 @@ import io.quorate.storage.data.commit.TxnPeers;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the two-phase commit to the catalog, and to the leaders of other groups. Thread-safe.
@@ -18,9 +17,6 @@ public final class TxnCalls implements TxnPeers {
   private final CatalogFeed feed;
   private final LeaderCalls<TxnCall, TxnReply> leaders;
   private final SecureRandom random = new SecureRandom();
-  private volatile @Nullable Routes routes;
-
-  private record Routes(long revision, RoutingTable table) {}
 
   /**
    * Creates the connection.
@@ -43,13 +39,7 @@ public final class TxnCalls implements TxnPeers {
 
   @Override
   public RoutingTable routing() {
-    long revision = feed.require().getRevision();
-    Routes known = routes;
-    if (known == null || known.revision() != revision) {
-      known = new Routes(revision, RoutingTable.of(feed.tenants()));
-      routes = known;
-    }
-    return known.table();
+    return feed.routing();
   }
 
   @Override

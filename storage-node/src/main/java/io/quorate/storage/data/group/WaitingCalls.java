@@ -34,28 +34,26 @@ public record WaitingCalls(Group group, int waitMs) {
 
   /** As {@link Group#write}. The writes that meet a lock are repeated together, in their order. */
   public void write(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
-    if (operations.size() == 1 && OperationCodec.isOfSeveralShards(operations.get(0))) {
-      transact(operations.get(0), done);
-    } else {
-      writeHere(operations, done);
+    Consumer<Reply<Outcome>> written =
+        operations.size() == 1
+            ? reply -> coordinateIfRefused(operations.get(0), reply, done)
+            : done;
+    group.write(
+        operations, first -> repeatLocked(first, operations, WRITES, group::write, written));
+  }
+
+  /** The group refuses a transaction of several shards unless it has them all. */
+  private void coordinateIfRefused(
+      byte[] encoded, Reply<Outcome> reply, Consumer<Reply<Outcome>> done) {
+    if (reply instanceof Reply.Results<Outcome> applied
+        && WRITES.refusal().apply(applied.results().get(0)) == ErrorCode.CROSS_SHARD_TXN) {
+      Operation refused = decode(encoded);
+      if (refused.plain() instanceof Operation.TransactShards) {
+        coordinate(refused, done);
+        return;
+      }
     }
-  }
-
-  private void writeHere(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
-    group.write(operations, first -> repeatLocked(first, operations, WRITES, group::write, done));
-  }
-
-  private void transact(byte[] encoded, Consumer<Reply<Outcome>> done) {
-    writeHere(
-        List.of(encoded),
-        reply -> {
-          if (reply instanceof Reply.Results<Outcome> applied
-              && WRITES.refusal().apply(applied.results().get(0)) == ErrorCode.CROSS_SHARD_TXN) {
-            coordinate(decode(encoded), done);
-          } else {
-            done.accept(reply);
-          }
-        });
+    done.accept(reply);
   }
 
   private void coordinate(Operation operation, Consumer<Reply<Outcome>> done) {

@@ -7,7 +7,6 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.GroupStateMachine;
-import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -90,12 +89,8 @@ record WriteService(
    * new.
    */
   private boolean needsOtherGroups(Operation operation) {
-    if (!(operation.plain() instanceof Operation.TransactShards several)) {
-      return false;
-    }
-    Ownership ownership = machine.ownership();
-    return several.shards().stream()
-        .anyMatch(shard -> ownership.since(several.tenantId(), shard) == 0);
+    return operation.plain() instanceof Operation.TransactShards several
+        && !machine.ownership().hasAll(several.tenantId(), several.shards());
   }
 
   /** The admission check for the operations of one frame; it samples the disk state once. */

@@ -20,7 +20,6 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.Txn;
-import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.storage.background.cut.Cuts;
@@ -49,7 +48,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code quorate.v1.Kv}, {@code Watch} and {@code Lease} on a storage node, for services that want
@@ -92,13 +90,11 @@ public final class KvService implements Service {
     new Loop(server).bind();
   }
 
-  /** The service for one event loop, with its own token verifier and routing table. */
+  /** The service for one event loop, with its own token verifier. */
   private final class Loop {
     private final TokenVerifier verifier =
         new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
     private final GrpcServer server;
-    private long routedRevision;
-    private @Nullable RoutingTable routing;
 
     Loop(GrpcServer server) {
       this.server = server;
@@ -183,15 +179,9 @@ public final class KvService implements Service {
 
     private KvSession session(Principal caller, Supplier<Principal> callerNow, CallMemory charged) {
       CatalogView view = feed.require();
-      RoutingTable table = routing;
-      if (table == null || routedRevision != view.getRevision()) {
-        table = RoutingTable.of(feed.tenants());
-        routing = table;
-        routedRevision = view.getRevision();
-      }
       return new KvSession(
           caller,
-          table,
+          feed.routing(),
           new Leaders(view, groups),
           callerNow,
           charged,

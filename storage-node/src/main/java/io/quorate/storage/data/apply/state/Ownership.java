@@ -74,6 +74,11 @@ public final class Ownership {
     return Math.max(0, epochOf(tenantId, shard));
   }
 
+  /** Whether the group has each of these shards, even if some are paused. */
+  public boolean hasAll(int tenantId, BitSet shards) {
+    return shards.stream().allMatch(shard -> since(tenantId, shard) != 0);
+  }
+
   /** Whether the group applies a write. A former owner still compacts the history that it has. */
   public boolean accepts(Operation write) {
     boolean isOfHistory =

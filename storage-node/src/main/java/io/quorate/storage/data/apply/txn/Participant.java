@@ -149,7 +149,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
    */
   private Outcome write(CommitCommand.Resolve.Commit commit, GroupPart part) {
     long revision = applier.revision();
-    if (part.shards().stream().anyMatch(shard -> ownership.since(tenantId, shard) == 0)) {
+    if (!ownership.hasAll(tenantId, part.shards())) {
       return new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
     }
     TxnRun run = applier.run(part, Limits.MAX_ENTRY_READ_BYTES, revision);
