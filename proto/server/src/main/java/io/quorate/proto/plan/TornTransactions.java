@@ -35,7 +35,9 @@ public record TornTransactions(TenantDirectory tenants, boolean hasLevel) {
   public Optional<String> ofRecovery(GroupRecord group) {
     String groupId = group.getGroupId();
     if (groupId.equals(CatalogKeys.GROUP)) {
-      return Optional.empty();
+      // The other groups give up their transactions with a group that the catalog does not list.
+      return names(tenant -> true)
+          .map(names -> warning("if the catalog has lost a group, the recovery of meta", names));
     }
     // A recovered catalog may have lost any move, and the raise of the format level too.
     Predicate<TenantRecord> isAtRisk =

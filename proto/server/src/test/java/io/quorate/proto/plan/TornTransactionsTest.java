@@ -53,7 +53,9 @@ class TornTransactionsTest {
     GroupRecord.Builder group = GroupRecord.newBuilder().setKnownEpoch(5);
     assertThat(torn.ofRecovery(group.setGroupId("g1").build()).orElseThrow())
         .contains("of tenant together.");
-    assertThat(torn.ofRecovery(group.setGroupId("meta").build())).isEmpty();
+    assertThat(recovery("meta").orElseThrow())
+        .startsWith("if the catalog has lost a group, the recovery of meta may have torn")
+        .contains("of tenant together.");
     assertThat(torn.ofRollback().orElseThrow()).contains("may have torn", "of tenant together.");
   }
 

@@ -20,8 +20,9 @@ public interface TxnPeers {
   long randomId();
 
   /**
-   * Whether a group that the routes of an epoch named has been removed since. Its shards were moved
-   * away first, so it had no intents and no records left.
+   * Whether a group that the routes of an epoch named is gone. A group that was removed had no
+   * intents and no records left. A group that a recovered catalog has lost never serves again, so
+   * its open transactions are given up, and the recovery warns of that.
    */
   default boolean isRemoved(String groupId, long epoch) {
     RoutingTable routing = routing();

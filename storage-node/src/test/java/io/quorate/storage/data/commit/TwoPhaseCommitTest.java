@@ -42,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Locks, lost messages, retries and changes of leader. */
 class TwoPhaseCommitTest {
@@ -152,6 +154,17 @@ class TwoPhaseCommitTest {
 
     assertThat(await(transfer)).isInstanceOf(Outcome.Committed.class);
     assertThat(cluster.value(IN_G2)).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"g1, g2", "g2, g1"})
+  void aGroupThatTheCatalogHasLostLeavesNothingOpenInTheOthers(String lost, String other) {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+
+    cluster.forget(lost);
+
+    Await.until(() -> !cluster.open(other).has(SPREAD));
+    assertThat(cluster.open(lost).has(SPREAD)).isTrue();
   }
 
   @Test

@@ -75,7 +75,7 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
   private final Map<String, Group> groups = new HashMap<>();
   private final AtomicLong ids = new AtomicLong();
   private final CatalogView view;
-  private final RoutingTable routing;
+  private volatile RoutingTable routing;
 
   public TxnCluster(Path directory) {
     CatalogView.Builder catalog = CatalogView.newBuilder().setRevision(1).setEpoch(1);
@@ -254,6 +254,13 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
     CompletableFuture<Outcome> outcome = run(txn);
     Await.until(() -> open("g1").recordsOf(SPREAD).size() > records);
     return outcome;
+  }
+
+  /** Continues with a recovered catalog that has lost a group, which no call reaches any more. */
+  void forget(String groupId) {
+    CatalogView.Builder recovered = view.toBuilder().setEpoch(1_000).clearRoutes();
+    routing = RoutingTable.of(recovered.removeGroups(GROUPS.indexOf(groupId)).build());
+    loses = loses.or(call -> call.getGroupId().equals(groupId));
   }
 
   public void heal() {

@@ -261,6 +261,13 @@ class MemberChangesTest {
   }
 
   @Test
+  void aRecoveryOfTheCatalogWarnsOfTheGroupsThatItMayHaveLost() {
+    addTenantInTwoGroups();
+    assertWarns(
+        recoverMeta(), "if the catalog has lost a group, the recovery of meta may have torn");
+  }
+
+  @Test
   void aRaiseOfAllRevisionsNamesTheTenantsThatMayBeTorn() {
     addTenantInTwoGroups();
     assertWarns(
@@ -386,12 +393,12 @@ class MemberChangesTest {
     assertThat(JobRecord.parseFrom(ended).getResult()).isEqualTo("cancelled");
   }
 
-  private void recoverMeta() {
+  private JobRecord recoverMeta() {
     catalog.put(
         CatalogKeys.group("meta"),
         GroupRecord.newBuilder().setGroupId("meta").addAllReplicas(THREE).build());
     WantedMembers alone = members("meta", List.of("n1")).toBuilder().setSurvivor("n1").build();
-    var unused = done(change(THREE, alone));
+    return done(change(THREE, alone)).getJob();
   }
 
   private long number(String name) {
