@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,11 +133,17 @@ public final class AsyncKv {
 
   /** Commits a transaction, as {@link Kv#commit} does. */
   public CompletableFuture<TransactionResult> commit(Transaction transaction) {
+    return commit(transaction, UnaryOperator.identity());
+  }
+
+  CompletableFuture<TransactionResult> commit(
+      Transaction transaction, UnaryOperator<TransactionResult> afterUnknown) {
     HttpCall call =
         new HttpCall("POST", "/v1/txn", transaction.effect()).json(transaction.publisher()).once();
     return transport.send(
         call,
-        ResponseDecoder.ofBody(body -> KvResponses.transaction(body, transaction)),
+        ResponseDecoder.ofBody(body -> KvResponses.transaction(body, transaction))
+            .ifAfterUnknown(afterUnknown),
         () -> NodeOperations.commit(transaction, call.requestId()));
   }
 

@@ -45,6 +45,18 @@ final class ConflictRetries {
             .formatted(policy.maxAttempts()));
   }
 
+  /**
+   * A conflict proves nothing after an unknown outcome. A busy group may have evicted the stored
+   * response of the first attempt, whose own writes then fail the comparisons of the retry.
+   */
+  static TransactionResult afterUnknown(TransactionResult retried) {
+    if (!retried.succeeded()) {
+      throw ErrorCode.OUTCOME_UNKNOWN.error(
+          "the response to the commit was lost, and the keys have changed since, possibly by that commit; read them to see whether it was applied");
+    }
+    return retried;
+  }
+
   /** Whether the function threw because of a state that has existed. */
   private static boolean hasConsistentCause(TransactionContext context, RuntimeException thrown) {
     try {

@@ -134,6 +134,16 @@ public final class Kv {
   }
 
   /**
+   * Commits the writes of a function, and returns false only if it is certain that none was
+   * applied.
+   */
+  boolean commitUnlessChanged(Transaction transaction) {
+    return Blocking.await(
+            async.commit(transaction, ConflictRetries::afterUnknown), transaction.effect())
+        .succeeded();
+  }
+
+  /**
    * Runs a function as one strictly serializable transaction, and returns its result. If another
    * client changes what the function has read, the function runs again, up to 30 times in all. So
    * it should have no other effects.

@@ -29,6 +29,7 @@ final class ReadSet {
   private final Map<byte[], Optional<KeyValue>> gets = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Range> ranges = new ArrayList<>();
   private int rangeKeys;
+  private long rangeBytes;
 
   ReadSet(Kv kv) {
     this.kv = kv;
@@ -60,16 +61,23 @@ final class ReadSet {
     int room = Limits.MAX_TXN_RANGE_KEYS - rangeKeys;
     ScanRequest request =
         ScanRequest.range(keys.start(), keys.end()).withLimit(Math.min(limit, room + 1L));
-    List<KeyValue> rows = kv.scan(request).stream().toList();
-    if (rows.size() > room) {
-      throw ErrorCode.RANGE_TOO_LARGE.error(
-          "the ranges of a transaction can have at most %s keys; read a smaller range, or give a limit"
-              .formatted(Limits.MAX_TXN_RANGE_KEYS));
+    List<KeyValue> rows = new ArrayList<>();
+    long bytes = rangeBytes;
+    for (Scan scan = kv.scan(request); scan.hasNext(); ) {
+      KeyValue row = scan.next();
+      rows.add(row);
+      bytes += row.key().length + row.requireValue().length;
+      if (rows.size() > room || bytes > Limits.MAX_ENTRY_READ_BYTES) {
+        throw ErrorCode.RANGE_TOO_LARGE.error(
+            "the ranges of a transaction can have at most %s keys and %s MiB; read a smaller range, or give a limit"
+                .formatted(Limits.MAX_TXN_RANGE_KEYS, Limits.MAX_ENTRY_READ_BYTES >> 20));
+      }
     }
     byte[] end = rows.size() < limit ? keys.end().clone() : after(rows.get(rows.size() - 1).key());
     Range range = new Range(new KeyRange(keys.start().clone(), end), rows);
     ranges.add(range);
     rangeKeys += rows.size();
+    rangeBytes = bytes;
     return range;
   }
 

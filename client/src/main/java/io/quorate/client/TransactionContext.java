@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The keys as one run of the function of {@link Kv#transact} sees them. Writes are buffered until
  * the function returns. Reads see them, as records whose revisions and version are 0.
  *
- * <p>A run can read 128 keys and ranges, with 25,000 keys in all ranges together, and can write 128
- * keys. A get within a range that was read before does not count. A call beyond a limit throws
- * {@link QuorateException}. Not thread-safe, and valid only until the function returns.
+ * <p>A run can read 128 keys and ranges, and can write 128 keys. Its ranges together can have
+ * 25,000 keys, and 8 MiB of keys and values. A get within a range that was read before does not
+ * count. A call beyond a limit throws {@link QuorateException}. Not thread-safe, and valid only
+ * until the function returns.
  */
 public final class TransactionContext {
   /**
@@ -149,7 +150,7 @@ public final class TransactionContext {
             operations.put(key, value, write.lifetime());
           }
         });
-    return kv.commit(operations.build()).succeeded();
+    return kv.commitUnlessChanged(operations.build());
   }
 
   /** Ends the run without its writes; returns whether its reads show one instant. */

@@ -11,7 +11,8 @@ import java.util.OptionalLong;
  * @param succeeded whether all comparisons held
  * @param revision the revision of the writes, or of the reads if nothing was written. A transaction
  *     over several groups has a revision in each, so take a key's mod revision from its result.
- * @param transactionId of a transaction over several groups, as in its watch events; else 0
+ * @param transactionId of a transaction over several groups, else 0; its watch events have it if it
+ *     changed keys in several groups
  */
 public record TransactionResult(
     boolean succeeded, long revision, List<Step> results, long transactionId) {

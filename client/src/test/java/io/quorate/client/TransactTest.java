@@ -207,6 +207,20 @@ class TransactTest {
         .containsOnly(commits().get(0).idempotencyKey());
   }
 
+  /**
+   * The group may have evicted the first response, so the retry may conflict with its own writes.
+   */
+  @Test
+  void aConflictAfterAnUnknownOutcomeDoesNotRunTheFunctionAgain() {
+    thenValue("1", 7);
+    server.thenProblem(504, "outcome_unknown");
+    thenConflict();
+    thenValue("2", 9);
+    thenCommit(WRITTEN);
+    assertFails(this::increment, ErrorCode.OUTCOME_UNKNOWN, "possibly by that commit");
+    assertThat(runs).hasValue(1);
+  }
+
   @Test
   void aReadOnlyResultIsValidated() {
     thenValue("old", 1);
@@ -276,6 +290,18 @@ class TransactTest {
             .mapToObj(i -> "k" + i)
             .toArray(String[]::new));
     assertFails(txn -> txn.range("k"), ErrorCode.RANGE_TOO_LARGE, "at most 25000 keys");
+  }
+
+  @Test
+  void aRangeOfLargeValuesIsRejectedBeforeItsNextPage() {
+    String row = "{'key':'k%s','value':'" + "v".repeat(1 << 20) + "','mod_revision':5}";
+    server.then(
+        200,
+        json(
+            IntStream.range(0, 8)
+                .mapToObj(row::formatted)
+                .collect(Collectors.joining(",", "{'next_page_token':'t','items':[", "]}"))));
+    assertFails(txn -> txn.range("k"), ErrorCode.RANGE_TOO_LARGE, "8 MiB");
   }
 
   @Test
