@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
     header = "Watch keys and print their changes.",
     description = {
       "Runs until Ctrl-C. It reconnects after failures and shows each change once. With --json",
-      "each line is a transaction, with a resume_token from which --after resumes."
+      "each line is an event, with a resume_token from which --after resumes. An event has a",
+      "transaction's changes in one Raft group."
     },
     footer = {
       "  quorate kv watch jobs/next",
@@ -67,10 +68,10 @@ final class WatchCommand extends GatewayCommand {
       description = "Start at this revision; the watched keys must be in one Raft group.")
   long startRevision;
 
-  @Option(names = "--count", paramLabel = "N", description = "Exit after N transactions.")
+  @Option(names = "--count", paramLabel = "N", description = "Exit after N events.")
   long count;
 
-  @Option(names = "--json", description = "Print JSON, one transaction a line.")
+  @Option(names = "--json", description = "Print JSON, one event a line.")
   boolean json;
 
   @Override
