@@ -140,9 +140,23 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
       touched.set(0);
       return touched;
     }
-    allCompares().forEach(compare -> note(touched, TxnShards.of(compare, shards), shards));
-    steps().forEach(step -> note(touched, TxnShards.of(step, shards), shards));
+    noteShards(touched, shards);
     return touched;
+  }
+
+  /** Uses no streams, because each replica calls it for each transaction. */
+  private void noteShards(BitSet touched, int shards) {
+    for (Compare compare : compares) {
+      note(touched, TxnShards.of(compare, shards), shards);
+    }
+    for (List<TxnStep> branch : List.of(success, failure)) {
+      for (TxnStep step : branch) {
+        note(touched, TxnShards.of(step, shards), shards);
+        if (step instanceof TxnStep.Nested nested) {
+          nested.txn().noteShards(touched, shards);
+        }
+      }
+    }
   }
 
   private static void note(BitSet touched, int shard, int shards) {

@@ -1,6 +1,7 @@
 package io.quorate.proto.access;
 
 import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.key.XxHash64;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -25,10 +26,25 @@ public final class KeyRanges {
   private final List<KeyRange> ranges;
   private final boolean isAll;
 
+  /** A Bloom filter with one bit for each single key. Any other range sets all bits. */
+  private final long filter;
+
   private KeyRanges(List<KeyRange> ranges) {
     this.ranges = ranges;
     this.isAll =
         ranges.size() == 1 && ranges.get(0).start().length == 0 && ranges.get(0).end().length == 0;
+    long bits = 0;
+    for (KeyRange range : ranges) {
+      bits |= isSingleKey(range) ? 1L << XxHash64.hash(range.start()) : -1L;
+    }
+    this.filter = bits;
+  }
+
+  private static boolean isSingleKey(KeyRange range) {
+    int length = range.start().length;
+    return range.end().length == length + 1
+        && range.end()[length] == 0
+        && Arrays.equals(range.start(), 0, length, range.end(), 0, length);
   }
 
   /** The union of ranges in any order. */
@@ -91,7 +107,9 @@ public final class KeyRanges {
 
   /** Whether a key is in both sets. It searches the larger set for each range of the smaller. */
   public boolean overlaps(KeyRanges other) {
-    if (other.ranges.size() < ranges.size()) {
+    if ((filter & other.filter) == 0) {
+      return false;
+    } else if (other.ranges.size() < ranges.size()) {
       return other.overlaps(this);
     }
     for (KeyRange range : ranges) {

@@ -1,5 +1,6 @@
 package io.quorate.proto.access;
 
+import io.quorate.proto.op.Keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.key.KeyRange;
@@ -28,6 +29,31 @@ class KeyRangesTest {
     assertThat(KeyRanges.of(List.of(range("", "m"), range("m", ""))).isAll()).isTrue();
     assertThat(KeyRanges.of(List.of(range("", "m"), range("n", ""))).isAll()).isFalse();
     assertThat(KeyRanges.of(List.of(range("b", "a"))).isEmpty()).isTrue();
+  }
+
+  @Test
+  void twoSetsOverlapIfTheyShareAKey() {
+    List<byte[]> keys = keys(3);
+    List<byte[]> bounds = keys(2);
+    SplittableRandom random = new SplittableRandom(7);
+    for (int round = 0; round < 5_000; round++) {
+      KeyRanges one = mostlySingleKeys(random, bounds);
+      KeyRanges other = mostlySingleKeys(random, bounds);
+      assertThat(one.overlaps(other))
+          .as("round %s", round)
+          .isEqualTo(keys.stream().anyMatch(key -> one.contains(key) && other.contains(key)));
+    }
+  }
+
+  private static KeyRanges mostlySingleKeys(SplittableRandom random, List<byte[]> bounds) {
+    List<KeyRange> given = new ArrayList<>();
+    for (int i = random.nextInt(4); i > 0; i--) {
+      byte[] start = pick(random, bounds);
+      given.add(
+          new KeyRange(
+              start, random.nextInt(4) == 0 ? pick(random, bounds) : Keys.successor(start)));
+    }
+    return KeyRanges.of(given);
   }
 
   /** Against sets of keys: all of up to three bytes stand for all there are. */

@@ -48,10 +48,12 @@ public record OpenTransactions(
   }
 
   public @Nullable Intent intent(int tenantId, long id) {
-    return intentsOf(tenantId).stream()
-        .filter(intent -> intent.id() == id)
-        .findFirst()
-        .orElse(null);
+    for (Intent intent : intentsOf(tenantId)) {
+      if (intent.id() == id) {
+        return intent;
+      }
+    }
+    return null;
   }
 
   public boolean hasIntents(int tenantId) {

@@ -97,10 +97,9 @@ final class TxnTable {
 
   void remove(int tenantId, Intent intent, long revision) {
     writer.delete(key(StoreKeys.INTENTS, tenantId, intent.id()), revision);
-    open =
-        open.withIntents(
-            tenantId,
-            open.intentsOf(tenantId).stream().filter(other -> other.id() != intent.id()).toList());
+    List<Intent> intents = new ArrayList<>(open.intentsOf(tenantId));
+    intents.removeIf(other -> other.id() == intent.id());
+    open = open.withIntents(tenantId, intents);
     intent.leases().forEach(leaseId -> leases.unpin(tenantId, leaseId));
   }
 
@@ -120,12 +119,9 @@ final class TxnTable {
 
   void remove(int tenantId, TxnRecord record, long revision) {
     writer.delete(key(StoreKeys.COMMIT_RECORDS, tenantId, record.getNumber()), revision);
-    open =
-        open.withRecords(
-            tenantId,
-            open.recordsOf(tenantId).stream()
-                .filter(other -> other.getNumber() != record.getNumber())
-                .toList());
+    List<TxnRecord> records = new ArrayList<>(open.recordsOf(tenantId));
+    records.removeIf(other -> other.getNumber() == record.getNumber());
+    open = open.withRecords(tenantId, records);
   }
 
   long lastCommit(int tenantId) {
