@@ -1,5 +1,6 @@
 package io.quorate.system.fault.transaction;
 
+import io.quorate.system.harness.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
@@ -145,11 +146,20 @@ final class TransactionFaultIT {
       shards.finish(move);
       moves.awaitOk(backup.job());
 
-      // Direct scans need one leader. The next fault then meets one, or several, by chance.
       lead(false);
       transfers.awaitMore(CALM_TRANSFERS / 2);
       calm = Instant.now();
-      audit.awaitMore(1);
+      Await.Condition hasRead = audit.more(1);
+      Await.until(
+          "each way of reading succeeds",
+          Await.PATIENCE,
+          () -> {
+            // Direct scans need one leader, and a node hands over a group that it has led for
+            // minutes.
+            lead(false);
+            return hasRead.problem();
+          });
+      // The next fault meets one leader, or several, by chance.
       lead(random.nextInt(4) > 0);
       transfers.awaitMore(CALM_TRANSFERS / 2);
       System.out.printf(

@@ -71,18 +71,20 @@ public final class BankAudit implements AutoCloseable {
 
   /** Waits until each way has succeeded this many more times. */
   public void awaitMore(int count) throws InterruptedException {
+    Await.until("each way of reading succeeds", Await.PATIENCE, more(count));
+  }
+
+  /** Holds when each way has succeeded this many more times. */
+  public Await.Condition more(int count) {
     Map<Way, Integer> before = Map.copyOf(successes);
-    Await.until(
-        "each way of reading succeeds",
-        Await.PATIENCE,
-        () ->
-            Arrays.stream(Way.values())
-                .filter(
-                    way ->
-                        !readers.hasFailed()
-                            && successes.getOrDefault(way, 0) < before.getOrDefault(way, 0) + count)
-                .findFirst()
-                .map(way -> way + ": " + failures.get(way)));
+    return () ->
+        Arrays.stream(Way.values())
+            .filter(
+                way ->
+                    !readers.hasFailed()
+                        && successes.getOrDefault(way, 0) < before.getOrDefault(way, 0) + count)
+            .findFirst()
+            .map(way -> way + ": " + failures.get(way));
   }
 
   public Map<Way, Integer> successes() {
