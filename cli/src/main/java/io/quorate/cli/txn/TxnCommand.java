@@ -58,7 +58,10 @@ public final class TxnCommand extends ResultCommand {
           "The file, or - for standard input (default: standard input; a prompt at a terminal).")
   @Nullable String file;
 
-  @Option(names = "--exit-code", description = "Exit with 6 when a comparison did not hold.")
+  @Option(
+      names = "--exit-code",
+      description =
+          "Exit with 6 when a comparison did not hold, as with errors such as not_a_counter.")
   boolean exitCode;
 
   @Override

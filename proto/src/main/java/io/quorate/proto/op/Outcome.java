@@ -148,7 +148,8 @@ public sealed interface Outcome {
 
     /** The error for a single operation that was run as a transaction; it names no step. */
     public QuorateException errorOfOnlyStep() {
-      return new QuorateException(code, why());
+      return code.error(
+          code == ErrorCode.PAYLOAD_TOO_LARGE ? "the value would exceed the size limit" : why());
     }
 
     private String why() {
@@ -159,7 +160,8 @@ public sealed interface Outcome {
             "range deletes in one transaction are limited to %s keys, and its other ranges to %s keys and 8 MiB"
                 .formatted(Limits.MAX_DELETE_STEP, Limits.MAX_TXN_RANGE_KEYS);
         case PAYLOAD_TOO_LARGE ->
-            "the value or the results of the gets would exceed the size limit";
+            "an appended value would be too large, or the reads would return more than %s MiB; the limit is %s KiB with an idempotency key, which the Java client and the CLI send with writes"
+                .formatted(Limits.MAX_TXN_READ_BYTES >> 20, Limits.MAX_IDEMPOTENT_READ_BYTES >> 10);
         case OVERLOADED -> "concurrent transactions read too much data; retry later";
         case LEASE_NOT_FOUND -> "there is no such lease, or it is scoped to another shard";
         default -> code.title();
