@@ -57,6 +57,12 @@ final class SimulatedTransactionsTest {
     assertThat(moves).isGreaterThan((int) count);
   }
 
+  /** A watch resumes just below the revision to which its tenant has compacted. */
+  @Test
+  void theModelKnowsThatACompactionRemovesPreviousValues() {
+    assertThat(run(1_504).history()).isNotEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 4})
   void theSameSeedIsTheSameRun(long seed) {

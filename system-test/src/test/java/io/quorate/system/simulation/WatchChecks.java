@@ -22,7 +22,14 @@ final class WatchChecks {
   private WatchChecks() {}
 
   /** A key's change according to the log, with its previous value. */
-  private record Fact(Row row, @Nullable Row before) {}
+  private record Fact(Row row, @Nullable Row before) {
+    Fact withoutPreviousValue() {
+      return before == null
+          ? this
+          : new Fact(
+              row, new Row(before.key(), "", before.mod(), before.create(), before.version()));
+    }
+  }
 
   static void of(World world, Cluster cluster, SimulatedWatcher watcher) {
     for (SimulatedWatcher.Span span : watcher.spans()) {
@@ -41,6 +48,8 @@ final class WatchChecks {
         String group = end.getKey();
         long start = span.start().getOrDefault(group, Long.MAX_VALUE);
         NavigableMap<Long, List<Fact>> facts = facts(cluster, watcher, group);
+        forgetCompactedValues(
+            facts, span, group, cluster.reference(group).state().hiddenBelow(watcher.tenantId()));
         List<String> wanted =
             start >= end.getValue()
                 ? List.of()
@@ -52,6 +61,27 @@ final class WatchChecks {
             () ->
                 "%s from %s to %s: in group %s\n%s\ninstead of\n%s"
                     .formatted(watcher, span.start(), span.end(), group, told, wanted));
+      }
+    }
+  }
+
+  /**
+   * A change at the revision to which its tenant has compacted is delivered without the values that
+   * it replaced. Such an event must say so.
+   */
+  private static void forgetCompactedValues(
+      NavigableMap<Long, List<Fact>> facts,
+      SimulatedWatcher.Span span,
+      String group,
+      long compacted) {
+    for (RevisionChanges told : span.told()) {
+      if (told.group().equals(group)
+          && told.revision() <= compacted
+          && told.changes().stream()
+              .noneMatch(change -> change.previous() != null && change.hasPreviousValue())) {
+        facts.computeIfPresent(
+            told.revision(),
+            (revision, all) -> all.stream().map(Fact::withoutPreviousValue).toList());
       }
     }
   }
