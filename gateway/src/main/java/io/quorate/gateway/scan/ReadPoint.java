@@ -1,5 +1,6 @@
 package io.quorate.gateway.scan;
 
+import java.util.Optional;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -117,10 +118,41 @@ sealed interface ReadPoint {
    * do not move it. It means the same to a leader only if both clocks agree, which is checked.
    *
    * @param timeMs by {@code wallClockMs}
+   * @param searchFromMs where the search for a time without incomplete transactions began; 0 after
+   *     it has found none
    */
-  record Past(long timeMs, LongSupplier wallClockMs) implements ReadPoint {
+  record Past(long timeMs, LongSupplier wallClockMs, long searchFromMs) implements ReadPoint {
     /** With the spacing of the marks, this keeps the error below a second. */
     private static final long MAX_CLOCK_SKEW_MS = 750;
+
+    /** With the spacing of the marks, the search stays within a second. */
+    private static final long MAX_SEARCH_MS = 750;
+
+    /** How far some groups may be behind the others, if the search has found no better time. */
+    private static final long MAX_SETBACK_MS = 500;
+
+    Past(long timeMs, LongSupplier wallClockMs) {
+      this(timeMs, wallClockMs, timeMs);
+    }
+
+    /**
+     * The time to read instead, after some groups went back to leave out an incomplete transaction.
+     * The others did not, so together they show no single instant. A tenant with many transactions
+     * may have no such instant nearby, and is then read at the requested time after all.
+     *
+     * @return empty if the revisions are kept
+     */
+    Optional<Past> afterSetback(long fromMs, long toMs) {
+      if (toMs >= fromMs || searchFromMs == 0) {
+        return Optional.empty();
+      } else if (timeMs == searchFromMs && fromMs - toMs > MAX_SETBACK_MS) {
+        return Optional.of(new Past(toMs, wallClockMs));
+      }
+      return Optional.of(
+          searchFromMs - toMs <= MAX_SEARCH_MS
+              ? new Past(toMs, wallClockMs, searchFromMs)
+              : new Past(searchFromMs, wallClockMs, 0));
+    }
 
     @Override
     public ShardLayout layout(ShardLayout current) {

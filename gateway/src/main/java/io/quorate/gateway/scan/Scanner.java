@@ -40,9 +40,6 @@ public final class Scanner {
   /** Limit on consecutive fetches that return no rows but report more. */
   private static final int MAX_EMPTY_FETCHES = 16;
 
-  /** How far some groups of a past scan may be behind the others, to leave a transaction out. */
-  private static final long MAX_SETBACK_MS = 500;
-
   private final Dispatcher dispatcher;
   private final int tenantId;
   private final ScanRange range;
@@ -185,12 +182,12 @@ public final class Scanner {
 
   private Future<?> pinWhole(ReadPoint.Chosen whole, long deadlineNanos) {
     Instant reached = whole.asOf();
-    if (point instanceof ReadPoint.Past past
-        && asOf != null
-        && reached != null
-        && reached.plusMillis(MAX_SETBACK_MS).isBefore(asOf)) {
-      // A transaction was incomplete for long, so the groups that it did not touch go back too.
-      return pinAt(new ReadPoint.Past(reached.toEpochMilli(), past.wallClockMs()), deadlineNanos);
+    if (point instanceof ReadPoint.Past past && asOf != null && reached != null) {
+      Optional<ReadPoint.Past> other =
+          past.afterSetback(asOf.toEpochMilli(), reached.toEpochMilli());
+      if (other.isPresent()) {
+        return pinAt(other.get(), deadlineNanos);
+      }
     }
     asOf = reached;
     merge.pin(whole.revisionOf());

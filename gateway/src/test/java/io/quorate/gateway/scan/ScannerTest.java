@@ -82,14 +82,29 @@ final class ScannerTest {
   }
 
   @Test
-  void aScanOfThePastLeavesOutATransactionThatOneGroupLacked() {
+  void allGroupsGoBackToBeforeATransactionThatOneGroupLacked() {
     World world =
         new World(3, new SplittableRandom(1), FormatLevel.TRANSACTIONS.number()).withHistory();
     world.tornAtMs = NOW_MS - 6_200;
     Scanner scanner = world.scanner(PAST);
 
-    assertThat(world.read(scanner).result().rows()).hasSize(19);
+    assertThat(world.read(scanner).succeeded()).isTrue();
+    assertThat(world.askedMs.get("g2")).endsWith(world.tornAtMs);
     assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(world.tornAtMs));
+  }
+
+  @Test
+  void onlyTheGroupsOfATransactionGoBackIfOneWasIncompleteAtEveryTime() {
+    World world =
+        new World(3, new SplittableRandom(1), FormatLevel.TRANSACTIONS.number()).withHistory();
+    world.isAlwaysTorn = true;
+    Scanner scanner = world.scanner(PAST);
+
+    assertThat(world.read(scanner).result().rows()).hasSize(19);
+    assertThat(world.askedMs.get("g2"))
+        .map(ms -> NOW_MS - ms)
+        .containsExactly(6_000L, 6_100L, 6_350L, 6_600L, 6_000L, 6_100L);
+    assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(NOW_MS - 6_350));
   }
 
   @Test
@@ -320,12 +335,14 @@ final class ScannerTest {
     }
 
     final Map<String, List<Long>> askedMs = new TreeMap<>();
+    private long lastAskedMs;
 
     private ReadResult past(String groupId, ReadOperation.RevisionAt at) {
       // Only g1 can't tell its state at the time of the first request.
       long firstMs =
           askedMs.values().stream().flatMap(List::stream).findFirst().orElse(at.timeMs());
       askedMs.computeIfAbsent(groupId, unused -> new ArrayList<>()).add(at.timeMs());
+      lastAskedMs = at.timeMs();
       long reachedMs = at.timeMs() - (groupId.equals("g1") && at.timeMs() == firstMs ? 100 : 0);
       return new ReadResult.PastRevision(
           chosen.getOrDefault(groupId, 0L), reachedMs, leaderClockMs);
@@ -334,9 +351,16 @@ final class ScannerTest {
     /** When g0 applied transaction 7, which g1 still lacks at all later times that are read. */
     private long tornAtMs;
 
+    /** Whether g0 applied such a transaction 250 ms before each time that is read. */
+    private boolean isAlwaysTorn;
+
     private ReadResult commitPoint(String groupId, ReadOperation.Commits read) {
+      if (isAlwaysTorn) {
+        tornAtMs = lastAskedMs - 250;
+      }
       boolean isTorn =
-          askedMs.values().stream().flatMap(List::stream).allMatch(ms -> ms > tornAtMs);
+          isAlwaysTorn
+              || askedMs.values().stream().flatMap(List::stream).allMatch(ms -> ms > tornAtMs);
       if (groupId.equals("g0") && read.upTo() == 6) {
         return new ReadResult.CommitPoint(read.revision() - 1, 0, 7, tornAtMs);
       }
