@@ -130,6 +130,10 @@ final class PagedScan {
     }
   }
 
+  private long ownedSince(Place place, String group, long revision) {
+    return client.cluster().reference(group).state().ownedSince(place, revision);
+  }
+
   private void judge(Map<String, Long> pageRevisions, boolean more) {
     Map<String, Long> first = revisions == null ? pageRevisions : revisions;
     boolean isFirst = revisions == null;
@@ -141,9 +145,12 @@ final class PagedScan {
       long revision = first.get(group);
       for (int shard = 0; shard < Catalog.SHARDS; shard++) {
         Place place = new Place(client.tenantId(), shard);
-        long since = client.cluster().reference(group).state().ownedSince(place, revision);
-        // At the revisions of a handover, both groups have the same keys of the shard.
-        if (since <= 0 || (!past.isEmpty() && position.containsKey(place))) {
+        long since = ownedSince(place, group, revision);
+        // A paused source still owns a shard that its target has adopted, and may have changed.
+        boolean hasLaterOwner =
+            first.entrySet().stream()
+                .anyMatch(other -> ownedSince(place, other.getKey(), other.getValue()) > since);
+        if (since <= 0 || (!past.isEmpty() && hasLaterOwner)) {
           continue;
         }
         owned++;

@@ -57,10 +57,15 @@ final class SimulatedTransactionsTest {
     assertThat(moves).isGreaterThan((int) count);
   }
 
-  /** A watch resumes just below the revision to which its tenant has compacted. */
-  @Test
-  void theModelKnowsThatACompactionRemovesPreviousValues() {
-    assertThat(run(1_504).history()).isNotEmpty();
+  /**
+   * In the first seed, a watch resumes just below the revision to which its tenant has compacted.
+   * In the second, a scan of the past finds a shard in both groups of a move, and the target has
+   * changed it.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {1_504, 1_732})
+  void theModelKnowsRareCases(long seed) {
+    assertThat(run(seed).history()).isNotEmpty();
   }
 
   @ParameterizedTest
