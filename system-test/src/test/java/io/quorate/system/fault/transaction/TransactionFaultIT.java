@@ -1,7 +1,7 @@
 package io.quorate.system.fault.transaction;
 
-import io.quorate.system.harness.Await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.system.fault.inject.Fault;
@@ -9,6 +9,7 @@ import io.quorate.system.fault.inject.FaultContext;
 import io.quorate.system.fault.inject.FaultKind;
 import io.quorate.system.fault.transaction.BankCopies.Backup;
 import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.system.harness.net.NetworkedCluster;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,14 +43,15 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>The test ends after {@code -Dtransactions.rounds} (4) rounds, once {@code
  * -Dtransactions.count} (500) list-append transactions have committed in several groups. After each
- * fault, {@code -Dtransactions.calm} (100) transfers are applied. {@code -Dfault.seed=N} replays
- * the choices.
+ * fault, {@code -Dtransactions.calm} (100) transfers are applied. {@code -Dtransactions.loads} (1)
+ * sets of clients append to lists of their own. {@code -Dfault.seed=N} replays the choices.
  */
 @LongTest(seconds = 200)
 final class TransactionFaultIT {
   private static final long SEED = Long.getLong("fault.seed", new Random().nextInt(1_000_000));
   private static final int ROUNDS = Integer.getInteger("transactions.rounds", 4);
   private static final int COUNT = Integer.getInteger("transactions.count", 500);
+  private static final int LOADS = Integer.getInteger("transactions.loads", 1);
   private static final int CALM_TRANSFERS = Integer.getInteger("transactions.calm", 100);
 
   /**
@@ -130,12 +133,20 @@ final class TransactionFaultIT {
     ShardMoves shards = new ShardMoves(moves, random);
     TransactionCalls.transact(endpoints, Bank.opening());
     long startMs = System.currentTimeMillis();
-    TransactionLoad lists =
-        new TransactionLoad(
-            endpoints, TransactionCalls.keys("r" + seed), TransactionLoad.Reach.ANY_KEYS, seed);
+    List<TransactionLoad> loads =
+        LongStream.range(seed * LOADS, (seed + 1) * LOADS)
+            .mapToObj(
+                id ->
+                    new TransactionLoad(
+                        endpoints,
+                        TransactionCalls.keys("r" + id),
+                        TransactionLoad.Reach.ANY_KEYS,
+                        id))
+            .toList();
     Backup backup;
     Instant calm;
-    try (lists;
+    AutoCloseable allLoads = () -> assertAll(loads.stream().map(load -> load::close));
+    try (allLoads;
         TransferLoad transfers = new TransferLoad(endpoints, seed);
         BankAudit audit = new BankAudit(endpoints, nodeAddresses(), startMs, seed)) {
       transfers.awaitMore(CALM_TRANSFERS / 2);
@@ -166,7 +177,9 @@ final class TransactionFaultIT {
           "%s %s transfers, reads %s, last failures %s%n",
           Instant.now(), transfers.applied(), audit.successes(), audit.failures());
     }
-    ListJudge.judge(lists.recorder(), endpoints);
+    for (TransactionLoad load : loads) {
+      ListJudge.judge(load.recorder(), endpoints);
+    }
     Bank.requireConsistent("the last state", copies.current());
     System.out.println(Instant.now() + " " + copy + ", shards in " + shards.owners());
     switch (copy) {
@@ -175,7 +188,8 @@ final class TransactionFaultIT {
       case RESTORE_IN_PLACE -> copies.restoreInPlace(backup, calm);
       case REVERT -> copies.revert(calm);
     }
-    return lists.recorder().transactions().stream()
+    return loads.stream()
+        .flatMap(load -> load.recorder().transactions().stream())
         .filter(Transaction::isCommitted)
         .filter(transaction -> transaction.steps().size() <= TransactionLoad.MOST_STEPS)
         .filter(shards::spansGroups)
