@@ -1,9 +1,9 @@
 package io.quorate.proto.access;
 
-import io.quorate.proto.op.Keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.op.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
