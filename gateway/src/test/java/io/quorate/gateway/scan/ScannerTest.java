@@ -51,6 +51,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Merged pages against a sorted map, for many random scans. */
 final class ScannerTest {
@@ -81,11 +83,12 @@ final class ScannerTest {
         .containsOnly(List.of(NOW_MS - 6_000, NOW_MS - 6_100));
   }
 
-  @Test
-  void allGroupsGoBackToBeforeATransactionThatOneGroupLacked() {
+  @ParameterizedTest
+  @ValueSource(longs = {6_200, 60_000})
+  void allGroupsGoBackToBeforeATransactionThatOneGroupLacked(long ageMs) {
     World world =
         new World(3, new SplittableRandom(1), FormatLevel.TRANSACTIONS.number()).withHistory();
-    world.tornAtMs = NOW_MS - 6_200;
+    world.tornAtMs = NOW_MS - ageMs;
     Scanner scanner = world.scanner(PAST);
 
     assertThat(world.read(scanner).succeeded()).isTrue();
@@ -105,18 +108,6 @@ final class ScannerTest {
         .map(ms -> NOW_MS - ms)
         .containsExactly(6_000L, 6_100L, 6_350L, 6_600L, 6_000L, 6_100L);
     assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(NOW_MS - 6_350));
-  }
-
-  @Test
-  void allGroupsGoBackIfATransactionWasIncompleteForLong() {
-    World world =
-        new World(3, new SplittableRandom(1), FormatLevel.TRANSACTIONS.number()).withHistory();
-    world.tornAtMs = NOW_MS - 60_000;
-    Scanner scanner = world.scanner(PAST);
-
-    assertThat(world.read(scanner).succeeded()).isTrue();
-    assertThat(world.askedMs.get("g2")).endsWith(world.tornAtMs);
-    assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(world.tornAtMs));
   }
 
   @Test
