@@ -13,7 +13,6 @@ import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.StepResult;
-import java.util.Arrays;
 import java.util.List;
 
 /** Converts keys, ranges and records between etcd's messages and Quorate's types. Pure. */
@@ -67,12 +66,9 @@ final class Messages {
   }
 
   static boolean isOneKey(byte[] start, byte[] end) {
-    int length = start.length;
-    return length > 0
-        && length <= Limits.MAX_KEY_BYTES
-        && end.length == length + 1
-        && end[length] == 0
-        && Arrays.equals(start, 0, length, end, 0, length);
+    return start.length > 0
+        && start.length <= Limits.MAX_KEY_BYTES
+        && KeyRange.isOneKey(start, end);
   }
 
   static RangeQuery query(RangeRequest request) {

@@ -13,6 +13,14 @@ public record KeyRange(byte[] start, byte[] end) {
     return new KeyRange(prefix, KeyPrefix.end(prefix));
   }
 
+  /** Whether a range holds nothing but its start. */
+  public static boolean isOneKey(byte[] start, byte[] end) {
+    int length = start.length;
+    return end.length == length + 1
+        && end[length] == 0
+        && Arrays.equals(start, 0, length, end, 0, length);
+  }
+
   public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(start, key) <= 0
         && (end.length == 0 || Arrays.compareUnsigned(key, end) < 0);

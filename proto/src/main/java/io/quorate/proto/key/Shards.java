@@ -1,7 +1,5 @@
 package io.quorate.proto.key;
 
-import java.util.Arrays;
-
 /**
  * Maps a key to its shard: {@code XXH64(routing part, seed 0) mod shards}.
  *
@@ -40,15 +38,11 @@ public final class Shards {
     if (shards == 1) {
       return 0;
     }
-    if (isOneKey(start, end)) {
+    if (KeyRange.isOneKey(start, end)) {
       return shardOf(start, shards);
     }
     byte[] prefix = KeyPrefix.ofRange(start, end);
     return closing(prefix, indexOf(prefix, (byte) '{', 0)) < 0 ? -1 : shardOf(prefix, shards);
-  }
-
-  private static boolean isOneKey(byte[] start, byte[] end) {
-    return Arrays.equals(end, Arrays.copyOf(start, start.length + 1));
   }
 
   private static void requireCount(int shards) {

@@ -35,16 +35,10 @@ public final class KeyRanges {
         ranges.size() == 1 && ranges.get(0).start().length == 0 && ranges.get(0).end().length == 0;
     long bits = 0;
     for (KeyRange range : ranges) {
-      bits |= isSingleKey(range) ? 1L << XxHash64.hash(range.start()) : -1L;
+      bits |=
+          KeyRange.isOneKey(range.start(), range.end()) ? 1L << XxHash64.hash(range.start()) : -1L;
     }
     this.filter = bits;
-  }
-
-  private static boolean isSingleKey(KeyRange range) {
-    int length = range.start().length;
-    return range.end().length == length + 1
-        && range.end()[length] == 0
-        && Arrays.equals(range.start(), 0, length, range.end(), 0, length);
   }
 
   /** The union of ranges in any order. */
