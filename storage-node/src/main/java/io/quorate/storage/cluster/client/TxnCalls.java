@@ -5,6 +5,7 @@ import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.data.commit.PrepareBatches;
 import io.quorate.storage.data.commit.TxnPeers;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,7 @@ import java.util.function.Function;
  */
 public final class TxnCalls implements TxnPeers {
   private final CatalogFeed feed;
-  private final LeaderCalls<TxnCall, TxnReply> leaders;
+  private final PrepareBatches batches;
   private final SecureRandom random = new SecureRandom();
 
   /**
@@ -29,12 +30,15 @@ public final class TxnCalls implements TxnPeers {
       CatalogFeed feed,
       Function<TxnCall, CompletionStage<TxnReply>> local) {
     this.feed = feed;
-    this.leaders = new LeaderCalls<>(nodeId, peers, feed, Methods.TRANSACTIONS_CALL, local);
+    LeaderCalls<TxnCall, TxnReply> leaders =
+        new LeaderCalls<>(nodeId, peers, feed, Methods.TRANSACTIONS_CALL, local);
+    this.batches =
+        new PrepareBatches((call, timeoutMs) -> leaders.call(call.getGroupId(), call, timeoutMs));
   }
 
   @Override
   public CompletionStage<TxnReply> call(TxnCall call, long timeoutMs) {
-    return leaders.call(call.getGroupId(), call, timeoutMs);
+    return batches.call(call, timeoutMs);
   }
 
   @Override

@@ -238,7 +238,7 @@ final class TxnAttempt {
             });
   }
 
-  private static @Nullable ErrorCode refusalIn(TxnReply reply) {
+  static @Nullable ErrorCode refusalIn(TxnReply reply) {
     return reply.getOutcomesCount() > 0
             && Outcomes.decode(reply.getOutcomes(0)) instanceof Outcome.Refused refused
         ? refused.code()

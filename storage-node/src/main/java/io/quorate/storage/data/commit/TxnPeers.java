@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The cluster, as the two-phase commit uses it. Thread-safe and non-blocking. */
 public interface TxnPeers {
-  /** Calls the probable leader of a group once. It completes or fails within the timeout. */
+  /** Calls the probable leader of a group. It fails if that does not reply within the timeout. */
   CompletionStage<TxnReply> call(TxnCall call, long timeoutMs);
 
   /**

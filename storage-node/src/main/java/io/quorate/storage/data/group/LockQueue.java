@@ -100,6 +100,9 @@ public final class LockQueue {
     } catch (QuorateException full) {
       return CompletableFuture.failedStage(full);
     }
+    if (waitMs == 0) {
+      ticket.turn.complete(false);
+    }
     Runnable cancel =
         ticket.turn.isDone() ? () -> {} : timer.after(waitMs, () -> ticket.turn.complete(false));
     return ticket

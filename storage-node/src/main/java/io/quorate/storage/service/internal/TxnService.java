@@ -8,6 +8,7 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.data.commit.PrepareBatches;
 import io.quorate.storage.data.group.Groups;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ public record TxnService(Groups groups, CatalogFeed feed) implements Service {
   }
 
   public CompletionStage<TxnReply> call(TxnCall call) {
-    return new Leaders(feed.require(), groups).led(call.getGroupId()).coordinator().serve(call);
+    return PrepareBatches.serve(
+        call, new Leaders(feed.require(), groups).led(call.getGroupId()).coordinator()::serve);
   }
 }

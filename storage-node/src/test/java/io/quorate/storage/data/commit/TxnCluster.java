@@ -74,6 +74,8 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
 
   private final Map<String, Group> groups = new HashMap<>();
   private final AtomicLong ids = new AtomicLong();
+  private final PrepareBatches batches =
+      new PrepareBatches((call, timeoutMs) -> PrepareBatches.serve(call, this::deliver));
   private final CatalogView view;
   private volatile RoutingTable routing;
 
@@ -274,6 +276,10 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
 
   @Override
   public CompletionStage<TxnReply> call(TxnCall call, long timeoutMs) {
+    return batches.call(call, timeoutMs);
+  }
+
+  private CompletionStage<TxnReply> deliver(TxnCall call) {
     calls.add(call);
     if (loses.test(call)) {
       return CompletableFuture.failedStage(ErrorCode.NODE_UNREACHABLE.error("the call was lost"));
