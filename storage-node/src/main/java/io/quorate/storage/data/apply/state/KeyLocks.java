@@ -11,7 +11,7 @@ import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one tenant that an operation may read or write, whatever their shards. A range
@@ -81,13 +81,29 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
 
   /** The locks of both branches, since the branch is chosen only after all groups have locked. */
   private static KeyLocks of(Txn txn) {
-    return new KeyLocks(
-        KeyRanges.of(
-            Stream.concat(
-                    txn.allCompares().map(KeyLocks::rangeOf),
-                    txn.steps().flatMap(KeyLocks::rangeOf))
-                .toList()),
-        KeyRanges.of(txn.steps().filter(TxnStep::writes).flatMap(KeyLocks::rangeOf).toList()));
+    List<KeyRange> all = new ArrayList<>();
+    List<KeyRange> written = new ArrayList<>();
+    addRanges(txn, all, written);
+    KeyRanges keys = KeyRanges.of(all);
+    return new KeyLocks(keys, written.size() == all.size() ? keys : KeyRanges.of(written));
+  }
+
+  /** Uses no streams, because every replica does this for each prepare. */
+  private static void addRanges(Txn txn, List<KeyRange> all, List<KeyRange> written) {
+    txn.compares().forEach(compare -> all.add(rangeOf(compare)));
+    for (List<TxnStep> branch : List.of(txn.success(), txn.failure())) {
+      for (TxnStep step : branch) {
+        KeyRange range = rangeOf(step);
+        if (step instanceof TxnStep.Nested nested) {
+          addRanges(nested.txn(), all, written);
+        } else if (range != null) {
+          all.add(range);
+          if (step.writes()) {
+            written.add(range);
+          }
+        }
+      }
+    }
   }
 
   private static KeyRange rangeOf(Compare compare) {
@@ -98,15 +114,15 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
     };
   }
 
-  private static Stream<KeyRange> rangeOf(TxnStep step) {
+  private static @Nullable KeyRange rangeOf(TxnStep step) {
     if (step instanceof TxnStep.OnKey onKey) {
-      return Stream.of(one(onKey.key()));
+      return one(onKey.key());
     } else if (step instanceof TxnStep.DeleteRange range) {
-      return Stream.of(new KeyRange(range.start(), range.end()));
+      return new KeyRange(range.start(), range.end());
     }
     return step instanceof TxnStep.Range range
-        ? Stream.of(new KeyRange(range.query().start(), range.query().end()))
-        : Stream.empty();
+        ? new KeyRange(range.query().start(), range.query().end())
+        : null;
   }
 
   private static KeyRange one(byte[] key) {

@@ -67,6 +67,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
                   .setStampMs(applier.stampMs())
                   .build(),
               part,
+              locks,
               applier.revision());
     }
     vote.setIntentRevision(known == null ? applier.revision() : known.revision());

@@ -46,7 +46,8 @@ final class TxnTable {
         StoreKeys.INTENTS,
         row -> {
           TxnIntent stored = parse(TxnIntent.parser(), row.version());
-          index(stored, GroupPart.read(stored.getPrepare().getPart()), row.version().modRevision());
+          GroupPart part = GroupPart.read(stored.getPrepare().getPart());
+          index(stored, part, KeyLocks.of(part.operation()), row.version().modRevision());
         });
     StoreKeys.forEachOwn(
         store,
@@ -61,15 +62,15 @@ final class TxnTable {
     return open;
   }
 
-  void add(TxnIntent intent, GroupPart part, long revision) {
+  void add(TxnIntent intent, GroupPart part, KeyLocks locks, long revision) {
     writer.put(
         key(StoreKeys.INTENTS, part.operation().tenantId(), intent.getPrepare().getId()),
         value(intent),
         revision);
-    index(intent, part, revision);
+    index(intent, part, locks, revision);
   }
 
-  private void index(TxnIntent stored, GroupPart part, long revision) {
+  private void index(TxnIntent stored, GroupPart part, KeyLocks locks, long revision) {
     int tenantId = part.operation().tenantId();
     List<Intent> intents = new ArrayList<>(open.intentsOf(tenantId));
     intents.add(
@@ -78,7 +79,7 @@ final class TxnTable {
             revision,
             stored.getPrepare().getHome(),
             part.operation().epoch(),
-            KeyLocks.of(part.operation()),
+            locks,
             List.copyOf(stored.getLeasesList()),
             stored.getStampMs(),
             stored.getSerializedSize()));
