@@ -6,9 +6,12 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Locale;
 
-/** Case-insensitive checks of a request's Content-Type and Accept headers. */
+/** Media types, and case-insensitive checks of a request's Content-Type and Accept headers. */
 public final class MediaTypes {
   public static final String NDJSON = "application/x-ndjson";
+
+  /** Events are always UTF-8, but some clients read any text without a charset as Latin-1. */
+  public static final String EVENT_STREAM = "text/event-stream; charset=utf-8";
 
   private MediaTypes() {}
 

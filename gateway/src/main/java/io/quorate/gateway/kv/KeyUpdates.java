@@ -124,7 +124,7 @@ public record KeyUpdates(DataPlane plane) {
     HttpServerResponse response = exchange.response();
     if (result instanceof StepResult.Counted counted) {
       head(response, committed.revision(), counted.createRevision(), counted.version());
-      response.putHeader(HttpHeaders.CONTENT_TYPE, "text/plain");
+      response.putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8");
       if (exchange.open()) {
         response.end(Long.toString(counted.value()));
       }

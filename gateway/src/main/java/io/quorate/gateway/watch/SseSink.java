@@ -2,6 +2,7 @@ package io.quorate.gateway.watch;
 
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.http.MediaTypes;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.watch.Positions;
@@ -36,7 +37,7 @@ final class SseSink implements WatchSink {
     }
     response.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
     response.setChunked(true);
-    response.putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream");
+    response.putHeader(HttpHeaders.CONTENT_TYPE, MediaTypes.EVENT_STREAM);
     response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     response.putHeader("X-Accel-Buffering", "no");
     if (HttpMethod.HEAD.equals(exchange.request().method())) {

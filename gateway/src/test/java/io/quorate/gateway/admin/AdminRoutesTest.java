@@ -793,7 +793,8 @@ final class AdminRoutesTest {
     Events(String path) throws IOException, InterruptedException {
       HttpResponse<InputStream> response =
           http.send(request(path, "viewer").build(), HttpResponse.BodyHandlers.ofInputStream());
-      assertThat(response.headers().firstValue("content-type")).contains("text/event-stream");
+      assertThat(response.headers().firstValue("content-type"))
+          .contains("text/event-stream; charset=utf-8");
       body = response.body();
       lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
     }

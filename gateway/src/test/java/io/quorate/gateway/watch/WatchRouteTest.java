@@ -68,6 +68,14 @@ final class WatchRouteTest {
   }
 
   @Test
+  void theStreamDeclaresUtf8() {
+    assertThat(
+            RawHttp.once(edge.port(), "HEAD", "/v1/watch", EdgeFixture.OWNER, null)
+                .header("Content-Type"))
+        .isEqualTo("text/event-stream; charset=utf-8");
+  }
+
+  @Test
   void whatComesAfterTheStartIsTold() {
     put("a", "before");
     try (EventStream stream = open("?prefix=a")) {

@@ -5,6 +5,7 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Permission;
@@ -142,7 +143,7 @@ public final class EventStreams {
     HttpServerResponse response = client.response();
     response
         .setChunked(true)
-        .putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream")
+        .putHeader(HttpHeaders.CONTENT_TYPE, MediaTypes.EVENT_STREAM)
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
         .putHeader("X-Accel-Buffering", "no");
     if (HttpMethod.HEAD.equals(client.request.method())) {

@@ -90,7 +90,11 @@ final class Calls implements AutoCloseable {
       HttpResponse<InputStream> response = open(method, target, authorization, body, headers);
       try (InputStream in = response.body()) {
         boolean isEvents =
-            response.headers().firstValue("content-type").orElse("").equals("text/event-stream");
+            response
+                .headers()
+                .firstValue("content-type")
+                .orElse("")
+                .startsWith("text/event-stream");
         return new Answer(
             response.statusCode(),
             response.headers().map(),

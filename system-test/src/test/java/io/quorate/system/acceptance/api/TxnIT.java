@@ -299,7 +299,7 @@ final class TxnIT {
     Response first = key("POST", "hits", "?op=increment", "");
     assertThat(first.status()).isEqualTo(201);
     assertThat(first.text()).isEqualTo("1");
-    assertThat(first.header("content-type")).contains("text/plain");
+    assertThat(first.header("content-type")).contains("text/plain; charset=utf-8");
     Response second = key("POST", "hits", "?op=increment&by=-43", "");
     assertThat(second.status()).isEqualTo(200);
     assertThat(second.text()).isEqualTo("-42");
