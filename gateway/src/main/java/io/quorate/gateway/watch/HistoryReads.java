@@ -40,6 +40,9 @@ final class HistoryReads {
 
   private final ReadSlots slots;
 
+  /** Reads of the current revision that wait for a slot. */
+  private final Map<Source, Future<ReadResult>> unsent = new HashMap<>();
+
   /** Changes of the same keys in the same shards of a group. */
   private record Source(WatchedKeys keys, String groupId, IntBuffer shards, long epoch) {}
 
@@ -108,6 +111,32 @@ final class HistoryReads {
     Waiter waiter = new Waiter(route, after, Promise.promise());
     join(source, waiter, false);
     return waiter.promise().future();
+  }
+
+  /** Reads a group's current revision. Only a read that has not been sent yet can be shared. */
+  Future<ReadResult> now(WatchedKeys keys, GroupShards route, long epoch, long deadlineNanos) {
+    Source source = new Source(keys, route.groupId(), IntBuffer.wrap(route.shards()), epoch);
+    Future<ReadResult> queued = unsent.get(source);
+    if (queued != null) {
+      return queued;
+    }
+    Promise<ReadResult> read = Promise.promise();
+    unsent.put(source, read.future());
+    slots
+        .run(
+            keys.tenantId(),
+            route.groupId(),
+            () -> {
+              unsent.remove(source);
+              return dispatcher.changes(
+                  route.group(), keys.fromNow(route.shards(), epoch), deadlineNanos);
+            })
+        .onComplete(
+            ended -> {
+              unsent.remove(source, read.future());
+              read.handle(ended);
+            });
+    return read.future();
   }
 
   /** Joins a read that is in flight, or begins one. */

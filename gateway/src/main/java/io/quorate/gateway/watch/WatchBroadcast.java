@@ -25,6 +25,9 @@ import java.util.List;
  * NotifyThrottle} spaces the notifications by their cost. While a batch has a large backlog, groups
  * are not polled.
  *
+ * <p>A poll can't be cancelled at its group. So a broadcast without watchers lasts until a poll
+ * returns, and clients that keep reopening a watch share it instead of piling up polls.
+ *
  * <p>On its event loop only.
  */
 final class WatchBroadcast {
@@ -73,7 +76,7 @@ final class WatchBroadcast {
   /**
    * Creates a broadcast that starts at its first watcher's position.
    *
-   * @param whenUnused runs when the last watcher has left; the broadcast has ended then
+   * @param whenUnused runs when the broadcast ends
    */
   WatchBroadcast(WatchedKeys keys, WatchCursor from, Dispatcher dispatcher, Runnable whenUnused) {
     this.keys = keys;
@@ -119,15 +122,20 @@ final class WatchBroadcast {
       return;
     }
     batches.remove(batch);
+    pollWaiting(); // It may have been the only batch with a large backlog.
+  }
+
+  /** Ends the broadcast if it has no watchers; returns whether it has ended. */
+  private boolean endIfUnused() {
     if (batches.isEmpty() && !closed) {
       closed = true;
       whenUnused.run();
     }
-    pollWaiting(); // It may have been the only batch with a large backlog.
+    return closed;
   }
 
   private void poll(Part part) {
-    if (closed) {
+    if (endIfUnused()) {
       return;
     }
     int waitMs = MIN_WAIT_MS + dispatcher.timer().random(WAIT_SPREAD_MS);
@@ -162,7 +170,7 @@ final class WatchBroadcast {
 
   /** Polls again with a fresh route, since the group may have moved. */
   private void pollAgain(Part part) {
-    if (closed) {
+    if (endIfUnused()) {
       return;
     }
     ShardLayout now;
@@ -265,6 +273,8 @@ final class WatchBroadcast {
   }
 
   private void endAll(QuorateException why) {
+    closed = true;
+    whenUnused.run();
     List.copyOf(batches).forEach(batch -> batch.endAll(why));
   }
 }

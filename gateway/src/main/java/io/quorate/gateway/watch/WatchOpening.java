@@ -90,12 +90,7 @@ record WatchOpening(
   private Future<Opened> fromNow(ShardLayout layout) {
     return Future.all(
             layout.groups().stream()
-                .map(
-                    route ->
-                        dispatcher.changes(
-                            route.group(),
-                            keys.fromNow(route.shards(), layout.epoch()),
-                            deadline()))
+                .map(route -> history.now(keys, route, layout.epoch(), deadline()))
                 .toList())
         .map(
             all -> {

@@ -310,6 +310,44 @@ final class WatchHubTest {
     assertThat(other.told).containsExactly(6L);
   }
 
+  @Test
+  void aWatchThatIsReopenedAddsNoPollAtItsGroup() {
+    for (int i = 0; i < 5; i++) {
+      watch().whenGone.run();
+    }
+    Sink last = watch();
+    assertThat(groups.waiting).hasSize(1);
+    change("g1", 6);
+    assertThat(last.told).containsExactly(6L);
+
+    last.whenGone.run();
+    change("g1", 7);
+    assertThat(groups.waiting).isEmpty();
+    assertThat(hub.broadcasts()).isZero();
+  }
+
+  /** As when the clients of many long polls return after a change. */
+  @Test
+  void moreWatchesThanATenantMayHaveOperationsOpenAtOnce() {
+    Dispatcher wide =
+        new Dispatcher(
+            routing, groups, loop, BatchLimits.DEFAULTS, METRICS, SlowLog.OFF, Traces.OFF);
+    WatchHub busy =
+        new WatchHub(wide, new BufferBudget(2 << 20), tenantId -> true, 60_000, 75_000, METRICS);
+    groups.isSlow = true;
+    List<Future<OpenWatch>> opened = new ArrayList<>();
+    for (int i = 0; i <= BatchLimits.DEFAULTS.tenantOperations(); i++) {
+      opened.add(busy.open(ALL, new WatchStart.Now(), () -> {}, new Sink()));
+    }
+    int reads = 0;
+    do {
+      loop.advance(20);
+      reads += groups.answers.size();
+    } while (groups.answer() > 0);
+    assertThat(opened).allMatch(Future::succeeded);
+    assertThat(reads).isLessThan(100);
+  }
+
   private List<Sink> resume(long... revisions) {
     List<Sink> sinks = new ArrayList<>();
     for (long revision : revisions) {
