@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * The value of an If-Match or If-None-Match header (RFC 9110 §13.1): {@code *}, or a list of entity
- * tags. Ours are {@code "<mod revision>"}; a tag of any other form matches no record.
+ * tags. Ours are {@code "<mod revision>"}; a tag of any other form matches no record. A number
+ * needs no quotes, so that a client can send a {@code mod_revision} as it is.
  *
  * @param any the value was {@code *}
  */
@@ -19,14 +20,15 @@ record EntityTags(boolean any, List<Tag> tags) {
   /** A revision that no record has, for tags that are not ours. */
   static final long NO_REVISION = Long.MAX_VALUE;
 
-  private static final Pattern TAG = Pattern.compile("[, \t]*(W/)?\"([^\"]*)\"(?=[, \t]|$)");
+  private static final Pattern TAG =
+      Pattern.compile("[, \t]*(?:(W/)?\"([^\"]*)\"|([0-9]+))(?=[, \t]|$)");
   private static final Pattern REST = Pattern.compile("[, \t]*");
-  private static final Pattern REVISION = Pattern.compile("[1-9][0-9]{0,17}");
+  private static final Pattern REVISION = Pattern.compile("0|[1-9][0-9]{0,17}");
 
   /**
    * One entity tag.
    *
-   * @param revision {@link #NO_REVISION} for a tag that is not ours
+   * @param revision {@link #NO_REVISION} for a tag that is not ours; 0 stands for an absent key
    */
   record Tag(boolean weak, long revision) {}
 
@@ -46,13 +48,13 @@ record EntityTags(boolean any, List<Tag> tags) {
     int end = 0;
     while (next.region(end, text.length()).lookingAt()) {
       // Only the canonical form of a revision counts: "041" and "41" are different tags.
-      boolean isOurs = REVISION.matcher(next.group(2)).matches();
-      tags.add(
-          new Tag(next.group(1) != null, isOurs ? Long.parseLong(next.group(2)) : NO_REVISION));
+      String tag = next.group(2) == null ? next.group(3) : next.group(2);
+      boolean isOurs = REVISION.matcher(tag).matches();
+      tags.add(new Tag(next.group(1) != null, isOurs ? Long.parseLong(tag) : NO_REVISION));
       end = next.end();
     }
     if (tags.isEmpty() || !REST.matcher(text).region(end, text.length()).matches()) {
-      throw invalid(name, name + " must be * or a list of quoted entity tags");
+      throw invalid(name, name + " must be * or a list of revisions or quoted entity tags");
     }
     return new EntityTags(false, tags);
   }

@@ -37,7 +37,7 @@ public final class KvRoutes {
 
   private static final Set<String> NO_PARAMETERS = Set.of();
   private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease");
-  private static final Set<String> READ_PARAMETERS = Set.of("revision", "consistency");
+  private static final Set<String> READ_PARAMETERS = Set.of("revision", "consistency", "wait");
   private static final CharSequence CREATE_REVISION =
       HttpHeaders.createOptimized("Quorate-Create-Revision");
   private static final CharSequence VERSION = HttpHeaders.createOptimized("Quorate-Version");
@@ -48,9 +48,11 @@ public final class KvRoutes {
   private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");
 
   private final DataPlane plane;
+  private final KeyPolls polls;
 
-  public KvRoutes(DataPlane plane) {
+  public KvRoutes(DataPlane plane, KeyPolls polls) {
     this.plane = plane;
+    this.polls = polls;
   }
 
   public void put(Exchange exchange) {
@@ -97,6 +99,16 @@ public final class KvRoutes {
     Preconditions.checkRead(exchange.request().headers());
     byte[] key = key(exchange);
     Authorizer.requireRead(caller, key);
+    String wait = query.text("wait");
+    if (wait != null) {
+      if (revision != 0 || stale) {
+        throw invalidField("wait", "can't be combined with revision or consistency=stale");
+      }
+      polls
+          .await(exchange, caller, key, wait)
+          .onComplete(result -> found(exchange, result), exchange::fail);
+      return;
+    }
     int tenantId = caller.tenantId();
     boolean isHead = HttpMethod.HEAD.equals(exchange.request().method());
     BooleanSupplier hasRoom = () -> isHead || plane.hasRoomForValue(tenantId);

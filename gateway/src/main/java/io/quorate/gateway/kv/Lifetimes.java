@@ -19,6 +19,9 @@ public final class Lifetimes {
 
   private static final Pattern ID = Pattern.compile("[0-9]{1,19}");
 
+  /** Longest wait of one call: about the idle timeout of proxies. */
+  private static final long MAX_WAIT_MS = 60_000;
+
   private Lifetimes() {}
 
   /**
@@ -60,6 +63,11 @@ public final class Lifetimes {
           "invalid wait: use a duration such as 500ms or 20s, at most " + TimeSpan.text(maxMs));
     }
     return ms.getAsLong();
+  }
+
+  /** Returns the longest wait of one call at a gateway with this idle timeout. */
+  public static long maxWaitMs(long idleMs) {
+    return Math.min(MAX_WAIT_MS, idleMs / 5 * 4);
   }
 
   private static OptionalLong spanMs(String text) {

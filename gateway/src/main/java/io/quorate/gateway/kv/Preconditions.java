@@ -67,6 +67,23 @@ final class Preconditions {
     return Verdict.SEND;
   }
 
+  /**
+   * Whether a key is still as the client of a long poll knows it. Without If-None-Match, or with
+   * the tag 0, the client knows it as absent.
+   *
+   * @param modRevision 0 if the key is absent
+   */
+  static boolean isUnchanged(MultiMap headers, long modRevision) {
+    if (modRevision != 0) {
+      return ofRead(headers, modRevision) == Verdict.NOT_MODIFIED;
+    }
+    if (!headers.contains(HttpHeaders.IF_NONE_MATCH)) {
+      return true;
+    }
+    EntityTags known = EntityTags.parse(IF_NONE_MATCH, headers.getAll(HttpHeaders.IF_NONE_MATCH));
+    return !known.any() && known.matchesWeakly(0);
+  }
+
   /** Rejects a read with malformed conditional headers before it is sent to a group. */
   static void checkRead(MultiMap headers) {
     ofRead(headers, EntityTags.NO_REVISION);
@@ -94,7 +111,9 @@ final class Preconditions {
     }
     long[] revisions =
         tags.tags().stream()
-            .filter(tag -> !tag.weak() && tag.revision() != EntityTags.NO_REVISION)
+            .filter(
+                tag ->
+                    !tag.weak() && tag.revision() != 0 && tag.revision() != EntityTags.NO_REVISION)
             .mapToLong(EntityTags.Tag::revision)
             .toArray();
     if (revisions.length > Limits.MAX_CONDITION_REVISIONS) {

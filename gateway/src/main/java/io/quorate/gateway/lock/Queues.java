@@ -4,6 +4,7 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.kv.Lifetimes;
 import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.QueueKind;
@@ -49,9 +50,6 @@ public final class Queues {
   /** Limit on one tenant's acquisitions in flight on an event loop; most of them are waiting. */
   static final int MAX_TENANT_CLAIMS = 5_000;
 
-  /** Longest wait of one call: about the idle timeout of proxies. */
-  private static final long MAX_WAIT_MS = 60_000;
-
   /** Waiters that a response lists; the others are only counted. */
   private static final int MAX_SHOWN = 1_000;
 
@@ -89,7 +87,7 @@ public final class Queues {
     this.hub = hub;
     this.random = random;
     this.metrics = metrics;
-    this.maxWaitMs = Math.min(MAX_WAIT_MS, idleMs / 5 * 4);
+    this.maxWaitMs = Lifetimes.maxWaitMs(idleMs);
     this.reader = new QueueReader(plane.dispatcher());
     dispatcher().timer().schedule(TICK_MS, this::tick);
   }

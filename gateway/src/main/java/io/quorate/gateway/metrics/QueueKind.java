@@ -6,5 +6,7 @@ public enum QueueKind {
   READ_BATCH,
   LOGIN,
   /** Requests that wait to acquire a lock or to win an election. */
-  TURN
+  TURN,
+  /** Reads that wait for a key to change. */
+  LONG_POLL
 }

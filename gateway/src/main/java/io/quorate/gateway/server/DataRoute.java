@@ -1,8 +1,10 @@
 package io.quorate.gateway.server;
 
 import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.kv.KeyPolls;
 import io.quorate.gateway.metrics.RouteClass;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -39,8 +41,12 @@ record DataRoute(
     return path.endsWith("/") ? target.startsWith(path) : target.equals(path);
   }
 
-  RouteClass classOf(HttpMethod method) {
-    return HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method) ? reads : writes;
+  RouteClass classOf(HttpServerRequest request) {
+    HttpMethod method = request.method();
+    if (!HttpMethod.GET.equals(method) && !HttpMethod.HEAD.equals(method)) {
+      return writes;
+    }
+    return reads == RouteClass.KV_READ && KeyPolls.isPoll(request) ? RouteClass.WATCH : reads;
   }
 
   void handle(Exchange exchange) {

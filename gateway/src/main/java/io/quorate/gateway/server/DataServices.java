@@ -30,6 +30,7 @@ import io.quorate.gateway.kv.CompactRoute;
 import io.quorate.gateway.kv.GrpcKv;
 import io.quorate.gateway.kv.GrpcScan;
 import io.quorate.gateway.kv.HistoryRoute;
+import io.quorate.gateway.kv.KeyPolls;
 import io.quorate.gateway.kv.KeyUpdates;
 import io.quorate.gateway.kv.KvRoutes;
 import io.quorate.gateway.kv.PrefixDeletion;
@@ -63,6 +64,7 @@ final class DataServices {
   private final DataPlane plane;
   private final LeaseOperations leases;
   private final WatchHub watches;
+  private final KeyPolls polls;
   private final Queues queues;
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
@@ -100,13 +102,14 @@ final class DataServices {
             limits.requestTimeoutMs(),
             limits.idleTimeoutMs(),
             metrics);
+    this.polls = new KeyPolls(plane, watches, metrics, limits.idleTimeoutMs());
     this.queues =
         new Queues(plane, leases, watches, random::nextLong, metrics, limits.idleTimeoutMs());
   }
 
   /** The data routes in matching order, most frequently used first. */
   List<DataRoute> routes(HealthProbes health) {
-    KvRoutes keys = new KvRoutes(plane);
+    KvRoutes keys = new KvRoutes(plane, polls);
     BulkRoute bulk = new BulkRoute(plane);
     LeaseRoutes lease = new LeaseRoutes(leases, plane);
     QueueRoutes locks = new QueueRoutes(plane, queues, QueueName.Kind.LOCK, "/v1/locks/");
@@ -185,9 +188,10 @@ final class DataServices {
         Clock.systemUTC());
   }
 
-  /** Ends watches and pending lock and election calls, which would block shutdown. */
+  /** Ends watches, long polls and pending lock and election calls, which would block shutdown. */
   void close() {
     queues.close();
+    polls.close();
     watches.close();
   }
 }

@@ -98,9 +98,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     String path = Objects.requireNonNullElse(request.path(), "");
     DataRoute dataRoute = isCall ? null : dataRoute(path);
     RouteClass route =
-        isCall
-            ? RouteClass.GRPC
-            : dataRoute != null ? dataRoute.classOf(request.method()) : classOf(path);
+        isCall ? RouteClass.GRPC : dataRoute != null ? dataRoute.classOf(request) : classOf(path);
     Ending ending = new Ending(request, route, System.nanoTime());
     response.endHandler(ending);
     Exchange exchange = new Exchange(request, requestId);

@@ -20,8 +20,8 @@ class EntityTagsFuzzTest {
   private static final long REVISION = 41;
   private static final String OURS = "\"41\"";
   private static final Pattern LIST =
-      Pattern.compile("[ \\t,]*(?:(?:W/)?\"[^\"]*\"(?:[ \\t,]+|$))+");
-  private static final Pattern TAG = Pattern.compile("(?:W/)?\"[^\"]*\"");
+      Pattern.compile("[ \\t,]*(?:(?:(?:W/)?\"[^\"]*\"|[0-9]+)(?:[ \\t,]+|$))+");
+  private static final Pattern TAG = Pattern.compile("(?:W/)?\"[^\"]*\"|[0-9]+");
 
   /** Lines are the values of several headers of one name. */
   @FuzzTest
@@ -39,7 +39,7 @@ class EntityTagsFuzzTest {
     }
     List<String> texts = listed.orElseThrow();
     boolean any = whole.equals("*");
-    boolean strongly = any || texts.contains(OURS);
+    boolean strongly = any || texts.contains(OURS) || texts.contains("41");
     assertThat(tags.matchesStrongly(REVISION)).isEqualTo(strongly);
     assertThat(tags.matchesWeakly(REVISION)).isEqualTo(strongly || texts.contains("W/" + OURS));
     write(values, strongly);
@@ -70,7 +70,7 @@ class EntityTagsFuzzTest {
       assertThat(Condition.holds(condition, 0)).isFalse();
     } catch (QuorateException tooMany) {
       assertThat(tooMany.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-      assertThat(values.toString().split("\"", -1)).hasSizeGreaterThan(2 * 16);
+      assertThat(TAG.matcher(String.join(",", values)).results()).hasSizeGreaterThan(16);
     }
   }
 }

@@ -37,9 +37,30 @@ final class PreconditionsTest {
   }
 
   @Test
+  void aRevisionNeedsNoQuotes() {
+    assertThat(revisions("If-Match", "202")).containsExactly(202);
+    assertThat(revisions("If-Match", "41, \"42\",43")).containsExactly(41, 42, 43);
+    assertThat(revisions("If-Match", "0")).containsExactly(EntityTags.NO_REVISION);
+    assertThat(read(41, "If-None-Match", "41")).isEqualTo(Verdict.NOT_MODIFIED);
+    assertThat(read(41, "If-None-Match", "4")).isEqualTo(Verdict.SEND);
+  }
+
+  @Test
   void malformedOnesAreRefused() {
     for (String value :
-        new String[] {"41", "\"41", "", "\"1\"\"2\"", "w/\"1\"", "*, \"1\"", "W/ \"1\""}) {
+        new String[] {
+          "x",
+          "4x",
+          "-1",
+          "W/41",
+          "41\"",
+          "\"41",
+          "",
+          "\"1\"\"2\"",
+          "w/\"1\"",
+          "*, \"1\"",
+          "W/ \"1\""
+        }) {
       assertThatThrownBy(() -> write("If-Match", value))
           .as(value)
           .isInstanceOf(QuorateException.class);
