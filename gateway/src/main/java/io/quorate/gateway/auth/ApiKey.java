@@ -36,11 +36,6 @@ public record ApiKey(int tenantId, String id, String secret) {
         : Optional.empty();
   }
 
-  /** Whether a token's session id is the id of an API key. */
-  static boolean isId(String sessionId) {
-    return ID.matcher(sessionId).matches();
-  }
-
   /** The full key, which is shown to its owner once. */
   public String text() {
     return "qk_" + id + "_" + secret;

@@ -225,7 +225,7 @@ record SignIn(
    * @throws QuorateException INVALID_ARGUMENT for an API key, which has no session
    */
   Future<Void> logout(Principal caller, boolean everywhere, RequestOrigin origin) {
-    if (!everywhere && ApiKey.isId(caller.sessionId())) {
+    if (!everywhere && caller.hasApiKey()) {
       throw invalid("an API key has no session to log out of; revoke the API key instead");
     }
     EndSessionsRequest request =

@@ -5,6 +5,7 @@ import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -48,7 +49,7 @@ interface BatchType<O, R> {
   /** Estimated size of an operation in a batch. */
   int bytesOf(O operation);
 
-  Buffer encode(String groupId, List<PendingOperation<O, R>> operations);
+  Buffer encode(String groupId, List<PendingOperation<O, R>> operations, RoutingTable table);
 
   /**
    * Reads the response to a batch.

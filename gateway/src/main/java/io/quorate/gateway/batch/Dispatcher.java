@@ -17,6 +17,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
@@ -138,8 +139,16 @@ public final class Dispatcher {
                 "values above 1 MiB, ranges in transactions and compactions need all storage nodes to be upgraded");
           }
           Operation operation = repeatable(origin.withRequestId(requested));
+          WriteContext context = origin.context(table, requested);
           PendingOperation<Operation, Outcome> pending =
-              pending(writes, origin.tenantId(), operation, deadlineNanos, Dispatcher::always);
+              pending(
+                  writes,
+                  origin.tenantId(),
+                  operation,
+                  context.bytes(),
+                  deadlineNanos,
+                  Dispatcher::always);
+          pending.context = context;
           pending.predecessor = origin.predecessor();
           pending.tenantEpoch = origin.tenantEpoch();
           return submit(pending.groupOf(tenant, requested.shard()), writes, pending);
@@ -198,7 +207,7 @@ public final class Dispatcher {
               submit(
                   tenant.groupOf(shard),
                   type,
-                  pending(type, tenantId, get, deadlineNanos, isWanted)),
+                  pending(type, tenantId, get, 0, deadlineNanos, isWanted)),
               get,
               shard,
               deadlineNanos);
@@ -242,7 +251,7 @@ public final class Dispatcher {
    * on a leader change; the caller then retries after a backoff.
    */
   public Future<ReadResult> awaitChanges(GroupRoute group, ReadOperation.Changes changes) {
-    return longPolls.poll(group, batchers.leader(group), changes);
+    return longPolls.poll(group, batchers.leader(group), changes, routing().table().hasAuthors());
   }
 
   /**
@@ -351,7 +360,7 @@ public final class Dispatcher {
   private <O, R> Future<R> submit(
       GroupRoute route, BatchType<O, R> type, int tenantId, O operation, long deadlineNanos) {
     return submit(
-        route, type, pending(type, tenantId, operation, deadlineNanos, Dispatcher::always));
+        route, type, pending(type, tenantId, operation, 0, deadlineNanos, Dispatcher::always));
   }
 
   /** Queues an operation for the next batch to a group, once its tenant's load limits admit it. */
@@ -372,12 +381,13 @@ public final class Dispatcher {
       BatchType<O, R> type,
       int tenantId,
       O operation,
+      int contextBytes,
       long deadlineNanos,
       BooleanSupplier isWanted) {
     return new PendingOperation<>(
         operation,
         tenantId,
-        type.bytesOf(operation),
+        type.bytesOf(operation) + contextBytes,
         batchers.sizes(type).expected(tenantId),
         timer().nanoTime(),
         deadlineNanos,

@@ -246,7 +246,7 @@ final class GroupBatcher<O, R> {
     Frame<O, R> frame = new Frame<>(target(now), operations, since, queued, now, false);
     inFlight.add(frame);
     coalescer.sent(operations.size());
-    Buffer bytes = type.encode(group.groupId(), operations);
+    Buffer bytes = type.encode(group.groupId(), operations, shared.routing().table());
     shared.metrics().batch(traits.batchKind(), operations.size(), bytes.length());
     long timeoutMs = Math.max(1, (latest - now) / 1_000_000);
     Future<Buffer> call =
@@ -271,7 +271,8 @@ final class GroupBatcher<O, R> {
     Buffer bytes =
         Buffer.buffer(
                 WriteFrames.writeWait(Math.max(1, leftMs * 3 / 4), new ByteWriter(8)).toByteArray())
-            .appendBuffer(type.encode(group.groupId(), frame.operations()));
+            .appendBuffer(
+                type.encode(group.groupId(), frame.operations(), shared.routing().table()));
     shared
         .nodes()
         .call(frame.nodeId(), traits.method(), bytes, leftMs)

@@ -20,11 +20,13 @@ record LongPolls(NodeClient nodes, LoopTimer timer) {
   /** Time allowed for the response beyond the poll's wait. */
   private static final int GRACE_MS = 5_000;
 
-  Future<ReadResult> poll(GroupRoute group, GroupLeader leader, ReadOperation.Changes request) {
+  Future<ReadResult> poll(
+      GroupRoute group, GroupLeader leader, ReadOperation.Changes request, boolean withAuthors) {
     String nodeId = leader.target(group.replicas(), timer.nanoTime());
     ReadBatches type = ReadBatches.CHANGES;
     Buffer frame =
-        ReadBatches.encode(group.groupId(), false, List.of(request), type.bytesOf(request));
+        ReadBatches.encode(
+            group.groupId(), false, withAuthors, List.of(request), type.bytesOf(request));
     return nodes
         .call(nodeId, Methods.DATA_WATCH, frame, request.waitMs() + GRACE_MS)
         .map(type::decode)

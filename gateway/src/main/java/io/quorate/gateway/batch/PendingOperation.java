@@ -3,6 +3,7 @@ package io.quorate.gateway.batch;
 import io.quorate.gateway.trace.TracedRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
@@ -46,6 +47,9 @@ final class PendingOperation<O, R> {
 
   /** Replaced by the same operation under a newer epoch when it is rerouted. */
   O operation;
+
+  /** Of a write, what its group records about it. */
+  WriteContext context = WriteContext.NONE;
 
   /** The result of a write that this one must not overtake. */
   @Nullable Future<?> predecessor;

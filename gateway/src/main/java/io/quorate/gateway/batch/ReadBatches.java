@@ -9,6 +9,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       return OVERHEAD_BYTES;
     }
     if (operation instanceof ReadOperation.OfLeases
-        || operation instanceof ReadOperation.Versions) {
+        || operation instanceof ReadOperation.Versions
+        || operation instanceof ReadOperation.KeptVersions) {
       return OVERHEAD_BYTES + Limits.MAX_KEY_BYTES;
     }
     ReadOperation.Scan scan = (ReadOperation.Scan) operation;
@@ -102,20 +104,23 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
 
   @Override
   public Buffer encode(
-      String groupId, List<PendingOperation<ReadOperation, ReadResult>> operations) {
+      String groupId,
+      List<PendingOperation<ReadOperation, ReadResult>> operations,
+      RoutingTable table) {
     List<ReadOperation> reads = new ArrayList<>(operations.size());
     int bytes = OVERHEAD_BYTES;
     for (PendingOperation<ReadOperation, ReadResult> pending : operations) {
       reads.add(pending.operation);
       bytes += pending.bytes;
     }
-    return encode(groupId, traits.anyReplica(), reads, bytes);
+    return encode(groupId, traits.anyReplica(), table.hasAuthors(), reads, bytes);
   }
 
   /** Encodes a frame of reads; {@code bytes} is its estimated size. */
-  static Buffer encode(String groupId, boolean stale, List<ReadOperation> reads, int bytes) {
+  static Buffer encode(
+      String groupId, boolean stale, boolean withAuthors, List<ReadOperation> reads, int bytes) {
     ByteWriter out = new ByteWriter(bytes);
-    ReadFrames.writeRequest(new ReadFrames.Request(groupId, stale, reads), out);
+    ReadFrames.writeRequest(new ReadFrames.Request(groupId, stale, reads, 0, withAuthors), out);
     return CallFrames.message(out);
   }
 

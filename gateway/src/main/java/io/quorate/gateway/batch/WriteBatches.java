@@ -9,6 +9,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
   }
 
   @Override
-  public Buffer encode(String groupId, List<PendingOperation<Operation, Outcome>> operations) {
+  public Buffer encode(
+      String groupId, List<PendingOperation<Operation, Outcome>> operations, RoutingTable table) {
     int bytes = OVERHEAD_BYTES + groupId.length();
     for (PendingOperation<Operation, Outcome> pending : operations) {
       bytes += pending.bytes;
@@ -54,7 +56,9 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
     ByteWriter out = new ByteWriter(bytes);
     WriteFrames.beginRequest(groupId, operations.size(), out);
     for (PendingOperation<Operation, Outcome> pending : operations) {
-      out.sized(pending.bytes, operation -> OperationCodec.write(pending.operation, operation));
+      out.sized(
+          pending.bytes,
+          operation -> OperationCodec.write(pending.operation, pending.context.write(operation)));
     }
     return CallFrames.message(out);
   }

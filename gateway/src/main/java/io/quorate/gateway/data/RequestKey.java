@@ -6,6 +6,7 @@ import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.RequestId;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
@@ -15,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Idempotency key of a request, for the deduplication of its retries: the header {@code
  * Idempotency-Key}, or {@code request_id} over gRPC.
+ *
+ * @param author of the request's writes; null if the gateway makes the request for itself
  */
-public record RequestKey(int tenantId, @Nullable String key) {
+public record RequestKey(int tenantId, @Nullable Author author, @Nullable String key) {
   private static final CharSequence HEADER = HttpHeaders.createOptimized("Idempotency-Key");
 
   /**
@@ -25,16 +28,16 @@ public record RequestKey(int tenantId, @Nullable String key) {
    * @throws QuorateException INVALID_ARGUMENT
    */
   public static RequestKey of(Principal caller, Exchange exchange) {
-    int tenantId = caller.tenantId();
+
     MultiMap headers = exchange.request().headers();
     if (!headers.contains(HEADER)) {
-      return new RequestKey(tenantId, null);
+      return of(caller, "");
     }
     List<String> values = headers.getAll(HEADER);
     if (values.size() > 1) {
       throw invalid("duplicate Idempotency-Key header; send it once");
     }
-    return checked(tenantId, values.get(0), "Idempotency-Key");
+    return checked(caller, values.get(0), "Idempotency-Key");
   }
 
   /**
@@ -42,15 +45,15 @@ public record RequestKey(int tenantId, @Nullable String key) {
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
-  public static RequestKey of(int tenantId, String field) {
+  public static RequestKey of(Principal caller, String field) {
     return field.isEmpty()
-        ? new RequestKey(tenantId, null)
-        : checked(tenantId, field, "request_id");
+        ? new RequestKey(caller.tenantId(), caller.author(), null)
+        : checked(caller, field, "request_id");
   }
 
-  private static RequestKey checked(int tenantId, String key, String name) {
+  private static RequestKey checked(Principal caller, String key, String name) {
     RequestId.requireKey(key, name);
-    return new RequestKey(tenantId, key);
+    return new RequestKey(caller.tenantId(), caller.author(), key);
   }
 
   /** Returns the origin for a request that consists of one write. */
@@ -61,8 +64,7 @@ public record RequestKey(int tenantId, @Nullable String key) {
   /** Returns the origin for one of several writes; its part number must be the same on a retry. */
   public WriteOrigin part(long part) {
     String named = key;
-    return named == null
-        ? WriteOrigin.of(tenantId)
-        : new WriteOrigin(tenantId, RequestId.of(tenantId, named, part));
+    return new WriteOrigin(
+        tenantId, author, named == null ? null : RequestId.of(tenantId, named, part));
   }
 }

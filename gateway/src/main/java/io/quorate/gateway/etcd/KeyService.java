@@ -86,6 +86,7 @@ record KeyService(
     return store
         .write(
             Outcome.Written.class,
+            RequestKey.of(call.principal(), "").only(),
             new Operation.Put(
                 call.tenantId(), 0, 0, Condition.ALWAYS, key, request.getValue().toByteArray()))
         .map(
@@ -161,7 +162,7 @@ record KeyService(
     Txn txn = translation.txn(request);
     Principal caller = call.require(Permission.DATA_USE);
     SocketAddress remote = call.transport().request().remoteAddress();
-    RequestKey unnamed = new RequestKey(call.tenantId(), null);
+    RequestKey unnamed = RequestKey.of(call.principal(), "");
     return store
         .retried(
             deadline ->
@@ -205,7 +206,7 @@ record KeyService(
                       ? EtcdError.COMPACTED.failure()
                       : Future.succeededFuture(call.response(state.revision())));
     }
-    RequestKey unnamed = new RequestKey(call.tenantId(), null);
+    RequestKey unnamed = RequestKey.of(call.principal(), "");
     return new TenantCompaction(plane.dispatcher(), unnamed, revision, 0, plane.deadline())
         .completed(
             store

@@ -64,7 +64,7 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
     }
     LeaseGrant grant = new LeaseGrant(seconds * 1_000, request.getID(), null);
     return store
-        .retried(deadline -> leases.grant(new RequestKey(call.tenantId(), null), grant, deadline))
+        .retried(deadline -> leases.grant(RequestKey.of(call.principal(), ""), grant, deadline))
         .compose(id -> afterWrite(response(call, id, seconds)));
   }
 
@@ -103,7 +103,7 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
   }
 
   private Future<HeaderResponse> revoke(EtcdCall call, LeaseRequest request) {
-    RequestKey unnamed = new RequestKey(call.tenantId(), null);
+    RequestKey unnamed = RequestKey.of(call.principal(), "");
     return requireRights(call, request.getID())
         .compose(
             may -> store.retried(deadline -> leases.revoke(unnamed, request.getID(), deadline)))

@@ -40,7 +40,8 @@ record PastChanges(TenantStore store, BufferBudget budget) {
                                   change.revision(),
                                   change.put(),
                                   previous,
-                                  previous != null);
+                                  previous != null,
+                                  change.deleted());
                             }))
         .onComplete(ended -> done.complete());
   }

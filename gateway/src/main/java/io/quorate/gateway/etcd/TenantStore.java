@@ -222,8 +222,7 @@ final class TenantStore {
                 .map(result -> Refusals.expect(success, result)));
   }
 
-  <R extends Outcome> Future<R> write(Class<R> success, Operation operation) {
-    WriteOrigin origin = WriteOrigin.of(operation.tenantId());
+  <R extends Outcome> Future<R> write(Class<R> success, WriteOrigin origin, Operation operation) {
     return retried(
         deadline ->
             dispatcher
@@ -233,7 +232,10 @@ final class TenantStore {
 
   /** Returns the tenant's revision after the change. */
   Future<Long> revise(int tenantId, Action action, long revision) {
-    return write(Outcome.Revised.class, new Operation.Revise(tenantId, 0, 0, action, revision))
+    return write(
+            Outcome.Revised.class,
+            WriteOrigin.of(tenantId),
+            new Operation.Revise(tenantId, 0, 0, action, revision))
         .map(Outcome.Revised::revision);
   }
 

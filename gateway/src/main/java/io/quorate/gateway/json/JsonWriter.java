@@ -6,7 +6,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.bytes.Utf8;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Modification;
+import io.quorate.proto.time.Timestamps;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.json.JsonObject;
@@ -14,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /** Writes JSON straight into a Vert.x buffer. Not thread-safe. */
 public final class JsonWriter {
@@ -78,6 +82,32 @@ public final class JsonWriter {
     if (end.leaseId() != 0) {
       json.writeStringField("lease", Long.toString(end.leaseId()));
     }
+    modified(entry.modified());
+  }
+
+  /** Writes the time and the author of a change into the open object, as far as they are known. */
+  public void modified(@Nullable Modification modified) throws IOException {
+    if (modified == null) {
+      return;
+    }
+    json.writeStringField("modified_at", Timestamps.of(modified.timeMs()));
+    Author author = modified.author();
+    if (author == null) {
+      return;
+    }
+    json.writeObjectFieldStart("modified_by");
+    if (author.isExpiry()) {
+      json.writeBooleanField("expiry", true);
+    } else {
+      json.writeStringField("user", author.user());
+    }
+    if (!author.apiKeyId().isEmpty()) {
+      json.writeStringField("api_key", author.apiKeyId());
+    }
+    if (author.jobId() != 0) {
+      json.writeNumberField("job", author.jobId());
+    }
+    json.writeEndObject();
   }
 
   /** Writes the revisions and version of a key. */

@@ -1,29 +1,43 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.json.StrictJson;
+import io.quorate.gateway.problem.Problems;
+import io.quorate.internal.v1.Actor;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeptNames;
+import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RevisionLimits;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /v1/compact}: makes a tenant's earlier revisions unreadable, and can raise its
- * revision.
+ * revision. It first deletes the kept versions of all keys, of a prefix or of one key.
  */
-public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
-  private static final int MAX_BODY_BYTES = 1 << 10;
+public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int purgeTimeoutMs) {
+  private static final int MAX_BODY_BYTES = 8 * Limits.MAX_KEY_BYTES;
 
   /** The members of the body. */
   private static final class Request {
     long revision;
     boolean raise;
+    byte @Nullable [] key;
+    byte @Nullable [] prefix;
 
     Request read(StrictJson json) throws IOException {
       json.object(
@@ -31,12 +45,17 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
             switch (name) {
               case "revision" -> revision = json.number("a revision");
               case "raise" -> raise = json.flag(name);
-              default -> throw StrictJson.unknown(name, "revision, raise");
+              case "key" -> key = Keys.check(json.bytes());
+              case "prefix" -> prefix = Keys.checkBound(json.bytes());
+              default -> throw StrictJson.unknown(name, "revision, raise, key, prefix");
             }
           });
       if (revision < 0 || (revision != 0 && raise)) {
         throw QuorateException.invalidField(
             "revision", "must not be negative, and excludes 'raise'");
+      }
+      if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (revision == 0 ? 0 : 1) > 1) {
+        throw QuorateException.invalid("give at most one of 'key', 'prefix' and 'revision'");
       }
       return this;
     }
@@ -56,23 +75,60 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
         (caller, requestKey, body) -> {
           Authorizer.requireWrite(caller, new byte[0], new byte[0]);
           Request request = StrictJson.read(body, "a compaction", new Request()::read);
-          long raiseTo = request.raise ? RevisionLimits.IMPORT_FLOOR : 0;
-          new TenantCompaction(
-                  plane.dispatcher(), requestKey, request.revision, raiseTo, plane.deadline())
-              .run()
-              .onSuccess(
-                  revisions ->
-                      journal.compacted(
-                          KeyEvents.actor(caller, exchange.request().remoteAddress()),
-                          revisions.values().iterator().next()))
-              .onComplete(
-                  revisions ->
-                      exchange.json(
-                          new JsonObject()
-                              .put(
-                                  "revisions",
-                                  new JsonObject(new TreeMap<String, Object>(revisions)))),
-                  exchange::fail);
+          Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
+          purge(exchange, requestKey, request, actor)
+              .compose(
+                  purged ->
+                      compact(requestKey, request, actor)
+                          .map(
+                              revisions ->
+                                  new JsonObject()
+                                      .put("revisions", revisions)
+                                      .put("purged", purged)))
+              .onComplete(exchange::json, exchange::fail);
         });
+  }
+
+  /** Deletes kept versions, and returns their number. A compaction up to a revision leaves them. */
+  private Future<Long> purge(
+      Exchange exchange, RequestKey requestKey, Request request, Actor actor) {
+    RoutingTable table = plane.dispatcher().routing().table();
+    if (request.revision != 0 || !table.hasAuthors()) {
+      return Future.succeededFuture(0L);
+    }
+    TenantRoute tenant = table.tenant(requestKey.tenantId());
+    byte[] key = request.key;
+    byte[] prefix = Objects.requireNonNullElse(request.prefix, new byte[0]);
+    // The steps have negative numbers, because the compaction has the others.
+    RangeDeletion deletion =
+        new RangeDeletion(
+            plane,
+            exchange,
+            step -> requestKey.part(~step).ofKeptVersions(),
+            KeyRange.ofPrefix(key == null ? KeptNames.ofPrefix(prefix) : KeptNames.ofKey(key)),
+            (step, shard) -> {});
+    int first = key == null ? 0 : tenant.shardOf(key);
+    return deletion
+        .run(first, key == null ? tenant.shards() : first + 1, purgeTimeoutMs)
+        .onComplete(
+            ended -> {
+              if (deletion.deleted() > 0) {
+                journal.purged(
+                    actor,
+                    key == null ? KeyEvents.prefix(prefix) : KeyEvents.key(key),
+                    ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code(),
+                    deletion.deleted());
+              }
+            })
+        .map(done -> deletion.deleted());
+  }
+
+  private Future<JsonObject> compact(RequestKey requestKey, Request request, Actor actor) {
+    long raiseTo = request.raise ? RevisionLimits.IMPORT_FLOOR : 0;
+    return new TenantCompaction(
+            plane.dispatcher(), requestKey, request.revision, raiseTo, plane.deadline())
+        .run()
+        .onSuccess(revisions -> journal.compacted(actor, revisions.values().iterator().next()))
+        .map(revisions -> new JsonObject(new TreeMap<String, Object>(revisions)));
   }
 }

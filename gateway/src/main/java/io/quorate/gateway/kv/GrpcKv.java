@@ -63,21 +63,21 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
   private Future<PutResponse> put(Principal caller, PutRequest request, long deadline) {
     KeyOperation.Put put = KeyMessages.operation(request);
     put.requireRights(caller);
-    WriteOrigin origin = RequestKey.of(caller.tenantId(), request.getRequestId()).only();
+    WriteOrigin origin = RequestKey.of(caller, request.getRequestId()).only();
     return KvRoutes.send(plane, caller, origin, put, deadline).map(KeyMessages::put);
   }
 
   private Future<DeleteResponse> delete(Principal caller, DeleteRequest request, long deadline) {
     KeyOperation.Delete delete = KeyMessages.operation(request);
     delete.requireRights(caller);
-    WriteOrigin origin = RequestKey.of(caller.tenantId(), request.getRequestId()).only();
+    WriteOrigin origin = RequestKey.of(caller, request.getRequestId()).only();
     return plane.dispatcher().write(origin, delete, deadline).map(KeyMessages::delete);
   }
 
   private Future<BatchResponse> batch(Principal caller, BatchRequest request, long deadline) {
     List<KeyOperation> operations =
         KeyMessages.operations(request).stream().map(GrpcKv::operation).toList();
-    RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
+    RequestKey requestKey = RequestKey.of(caller, request.getRequestId());
     return BatchExecution.run(plane, caller, requestKey, operations, deadline)
         .map(KeyMessages::batch);
   }
@@ -85,7 +85,7 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
   private Future<TxnResponse> txn(GrpcCall<TxnResponse> call, TxnRequest request) {
     Principal caller = call.caller();
     SocketAddress remote = call.exchange().request().connection().remoteAddress();
-    RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
+    RequestKey requestKey = RequestKey.of(caller, request.getRequestId());
     return transactions
         .commit(caller, remote, requestKey, TxnMessages.read(request), call.deadlineNanos())
         .map(TxnMessages::response);

@@ -1,9 +1,10 @@
 package io.quorate.gateway.kv;
 
-import io.quorate.gateway.batch.Dispatcher;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
+import io.quorate.gateway.json.JsonWriter;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
@@ -12,11 +13,9 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.op.Refusals;
-import io.quorate.proto.routing.RoutingTable;
-import java.time.Instant;
+import io.quorate.proto.time.Timestamps;
+import java.io.IOException;
 import java.util.Set;
-import java.util.function.LongFunction;
 
 /** {@code GET /v1/history?key=K}: the versions and deletions of a key, newest first. */
 public record HistoryRoute(DataPlane plane) {
@@ -37,31 +36,19 @@ public record HistoryRoute(DataPlane plane) {
     }
     Authorizer.requireRead(caller, Keys.check(key));
     int limit = (int) query.number("limit", 1, ReadOperation.Versions.MAX_LIMIT, DEFAULT_LIMIT);
-    // The token is the revision before the previous page's last version.
-    long upTo = query.number("page_token", 1, Long.MAX_VALUE, 0);
-    Dispatcher dispatcher = plane.dispatcher();
-    RoutingTable table = dispatcher.routing().table();
-    if (!table.hasVersionReads()) {
+    String token = query.text("page_token");
+    KeyHistory.Token from = token == null ? KeyHistory.Token.START : KeyHistory.Token.parse(token);
+    if (!plane.dispatcher().routing().table().hasVersionReads()) {
       throw ErrorCode.UNAVAILABLE.error(
           "can't list the versions of a key until all nodes are upgraded; finish the upgrade");
     }
-    int tenantId = caller.tenantId();
-    int shard = table.tenant(tenantId).shardOf(key);
-    long deadline = plane.deadline();
-    LongFunction<ReadOperation> read =
-        epoch -> new ReadOperation.Versions(tenantId, shard, epoch, upTo, limit, key);
-    dispatcher
-        .retryStale(
-            deadline,
-            () ->
-                dispatcher
-                    .read(tenantId, shard, read, deadline)
-                    .map(result -> Refusals.expect(ReadResult.VersionPage.class, result)))
+    new KeyHistory(plane.dispatcher(), caller.tenantId(), key, plane.deadline())
+        .page(from, limit)
         .onComplete(page -> send(exchange, page), exchange::fail);
   }
 
-  private void send(Exchange exchange, ReadResult.VersionPage page) {
-    int bytes = (int) page.bytes() + 128 * (1 + page.versions().size());
+  private void send(Exchange exchange, KeyHistory.Page page) {
+    int bytes = (int) page.bytes() + 128;
     if (!plane.hasRoom(exchange.tenantId(), bytes)) {
       exchange.fail(DataPlane.noRoom());
       return;
@@ -70,26 +57,37 @@ public record HistoryRoute(DataPlane plane) {
         exchange,
         bytes,
         (out, json) -> {
-          long revision = 0;
           json.writeArrayFieldStart("items");
-          for (ReadResult.TimedVersion version : page.versions()) {
-            revision = version.entry().modRevision();
-            json.writeStartObject();
-            json.writeStringField("type", version.isDeletion() ? "delete" : "put");
-            json.writeNumberField("revision", revision);
-            if (version.timeMs() != 0) {
-              json.writeStringField("time", Instant.ofEpochMilli(version.timeMs()).toString());
-            }
-            if (!version.isDeletion()) {
-              json.writeFieldName("record");
-              out.object(version.entry(), true);
-            }
-            json.writeEndObject();
+          for (ReadResult.TimedVersion version : page.recent()) {
+            item(out, json, version, false);
+          }
+          for (ReadResult.TimedVersion version : page.kept()) {
+            item(out, json, version, true);
           }
           json.writeEndArray();
-          if (page.more()) {
-            json.writeStringField("next_page_token", Long.toString(revision - 1));
+          if (page.next() != null) {
+            json.writeStringField("next_page_token", page.next().text());
           }
         });
+  }
+
+  private static void item(
+      JsonWriter out, JsonGenerator json, ReadResult.TimedVersion version, boolean isKept)
+      throws IOException {
+    json.writeStartObject();
+    json.writeStringField("type", version.isDeletion() ? "delete" : "put");
+    json.writeNumberField("revision", version.entry().modRevision());
+    if (version.timeMs() != 0) {
+      json.writeStringField("time", Timestamps.of(version.timeMs()));
+    }
+    out.modified(version.entry().modified());
+    if (isKept) {
+      json.writeBooleanField("kept", true);
+    }
+    if (!version.isDeletion()) {
+      json.writeFieldName("record");
+      out.object(version.entry(), true);
+    }
+    json.writeEndObject();
   }
 }

@@ -217,6 +217,7 @@ public final class KvRoutes {
   private static void tags(HttpServerResponse response, Entry entry) {
     version(response, entry.modRevision(), entry.createRevision(), entry.version());
     response.headers().set(HttpHeaders.CACHE_CONTROL, NO_CACHE);
+    ModificationHeaders.set(response.headers(), entry.modified());
     Entry.End end = entry.end();
     if (end.hasTtl()) {
       // Remaining whole seconds: 0 during the last second.

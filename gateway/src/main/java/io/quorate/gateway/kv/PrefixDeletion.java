@@ -16,34 +16,26 @@ import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.Outcome;
-import io.quorate.proto.op.Refusals;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.watch.Positions;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * {@code DELETE /v1/kv?prefix=P&confirm=P}: deletes shard by shard, in small log entries, so that
- * other writes proceed between them. A failure reports how many keys are known to be deleted; a
- * retry deletes the rest. It does not wait for its audit line, so it works without the catalog.
+ * {@code DELETE /v1/kv?prefix=P&confirm=P}: a {@link RangeDeletion} of keys. A failure reports how
+ * many keys are known to be deleted; a retry deletes the rest. It does not wait for its audit line,
+ * so it works without the catalog.
  */
 public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
 
   /** The confirmation for an empty prefix, which matches every key of the tenant. */
   private static final String ALL = "*";
-
-  /** Shards deleted concurrently, which amounts to a few steps per group. */
-  private static final int PARALLEL_SHARDS = 4;
 
   /**
    * Handles a DELETE.
@@ -69,9 +61,21 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
     long receivedMs = System.currentTimeMillis();
     RequestKey requestKey = RequestKey.of(caller, exchange);
     Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
-    Run run = new Run(exchange, requestKey, range, tenant);
-    run.begin()
-        .map(finished -> run.revisionsBefore())
+    UndoPosition undo = new UndoPosition();
+    RangeDeletion deletion =
+        new RangeDeletion(
+            plane,
+            exchange,
+            requestKey::part,
+            new KeyRange(range.start(), range.end()),
+            (step, shard) -> undo.add(shard, step));
+    deletion
+        .run(0, tenant.shards(), timeoutMs)
+        .map(
+            finished ->
+                undo.revisions(
+                    Objects.requireNonNullElse(
+                        plane.dispatcher().routing().table().find(caller.tenantId()), tenant)))
         .andThen(
             ended -> {
               String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
@@ -79,10 +83,12 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
                   actor,
                   prefix,
                   result,
-                  run.deleted,
+                  deletion.deleted(),
                   new PriorState(receivedMs, ended.succeeded() ? ended.result() : Map.of()));
             })
-        .onComplete(run::respond, run::fail);
+        .onComplete(
+            revisions -> respond(exchange, deletion.deleted(), revisions),
+            failure -> fail(exchange, deletion.deleted(), Problems.errorOf(failure)));
   }
 
   private static void requireConfirmation(byte[] prefix, RawQuery query) {
@@ -97,115 +103,17 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
     }
   }
 
-  private final class Run {
-    private final Exchange exchange;
-    private final RequestKey requestKey;
-    private final ScanRange range;
-    private final TenantRoute tenant;
-    private final UndoPosition undo = new UndoPosition();
-    private final Promise<Void> finished = Promise.promise();
-    private long endNanos;
-    private int nextShard;
-    private int inFlight;
-    private long deleted;
-    private @Nullable QuorateException failure;
-
-    Run(Exchange exchange, RequestKey requestKey, ScanRange range, TenantRoute tenant) {
-      this.exchange = exchange;
-      this.requestKey = requestKey;
-      this.range = range;
-      this.tenant = tenant;
+  private static void respond(Exchange exchange, long deleted, Map<String, Long> revisionsBefore) {
+    if (exchange.open()) {
+      exchange.response().putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore).text());
     }
+    exchange.json(new JsonObject().put("deleted", deleted));
+  }
 
-    Future<Void> begin() {
-      endNanos = plane.nanoTime() + timeoutMs * 1_000_000L;
-      start();
-      return finished.future();
-    }
-
-    private void start() {
-      while (nextShard < tenant.shards() && inFlight < PARALLEL_SHARDS && failure == null) {
-        inFlight++;
-        step(nextShard++, 0);
-      }
-      if (inFlight == 0) {
-        boolean unused = failure == null ? finished.tryComplete() : finished.tryFail(failure);
-      }
-    }
-
-    private void step(int shard, int number) {
-      long now = plane.nanoTime();
-      if (now - endNanos >= 0) {
-        ended(
-            ErrorCode.DEADLINE_EXCEEDED.error(
-                "the deadline passed before all keys were deleted; repeat the request to"
-                    + " delete the rest"));
-        return;
-      }
-      plane
-          .dispatcher()
-          .deleteRange(
-              requestKey.part(((long) shard << Integer.SIZE) | number),
-              shard,
-              range.start(),
-              range.end(),
-              Limits.MAX_DELETE_STEP,
-              now + plane.timeoutNanos())
-          .onComplete(outcome -> stepped(shard, number, outcome), this::ended);
-    }
-
-    private void stepped(int shard, int number, Outcome outcome) {
-      if (!(outcome instanceof Outcome.Deleted step)) {
-        ended(Refusals.of(outcome));
-        return;
-      }
-      deleted += step.count();
-      undo.add(shard, step);
-      if (!step.more() || failure != null) {
-        ended(null);
-      } else if (exchange.open()) {
-        step(shard, number + 1);
-      } else {
-        ended(
-            ErrorCode.DEADLINE_EXCEEDED.error(
-                "the client disconnected before all keys were deleted"));
-      }
-    }
-
-    Map<String, Long> revisionsBefore() {
-      return undo.revisions(
-          Objects.requireNonNullElse(
-              plane.dispatcher().routing().table().find(requestKey.tenantId()), tenant));
-    }
-
-    /** Records that a shard has finished or failed. The response waits for the others in flight. */
-    private void ended(@Nullable Throwable cause) {
-      inFlight--;
-      if (cause != null && (failure == null || failure.code() != ErrorCode.OUTCOME_UNKNOWN)) {
-        failure = Problems.errorOf(cause);
-      }
-      start();
-    }
-
-    void respond(Map<String, Long> revisionsBefore) {
-      if (exchange.open()) {
-        exchange
-            .response()
-            .putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore).text());
-      }
-      exchange.json(new JsonObject().put("deleted", deleted));
-    }
-
-    void fail(Throwable cause) {
-      QuorateException error = failure;
-      if (error == null) {
-        exchange.fail(cause);
-      } else {
-        exchange.problem(
-            error.code(),
-            error.detail() + "; " + deleted + " or more keys were deleted; retry for the rest",
-            new JsonObject().put("deleted", deleted));
-      }
-    }
+  private static void fail(Exchange exchange, long deleted, QuorateException error) {
+    exchange.problem(
+        error.code(),
+        error.detail() + "; " + deleted + " or more keys were deleted; retry for the rest",
+        new JsonObject().put("deleted", deleted));
   }
 }

@@ -42,13 +42,13 @@ public record GrpcLeases(LeaseOperations leases) {
       Principal caller, LeaseGrantRequest request, long deadline) {
     LeaseGrant grant = LeaseMessages.grant(request);
     return leases
-        .grant(RequestKey.of(caller.tenantId(), request.getRequestId()), grant, deadline)
+        .grant(RequestKey.of(caller, request.getRequestId()), grant, deadline)
         .map(id -> LeaseGrantResponse.newBuilder().setId(id).setTtlMs(grant.ttlMs()).build());
   }
 
   private Future<LeaseRevokeResponse> revoke(
       Principal caller, LeaseRevokeRequest request, long deadline) {
-    RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
+    RequestKey requestKey = RequestKey.of(caller, request.getRequestId());
     long leaseId = checked(request.getId());
     return leases
         .requireRights(caller, leaseId, deadline)

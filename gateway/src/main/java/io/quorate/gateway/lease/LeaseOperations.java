@@ -135,7 +135,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   }
 
   private RequestKey unique(int tenantId) {
-    return new RequestKey(tenantId, Long.toHexString(random.getAsLong()));
+    return new RequestKey(tenantId, null, Long.toHexString(random.getAsLong()));
   }
 
   private boolean mayHaveMissedAGroup(int tenantId, long leaseId, long epoch) {
@@ -199,7 +199,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
    * @return the renewed TTL in milliseconds
    */
   public Future<Long> keepAlive(int tenantId, long leaseId, long deadlineNanos) {
-    RequestKey unnamed = new RequestKey(tenantId, null);
+    RequestKey unnamed = new RequestKey(tenantId, null, null);
     return renewAll(tenantId, leaseId, deadlineNanos)
         .map(
             replies -> {

@@ -72,7 +72,7 @@ public record GrpcElections(Queues queues) {
     Authorizer.requireTurn(caller, name);
     return queues
         .proclaim(
-            RequestKey.of(caller.tenantId(), request.getRequestId()),
+            RequestKey.of(caller, request.getRequestId()),
             name,
             GrpcQueueCalls.lease(request.getLease()),
             request.getValue().toByteArray())

@@ -72,7 +72,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
           "wait_ms must be at most " + queues.maxWaitMs() + ", and the lease id less than 2^63");
     }
     return new AcquireOptions(
-        RequestKey.of(call.caller().tenantId(), requestId),
+        RequestKey.of(call.caller(), requestId),
         name(name),
         value.toByteArray(),
         leaseId,
@@ -85,7 +85,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
   Future<Void> leave(Principal caller, ByteString name, long leaseId, String requestId) {
     QueueName queue = name(name);
     Authorizer.requireTurn(caller, queue);
-    return queues.leave(RequestKey.of(caller.tenantId(), requestId), queue, lease(leaseId));
+    return queues.leave(RequestKey.of(caller, requestId), queue, lease(leaseId));
   }
 
   QueueName name(ByteString name) {

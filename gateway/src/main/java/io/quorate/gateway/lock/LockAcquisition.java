@@ -162,7 +162,7 @@ final class LockAcquisition {
     }
     dispatcher
         .write(
-            queues.once(tenantId),
+            queues.once(options.requestKey()),
             new KeyOperation.Put(
                 options.name().key(leaseId),
                 options.value(),
@@ -383,7 +383,7 @@ final class LockAcquisition {
       return Future.succeededFuture();
     }
     return dispatcher.write(
-        queues.once(tenantId),
+        queues.once(options.requestKey()),
         new KeyOperation.Delete(
             options.name().key(leaseId), new Condition.Revisions(new long[] {claimedRevision})),
         plane.deadline());

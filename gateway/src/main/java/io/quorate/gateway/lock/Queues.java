@@ -285,12 +285,13 @@ public final class Queues {
 
   Future<Long> revoke(int tenantId, long leaseId) {
     String nonce = Long.toHexString(random.getAsLong()) + Long.toHexString(random.getAsLong());
-    return leases.revoke(new RequestKey(tenantId, nonce), leaseId, plane.deadline());
+    return leases.revoke(new RequestKey(tenantId, null, nonce), leaseId, plane.deadline());
   }
 
   /** Returns an origin with a random request id, so that this gateway can resend the write. */
-  WriteOrigin once(int tenantId) {
-    return new WriteOrigin(tenantId, new RequestId(random.getAsLong(), random.getAsLong()));
+  WriteOrigin once(RequestKey of) {
+    return new WriteOrigin(
+        of.tenantId(), of.author(), new RequestId(random.getAsLong(), random.getAsLong()));
   }
 
   DataPlane plane() {

@@ -131,7 +131,8 @@ final class DataServices {
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
         DataRoute.of("/v1/bulk", BATCH).on(GET, bulk::advise).on(POST, bulk::write),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),
-        DataRoute.of("/v1/compact", KV_WRITE).on(POST, new CompactRoute(plane, deletions)::handle),
+        DataRoute.of("/v1/compact", KV_WRITE)
+            .on(POST, new CompactRoute(plane, deletions, limits.prefixDeleteTimeoutMs())::handle),
         DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),
         DataRoute.of(LeaseRoutes.ROOT, LEASE).on(GET, lease::list).on(POST, lease::grant),
         DataRoute.of(LeaseRoutes.ROOT + '/', LEASE)

@@ -94,6 +94,7 @@ final class ChangeEvents {
       json.writeStringField("type", "delete");
       out.bytes("key", change.key());
       json.writeNumberField("mod_revision", change.revision());
+      out.modified(change.deleted());
     } else {
       json.writeStringField("type", "put");
       out.record(put, true);

@@ -2,7 +2,11 @@ package io.quorate.gateway.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.TokenBasis;
+import io.quorate.proto.access.DataRights;
+import io.quorate.proto.access.Principal;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ApiKeyTest {
@@ -34,7 +38,22 @@ class ApiKeyTest {
             text.replace("qk_12k", "qk_9999999999k"))) {
       assertThat(ApiKey.parse(other)).as(other).isEmpty();
     }
-    assertThat(ApiKey.isId(key.id())).isTrue();
-    assertThat(ApiKey.isId("0123456789abcdef")).as("a session").isFalse();
+    assertThat(inSession(key.id()).author().apiKeyId()).isEqualTo(key.id());
+    assertThat(inSession(SignIn.newSessionId()).hasApiKey()).as("a session").isFalse();
+  }
+
+  private static Principal inSession(String id) {
+    return new Principal(
+        "ada",
+        2,
+        "shop",
+        Set.of(),
+        Set.of(),
+        DataRights.of(Set.of(), List.of()),
+        1,
+        "",
+        id,
+        1,
+        TokenBasis.getDefaultInstance());
   }
 }

@@ -295,7 +295,7 @@ final class DispatcherTest {
   void aLeaseOfATenantThatIsNotServedFailsItsFuture() {
     LeaseOperations leases = new LeaseOperations(dispatcher, () -> 1);
     long deadline = loop.nanoTime() + SECOND_NANOS;
-    RequestKey key = new RequestKey(99, null);
+    RequestKey key = new RequestKey(99, null, null);
     assertThat(
             List.of(
                 leases.grant(key, new LeaseGrant(5_000, 0, null), deadline),
@@ -441,7 +441,7 @@ final class DispatcherTest {
     Future<List<Object>> batch =
         Batches.run(
             dispatcher,
-            new RequestKey(2, null),
+            new RequestKey(2, null, null),
             List.of(write("x", 900_000), write("k", 200_000), write("k", 1), write("k", 2)),
             loop.nanoTime() + SECOND_NANOS);
     List<Integer> written = new ArrayList<>();
@@ -463,7 +463,7 @@ final class DispatcherTest {
     Future<List<Object>> batch =
         Batches.run(
             wide,
-            new RequestKey(2, null),
+            new RequestKey(2, null, null),
             List.of(write("k", 1), write("k", 2), write("k", 3)),
             loop.nanoTime() + SECOND_NANOS);
     loop.run();
@@ -490,7 +490,7 @@ final class DispatcherTest {
     var unused =
         Batches.run(
             dispatcher,
-            new RequestKey(2, null),
+            new RequestKey(2, null, null),
             List.of(write("k", 1), write("k", 2), write("k", 3)),
             loop.nanoTime() + SECOND_NANOS);
     loop.run();
@@ -515,7 +515,7 @@ final class DispatcherTest {
     Future<List<Object>> batch =
         Batches.run(
             dispatcher(BatchLimits.DEFAULTS),
-            new RequestKey(2, null),
+            new RequestKey(2, null, null),
             List.of(write("x", 900_000), write("k", 200_000), write("k", 1)),
             loop.nanoTime() + SECOND_NANOS);
     loop.run();
@@ -663,7 +663,7 @@ final class DispatcherTest {
     List<KeyOperation> gets = Collections.nCopies(100, new KeyOperation.Get(bytes("a")));
     Dispatcher wide = dispatcher(BatchLimits.DEFAULTS);
     Future<List<Object>> batch =
-        Batches.run(wide, new RequestKey(2, null), gets, loop.nanoTime() + SECOND_NANOS);
+        Batches.run(wide, new RequestKey(2, null, null), gets, loop.nanoTime() + SECOND_NANOS);
     loop.run();
     int most = 0;
     for (int answered = 0; answered < nodes.calls.size(); answered++) {
@@ -785,7 +785,7 @@ final class DispatcherTest {
 
   private Future<Outcome> putOnce(String key) {
     return dispatcher.write(
-        new WriteOrigin(2, RequestId.of(2, key, 0)),
+        new WriteOrigin(2, null, RequestId.of(2, key, 0)),
         new KeyOperation.Put(bytes(key), new byte[] {1}, Condition.ALWAYS, Lifetime.FOREVER),
         loop.nanoTime() + SECOND_NANOS);
   }

@@ -141,7 +141,8 @@ final class LeaseRoutesTest {
   @Test
   void aRetryCompletesAGrantThatAnOlderGatewayHasBegun() {
     RequestId first =
-        Objects.requireNonNull(new RequestKey(FakeCluster.TENANT, "once").part(0).requestId());
+        Objects.requireNonNull(
+            new RequestKey(FakeCluster.TENANT, null, "once").part(0).requestId());
     edge.cluster()
         .group("g1")
         .apply(

@@ -43,6 +43,12 @@ public final class ByteReader {
     return bytes[position++] & 0xFF;
   }
 
+  /** The next byte, which stays unread. */
+  public int peek() {
+    need(1);
+    return bytes[position] & 0xFF;
+  }
+
   /** A byte that is 0 or 1. */
   public boolean flag() {
     int value = u8();

@@ -1,5 +1,7 @@
 package io.quorate.proto.op;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A key's record as a reader sees it. Arrays are not copied; {@code value} is empty if it was not
  * requested.
@@ -8,9 +10,17 @@ package io.quorate.proto.op;
  * @param createRevision the revision that created the key
  * @param version how many writes since the creation, 1 at creation
  * @param end when the key expires
+ * @param modified null for a write of a release that recorded no authors, and in a transaction's
+ *     reads
  */
 public record Entry(
-    byte[] key, byte[] value, long modRevision, long createRevision, long version, End end) {
+    byte[] key,
+    byte[] value,
+    long modRevision,
+    long createRevision,
+    long version,
+    End end,
+    @Nullable Modification modified) {
 
   /**
    * A key's expiry as reported to a reader. The remaining time is relative to the read, since only
@@ -46,13 +56,19 @@ public record Entry(
     }
   }
 
+  /** Creates a record without a time and an author. */
+  public Entry(
+      byte[] key, byte[] value, long modRevision, long createRevision, long version, End end) {
+    this(key, value, modRevision, createRevision, version, end, null);
+  }
+
   /** Creates a record that never expires. */
   public Entry(byte[] key, byte[] value, long modRevision, long createRevision, long version) {
     this(key, value, modRevision, createRevision, version, End.NEVER);
   }
 
-  /** The bytes of its key and value. */
+  /** The bytes of its key, value and author. */
   public int bytes() {
-    return key.length + value.length;
+    return key.length + value.length + (modified == null ? 0 : modified.bytes());
   }
 }

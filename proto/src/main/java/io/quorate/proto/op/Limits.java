@@ -8,6 +8,9 @@ public final class Limits {
   public static final int MAX_KEY_BYTES = 4 << 10;
   public static final int MAX_VALUE_BYTES = 1_536 << 10;
 
+  /** The name of a kept version in a group: its key, escaped, and its numbers. */
+  public static final int MAX_KEPT_KEY_BYTES = 2 * MAX_KEY_BYTES + 64;
+
   /** The largest value below the format level {@code ETCD_API}. */
   public static final int MAX_EARLIER_VALUE_BYTES = 1 << 20;
 

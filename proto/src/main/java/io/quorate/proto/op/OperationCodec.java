@@ -12,6 +12,7 @@ import java.util.List;
  * Binary encoding of an {@link Operation}; golden vectors in this module's tests keep it stable.
  *
  * <pre>
+ * write       = context operation                                    (see {@link WriteContext})
  * operation   = plain | 5 requestHigh:i64 requestLow:i64 fingerprint:i64 plain      (once)
  * plain       = kind:u8 tenant:varint shard:varint epoch:varint body
  * put   (1)   = condition key:bytes value:bytes
@@ -108,21 +109,39 @@ public final class OperationCodec {
     };
   }
 
-  /** Reads one operation that fills the reader; anything else is a {@link MalformedException}. */
+  /** Encodes an operation with its context. */
+  public static byte[] encode(WriteContext context, Operation operation) {
+    return write(operation, context.write(new ByteWriter(256))).toByteArray();
+  }
+
+  /** Reads one write that fills the reader, and returns its operation. */
   public static Operation read(ByteReader in) {
+    return read(WriteContext.read(in), in);
+  }
+
+  /**
+   * Reads the operation after a context. It must fill the reader; anything else is a {@link
+   * MalformedException}.
+   */
+  public static Operation read(WriteContext context, ByteReader in) {
     int kind = in.u8();
     Operation operation;
     if (kind == IDEMPOTENT) {
       RequestId requestId = new RequestId(in.i64(), in.i64());
-      operation = new Operation.Idempotent(requestId, in.i64(), plain(in.u8(), in));
+      operation = new Operation.Idempotent(requestId, in.i64(), plain(in.u8(), context, in));
     } else {
-      operation = plain(kind, in);
+      operation = plain(kind, context, in);
     }
     in.end();
     return operation;
   }
 
-  private static Operation plain(int kind, ByteReader in) {
+  private static Operation plain(int kind, WriteContext context, ByteReader in) {
+    boolean isKept = context.kind() == WriteContext.Kind.KEPT;
+    if (isKept && kind != INGEST && kind != DELETE_RANGE) {
+      throw new MalformedException("operation kind " + kind + " for kept versions");
+    }
+    int maxBound = (isKept ? Limits.MAX_KEPT_KEY_BYTES : Limits.MAX_KEY_BYTES) + 1;
     int tenantId = in.boundedVarint("tenant", Integer.MAX_VALUE);
     int shard = in.boundedVarint("shard", Shards.MAX_SHARDS - 1);
     long epoch = in.varint();
@@ -137,15 +156,15 @@ public final class OperationCodec {
               tenantId,
               shard,
               epoch,
-              in.bytes("start", Limits.MAX_KEY_BYTES + 1),
-              in.bytes("end", Limits.MAX_KEY_BYTES + 1),
+              in.bytes("start", maxBound),
+              in.bytes("end", maxBound),
               in.boundedVarint("limit", Limits.MAX_DELETE_STEP));
       case TRANSACT -> new Operation.Transact(tenantId, shard, epoch, TxnCodec.read(in));
       case TRANSACT_SHARDS -> {
         int log2 = in.boundedVarint("shards", Integer.numberOfTrailingZeros(Shards.MAX_SHARDS));
         yield new Operation.TransactShards(tenantId, shard, epoch, 1 << log2, TxnCodec.read(in));
       }
-      case INGEST -> ingest(tenantId, shard, epoch, in);
+      case INGEST -> ingest(tenantId, shard, epoch, context.isCopy(), in);
       case GRANT_LEASE ->
           new Operation.GrantLease(
               tenantId, shard, epoch, number("lease", in), number("time to live", in));
@@ -180,7 +199,8 @@ public final class OperationCodec {
     };
   }
 
-  private static Operation ingest(int tenantId, int shard, long epoch, ByteReader in) {
+  private static Operation ingest(
+      int tenantId, int shard, long epoch, boolean isCopy, ByteReader in) {
     int code = in.u8();
     Mode mode =
         switch (code) {
@@ -191,7 +211,8 @@ public final class OperationCodec {
           default -> throw new MalformedException("unknown ingestion mode " + code);
         };
     long unchangedSince = mode.hasRevision() ? number("revision", in) : 0;
-    return new Operation.Ingest(tenantId, shard, epoch, mode, unchangedSince, SortedBlock.read(in));
+    return new Operation.Ingest(
+        tenantId, shard, epoch, mode, unchangedSince, SortedBlock.read(in, isCopy));
   }
 
   static void lifetime(Lifetime lifetime, ByteWriter out) {

@@ -104,6 +104,18 @@ public sealed interface ReadOperation {
   }
 
   /**
+   * Reads the versions and deletions that a key's rule has kept, newest first. It needs the format
+   * level {@code AUTHORS}.
+   *
+   * @param below leaves out those of this revision and later, unless a restore has brought them
+   * @param skip leaves out this many of the rest
+   * @param limit may be 0, to learn whether there are any
+   */
+  record KeptVersions(
+      int tenantId, int shard, long epoch, long below, int skip, int limit, byte[] key)
+      implements ReadOperation {}
+
+  /**
    * Counts the keys of a range in one shard, for as long as the server's time budget lasts.
    *
    * @param end exclusive; empty: no end

@@ -135,7 +135,7 @@ public sealed interface ReadResult {
    * A write of a key, or its deletion.
    *
    * @param timeMs the leader's Unix time; 0 if it is not known
-   * @param entry of a deletion, only the key and the mod revision
+   * @param entry of a deletion, only the key, the mod revision and the modification
    */
   record TimedVersion(long timeMs, Entry entry) {
     public boolean isDeletion() {

@@ -17,6 +17,8 @@ public final class ReadRoutes {
       return new int[] {count.shard()};
     } else if (read instanceof ReadOperation.Versions versions) {
       return new int[] {versions.shard()};
+    } else if (read instanceof ReadOperation.KeptVersions kept) {
+      return new int[] {kept.shard()};
     } else if (read instanceof ReadOperation.Commits commits) {
       return new int[] {commits.shard()};
     } else if (read instanceof ReadOperation.TenantState state) {

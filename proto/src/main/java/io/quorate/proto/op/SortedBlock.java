@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of an {@link Operation.Ingest}: distinct keys in ascending order of their unsigned
@@ -12,11 +13,15 @@ import java.util.Arrays;
  *
  * <pre>
  * block = length:varint row{1..}              (length counts the bytes of the rows)
- * row   = key:bytes value:bytes ttlMs:varint  (0 for no TTL)
+ * row   = key:bytes value:bytes ttlMs:varint [modified]  (0 for no TTL)
+ * modified = 0 | timeMs:varint (0 | 1 author | 2 (the last author in this block))
  * </pre>
  *
- * A block takes one revision, and a watch delivers a revision in one message. That is why a block
- * has at most {@link Limits#MAX_BLOCK_KEYS} keys and {@link Limits#MAX_BLOCK_BYTES} bytes.
+ * Only the rows of a copy, which its {@link WriteContext} announces, say when and by whom they were
+ * modified. They may be kept versions, whose keys are longer.
+ *
+ * <p>A block takes one revision, and a watch delivers a revision in one message. That is why a
+ * block has at most {@link Limits#MAX_BLOCK_KEYS} keys and {@link Limits#MAX_BLOCK_BYTES} bytes.
  */
 public final class SortedBlock {
   /** The most that the two lengths and the TTL of a row take. */
@@ -25,12 +30,18 @@ public final class SortedBlock {
   /** Only a block of one row grows beyond this, which is the most that earlier releases accept. */
   private static final int FULL_BYTES = Limits.MAX_EARLIER_VALUE_BYTES + 2 * Limits.MAX_KEY_BYTES;
 
+  private static final int NO_AUTHOR = 0;
+  private static final int NEW_AUTHOR = 1;
+  private static final int SAME_AUTHOR = 2;
+
   private final byte[] rows;
+  private final boolean isCopy;
   private final int keys;
   private final int dataBytes;
   private final boolean hasValidTtls;
 
-  private SortedBlock(byte[] rows, int keys, int dataBytes, boolean hasValidTtls) {
+  private SortedBlock(byte[] rows, boolean isCopy, int keys, int dataBytes, boolean hasValidTtls) {
+    this.isCopy = isCopy;
     this.rows = rows;
     this.keys = keys;
     this.dataBytes = dataBytes;
@@ -59,7 +70,7 @@ public final class SortedBlock {
 
   /** A cursor that is positioned before the first row. */
   public Cursor cursor() {
-    return new Cursor(rows);
+    return new Cursor(rows, isCopy);
   }
 
   ByteWriter write(ByteWriter out) {
@@ -67,9 +78,10 @@ public final class SortedBlock {
   }
 
   /** Reads and validates a block; anything else is a {@link MalformedException}. */
-  static SortedBlock read(ByteReader in) {
-    byte[] rows = in.bytes("block", Limits.MAX_BLOCK_BYTES);
-    Cursor row = new Cursor(rows);
+  static SortedBlock read(ByteReader in, boolean isCopy) {
+    byte[] rows =
+        in.bytes("block", Limits.MAX_BLOCK_BYTES + (isCopy ? Limits.MAX_KEPT_KEY_BYTES : 0));
+    Cursor row = new Cursor(rows, isCopy);
     int keys = 0;
     int dataBytes = 0;
     boolean hasValidTtls = true;
@@ -90,7 +102,11 @@ public final class SortedBlock {
     if (keys == 0 || keys > Limits.MAX_BLOCK_KEYS) {
       throw new MalformedException("a block of " + keys + " keys");
     }
-    return new SortedBlock(rows, keys, dataBytes, hasValidTtls);
+    return new SortedBlock(rows, isCopy, keys, dataBytes, hasValidTtls);
+  }
+
+  private static int maxKeyBytes(boolean isCopy) {
+    return isCopy ? Limits.MAX_KEPT_KEY_BYTES : Limits.MAX_KEY_BYTES;
   }
 
   private static boolean isValid(long ttlMs) {
@@ -115,14 +131,19 @@ public final class SortedBlock {
   /** Iterates over the rows without copying them. Not thread-safe. */
   public static final class Cursor {
     private final byte[] rows;
+    private final boolean isCopy;
     private final ByteReader in;
     private int keyOffset;
     private int keyLength;
     private int valueOffset;
     private int valueLength;
     private long ttlMs;
+    private long modifiedMs;
+    private @Nullable Author author;
+    private @Nullable Author lastAuthor;
 
-    private Cursor(byte[] rows) {
+    private Cursor(byte[] rows, boolean isCopy) {
+      this.isCopy = isCopy;
       this.rows = rows;
       this.in = new ByteReader(rows);
     }
@@ -132,12 +153,23 @@ public final class SortedBlock {
       if (in.remaining() == 0) {
         return false;
       }
-      keyLength = in.boundedVarint("length of key", Limits.MAX_KEY_BYTES);
+      keyLength = in.boundedVarint("length of key", maxKeyBytes(isCopy));
       keyOffset = in.skip(keyLength);
       valueLength = in.boundedVarint("length of value", Limits.MAX_VALUE_BYTES);
       valueOffset = in.skip(valueLength);
       ttlMs = in.varint();
+      modifiedMs = isCopy ? in.varint() : 0;
+      int named = modifiedMs == 0 ? NO_AUTHOR : in.boundedVarint("kind of author", SAME_AUTHOR);
+      if (named == NEW_AUTHOR) {
+        lastAuthor = Author.read(in);
+      }
+      author = named == NO_AUTHOR ? null : lastAuthor;
       return true;
+    }
+
+    /** When and by whom the row of a copy was last changed; null if that is not known. */
+    public @Nullable Modification modified() {
+      return modifiedMs == 0 ? null : new Modification(modifiedMs, author);
     }
 
     /** A copy of the key. */
@@ -170,6 +202,8 @@ public final class SortedBlock {
   /** Collects rows in ascending key order. It can be used again after {@link #build}. */
   public static final class Builder {
     private final ByteWriter out;
+    private final boolean isCopy;
+    private @Nullable Author lastAuthor;
     private int keys;
     private int dataBytes;
     private boolean hasValidTtls = true;
@@ -180,7 +214,13 @@ public final class SortedBlock {
      * @param expectedBytes the initial size of the buffer, which grows as needed
      */
     public Builder(int expectedBytes) {
+      this(expectedBytes, false);
+    }
+
+    /** Creates a builder whose blocks may be copies, as {@link WriteContext#isCopy} says. */
+    public Builder(int expectedBytes, boolean isCopy) {
       this.out = new ByteWriter(expectedBytes);
+      this.isCopy = isCopy;
     }
 
     public int keys() {
@@ -210,6 +250,31 @@ public final class SortedBlock {
       return add(key, 0, key.length, value, 0, value.length, ttlMs);
     }
 
+    /** Adds a row. Only a copy stores when and by whom it was modified. */
+    public Builder add(byte[] key, byte[] value, long ttlMs, @Nullable Modification modified) {
+      append(key, 0, key.length, value, 0, value.length, ttlMs);
+      return endRow(modified);
+    }
+
+    private Builder endRow(@Nullable Modification modified) {
+      if (!isCopy) {
+        return this;
+      }
+      if (modified == null) {
+        out.varint(0);
+        return this;
+      }
+      Author author = modified.author();
+      out.varint(modified.timeMs());
+      if (author == null || author.equals(lastAuthor)) {
+        out.u8(author == null ? NO_AUTHOR : SAME_AUTHOR);
+      } else {
+        author.write(out.u8(NEW_AUTHOR));
+        lastAuthor = author;
+      }
+      return this;
+    }
+
     /**
      * Copies a row into the block.
      *
@@ -224,7 +289,19 @@ public final class SortedBlock {
         int valueOffset,
         int valueLength,
         long ttlMs) {
-      if (keyLength > Limits.MAX_KEY_BYTES
+      append(key, keyOffset, keyLength, value, valueOffset, valueLength, ttlMs);
+      return endRow(null);
+    }
+
+    private void append(
+        byte[] key,
+        int keyOffset,
+        int keyLength,
+        byte[] value,
+        int valueOffset,
+        int valueLength,
+        long ttlMs) {
+      if (keyLength > maxKeyBytes(isCopy)
           || valueLength > Limits.MAX_VALUE_BYTES
           || ttlMs < 0
           || !hasRoomFor(keyLength, valueLength)) {
@@ -239,7 +316,6 @@ public final class SortedBlock {
       keys++;
       dataBytes += keyLength + valueLength;
       hasValidTtls &= isValid(ttlMs);
-      return this;
     }
 
     /** Returns the block, which needs at least one row, and empties the builder. */
@@ -247,8 +323,9 @@ public final class SortedBlock {
       if (keys == 0) {
         throw new IllegalStateException("a block needs a row");
       }
-      SortedBlock block = new SortedBlock(out.toByteArray(), keys, dataBytes, hasValidTtls);
+      SortedBlock block = new SortedBlock(out.toByteArray(), isCopy, keys, dataBytes, hasValidTtls);
       out.clear();
+      lastAuthor = null;
       keys = 0;
       dataBytes = 0;
       hasValidTtls = true;

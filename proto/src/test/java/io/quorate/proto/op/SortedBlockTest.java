@@ -17,7 +17,7 @@ class SortedBlockTest {
   private final SortedBlock.Builder builder = new SortedBlock.Builder(0);
 
   private static SortedBlock decoded(SortedBlock block) {
-    return SortedBlock.read(new ByteReader(block.write(new ByteWriter(0)).toByteArray()));
+    return SortedBlock.read(new ByteReader(block.write(new ByteWriter(0)).toByteArray()), false);
   }
 
   private static byte[] key(int number) {
@@ -45,7 +45,7 @@ class SortedBlockTest {
   @ParameterizedTest
   @ValueSource(strings = {"00", "03000000", "080161000001610000", "080162000001610000", "03016100"})
   void anInvalidBlockIsMalformed(String hex) {
-    assertThatThrownBy(() -> SortedBlock.read(new ByteReader(HexFormat.of().parseHex(hex))))
+    assertThatThrownBy(() -> SortedBlock.read(new ByteReader(HexFormat.of().parseHex(hex)), false))
         .isInstanceOf(MalformedException.class);
   }
 
@@ -59,7 +59,7 @@ class SortedBlockTest {
     assertThat(builder.hasRoomFor(1, 0)).isFalse();
     assertThat(decoded(builder.build()).keys()).isEqualTo(Limits.MAX_BLOCK_KEYS);
     byte[] oneMore = new ByteWriter(0).bytes(rows.toByteArray()).toByteArray();
-    assertThatThrownBy(() -> SortedBlock.read(new ByteReader(oneMore)))
+    assertThatThrownBy(() -> SortedBlock.read(new ByteReader(oneMore), false))
         .isInstanceOf(MalformedException.class);
   }
 

@@ -158,7 +158,7 @@ class ClusterBackupTest extends BackupCalls {
                         () -> false,
                         read,
                         0)
-                    .restore(cluster.catalog());
+                    .restore(JobRecord.getDefaultInstance(), cluster.catalog());
                 return read.sum();
               });
     }
@@ -199,11 +199,12 @@ class ClusterBackupTest extends BackupCalls {
                 LongAdder read = new LongAdder();
                 BackupReader first =
                     new BackupReader(store, group, work, free, () -> read.sum() > 600, read, 0);
-                assertThatThrownBy(() -> first.restore(older.build()))
+                assertThatThrownBy(
+                        () -> first.restore(JobRecord.getDefaultInstance(), older.build()))
                     .isInstanceOf(CancellationException.class);
                 long before = group.machine().position().revision();
                 new BackupReader(store, group, work, free, () -> false, new LongAdder(), 0)
-                    .restore(newer.build());
+                    .restore(JobRecord.getDefaultInstance(), newer.build());
                 return group.machine().position().revision() - before;
               });
       assertThat(revisions).isLessThan(400);
@@ -662,7 +663,7 @@ class ClusterBackupTest extends BackupCalls {
             () -> false,
             new LongAdder(),
             savedRevision)
-        .restore(view);
+        .restore(JobRecord.getDefaultInstance(), view);
     assertThat(contents("raced")).isEqualTo(Map.of("a", "1", "b", "2", "c", "2"));
     new BackupReader(
             store,
@@ -672,7 +673,7 @@ class ClusterBackupTest extends BackupCalls {
             () -> false,
             new LongAdder(),
             group.machine().position().revision())
-        .restore(view);
+        .restore(JobRecord.getDefaultInstance(), view);
     assertThat(contents("raced"))
         .isEqualTo(Map.of("a", "1", "b", "1", "d", "1", "session", "1", "task", "1"));
   }

@@ -52,7 +52,7 @@ final class BatchCall {
             });
     Batches.run(
             gateway.dispatcher(),
-            new RequestKey(client.tenantId(), null),
+            new RequestKey(client.tenantId(), null, null),
             parts.stream().map(BatchCall::operation).toList(),
             called + timeout)
         .onSuccess(results -> watch.answered(results, it -> answered(it, called)));

@@ -137,7 +137,7 @@ final class RetriedRequests {
   }
 
   private Future<?> request(int number, Dispatcher dispatcher, long deadlineNanos) {
-    RequestKey key = new RequestKey(tenantId, "r" + number);
+    RequestKey key = new RequestKey(tenantId, null, "r" + number);
     long leaseId = FIRST_LEASE + number / Kind.values().length;
     LeaseOperations leases = new LeaseOperations(dispatcher, () -> 0);
     return switch (Kind.values()[number % Kind.values().length]) {

@@ -279,7 +279,7 @@ final class SimulatedClient {
   /** Some writes have a request id, by which gateways send them again when an answer is lost. */
   WriteOrigin origin() {
     return world.chance(500)
-        ? new WriteOrigin(tenantId, RequestId.of(tenantId, "c" + id, ++requests))
+        ? new WriteOrigin(tenantId, null, RequestId.of(tenantId, "c" + id, ++requests))
         : WriteOrigin.of(tenantId);
   }
 

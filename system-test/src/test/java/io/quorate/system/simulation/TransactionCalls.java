@@ -141,7 +141,8 @@ final class TransactionCalls {
   }
 
   private WriteOrigin withId(Request request) {
-    return new WriteOrigin(client.tenantId(), RequestId.of(client.tenantId(), request.name, 0));
+    return new WriteOrigin(
+        client.tenantId(), null, RequestId.of(client.tenantId(), request.name, 0));
   }
 
   private long epoch() {
@@ -269,7 +270,7 @@ final class TransactionCalls {
     var unusedGrant =
         new LeaseOperations(dispatcher, () -> 0)
             .grant(
-                new RequestKey(tenantId, client.value()),
+                new RequestKey(tenantId, null, client.value()),
                 new LeaseGrant(1_000, leaseId, null),
                 deadline);
     client.process().after(world.between(5 * MS, 20 * MS), "uses its lease", () -> run(puts));

@@ -12,6 +12,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.command.Command;
@@ -99,7 +100,7 @@ final class TxnSabotage {
     }
     call.getCommandBuilder()
         .getPrepareBuilder()
-        .setPart(new GroupPart(fewer, part.shards()).encode());
+        .setPart(new GroupPart(fewer, part.shards(), WriteContext.NONE).encode());
     return group
         .coordinator()
         .serve(call.build())

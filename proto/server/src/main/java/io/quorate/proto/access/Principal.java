@@ -3,6 +3,7 @@ package io.quorate.proto.access;
 import io.quorate.internal.v1.TokenBasis;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Role;
+import io.quorate.proto.op.Author;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -58,6 +59,17 @@ public record Principal(
         throw new IllegalArgumentException("role " + role.id() + " is not for tenant " + tenant);
       }
     }
+  }
+
+  /** Whether the caller has presented an API key, whose id is then its session id. */
+  public boolean hasApiKey() {
+    // Only the ids of API keys have this letter; those of sessions are hexadecimal.
+    return sessionId.indexOf('k') >= 0;
+  }
+
+  /** The caller as the author of its writes. */
+  public Author author() {
+    return new Author(subject, hasApiKey() ? sessionId : "", 0);
   }
 
   /** The names of all roles, in order. */

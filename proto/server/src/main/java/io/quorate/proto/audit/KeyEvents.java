@@ -4,10 +4,10 @@ import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.key.KeyPrefix;
 import io.vertx.core.net.SocketAddress;
 import java.util.Arrays;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the audit events of actions on a tenant's keys. Pure. */
@@ -56,14 +56,7 @@ public final class KeyEvents {
 
   /** Percent-encodes all but visible ASCII, since a key can hold any bytes. */
   private static String text(byte[] key) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < Math.min(key.length, MAX_SHOWN_BYTES); i++) {
-      if (key[i] > ' ' && key[i] < 0x7f && key[i] != '%') {
-        text.append((char) key[i]);
-      } else {
-        text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(key[i]));
-      }
-    }
-    return key.length > MAX_SHOWN_BYTES ? text + "…" : text.toString();
+    String text = PercentEncoder.visible(Arrays.copyOf(key, Math.min(key.length, MAX_SHOWN_BYTES)));
+    return key.length > MAX_SHOWN_BYTES ? text + "…" : text;
   }
 }

@@ -106,6 +106,11 @@ public final class RangeDeletionJournal {
     add(new Line(actor, "kv.delete_prefix", KeyEvents.prefix(prefix), result), keys, before);
   }
 
+  /** Notes that kept versions of a key or a prefix were deleted. */
+  public void purged(Actor actor, String target, String result, long versions) {
+    add(new Line(actor, "kv.purge", target, result), versions, PriorState.NONE);
+  }
+
   /** Notes a compaction of a tenant's history, which deletes no current key. */
   public void compacted(Actor actor, long revision) {
     add(new Line(actor, "kv.compact", "revision/" + revision, "ok"), 0, PriorState.NONE);

@@ -49,10 +49,12 @@ public enum FormatLevel {
   /**
    * Transactions over several shards and groups, and comparisons of counters and of whole ranges.
    */
-  TRANSACTIONS(12);
+  TRANSACTIONS(12),
+  /** The time and the author of each change, and versions that outlast the history window. */
+  AUTHORS(13);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = TRANSACTIONS;
+  public static final FormatLevel SUPPORTED = AUTHORS;
 
   private final int number;
 

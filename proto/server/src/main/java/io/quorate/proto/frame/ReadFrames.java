@@ -8,7 +8,6 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
-import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
@@ -21,7 +20,8 @@ import java.util.List;
  * Encoding of a batch of reads for one group, and of its reply.
  *
  * <pre>
- * request   = [wait] version:u8=1 group:string stale:u8 count:varint operation{count}
+ * request   = [wait] version:u8=1 group:string flags:u8 (1 stale, 2 with authors)
+ *             count:varint operation{count}
  * operation = 1 tenant:varint shard:varint epoch:varint revision:varint withoutValue:u8 key:bytes
  *           | 2 tenant:varint epoch:varint revision:varint count:varint shard:varint{count}
  *             start:bytes end:bytes limit:varint maxBytes:varint flags:u8 (1 keys only, 2 reverse)
@@ -40,6 +40,7 @@ import java.util.List;
  *           | 11 operation (1, 2, 4 or 7; as 8, and it continues a request)
  *           | 12 tenant:varint shard:varint epoch:varint revision:varint limit:varint key:bytes
  *           | 13 tenant:varint shard:varint epoch:varint revision:varint upTo:varint
+ *           | 14 tenant:varint shard:varint epoch:varint below:varint skip:varint limit:varint key:bytes
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
@@ -54,13 +55,8 @@ import java.util.List;
  *           | 14 revision:varint more:u8 count:varint entry{count} lastCommit:varint
  *           | 15 upTo:varint count:varint change{count}
  *             count:varint (revision:varint transactionId:varint parts:varint){count}
- * entry     = key:bytes record
- * record    = value:bytes mod:varint create:varint version:varint end
- * end       = 0 (never) | n:varint [lease:varint when n is odd]
- *             (n = 2 * (1 + expiresInMs, or 0 without a time to live) + 1 with a lease)
  * lease     = id:varint ttlMs:varint remainingMs:varint
- * change    = key:bytes revision:varint flags:u8 (1 put, 2 had a record before, 4 with its value)
- *             record{put and before, as flagged}
+ * entry, change: see {@link RecordFrames}
  * </pre>
  */
 public final class ReadFrames {
@@ -77,6 +73,7 @@ public final class ReadFrames {
   private static final int CONTINUED = 11;
   private static final int VERSIONS = 12;
   private static final int COMMITS = 13;
+  private static final int KEPT_VERSIONS = 14;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -104,8 +101,19 @@ public final class ReadFrames {
    *
    * @param stale reads this replica's applied state, leader or not; otherwise linearizable
    * @param waitMs as in {@link WriteFrames}
+   * @param withAuthors whether records have their times and authors; it needs the format level
+   *     {@code AUTHORS}
    */
-  public record Request(String groupId, boolean stale, List<ReadOperation> operations, int waitMs) {
+  public record Request(
+      String groupId,
+      boolean stale,
+      List<ReadOperation> operations,
+      int waitMs,
+      boolean withAuthors) {
+    public Request(String groupId, boolean stale, List<ReadOperation> operations, int waitMs) {
+      this(groupId, stale, operations, waitMs, false);
+    }
+
     public Request(String groupId, boolean stale, List<ReadOperation> operations) {
       this(groupId, stale, operations, 0);
     }
@@ -115,24 +123,32 @@ public final class ReadFrames {
     WriteFrames.writeWait(request.waitMs(), out)
         .u8(1)
         .string(request.groupId())
-        .u8(request.stale() ? 1 : 0);
+        .u8((request.stale() ? 1 : 0) | (request.withAuthors() ? 2 : 0));
     out.list(request.operations(), ReadFrames::writeOperation);
   }
 
   public static Request readRequest(ByteReader in) {
     int waitMs = WriteFrames.readWait(in);
+    String groupId = in.string("group", 64);
+    int flags = in.boundedVarint("flags", 3);
     Request request =
         new Request(
-            in.string("group", 64),
-            in.flag(),
+            groupId,
+            (flags & 1) != 0,
             in.list("operations", Limits.MAX_FRAME_OPERATIONS, ReadFrames::readOperation),
-            waitMs);
+            waitMs,
+            (flags & 2) != 0);
     in.end();
     return request;
   }
 
   public static void writeReply(Reply<ReadResult> reply, ByteWriter out) {
-    WriteFrames.writeReply(reply, ReadFrames::writeResult, out);
+    WriteFrames.writeReply(reply, (result, to) -> writeResult(result, false, to), out);
+  }
+
+  /** Writes the reply to a request that has asked for the times and authors of records. */
+  public static void writeReplyWithAuthors(Reply<ReadResult> reply, ByteWriter out) {
+    WriteFrames.writeReply(reply, (result, to) -> writeResult(result, true, to), out);
   }
 
   public static Reply<ReadResult> readReply(ByteReader frame) {
@@ -176,6 +192,8 @@ public final class ReadFrames {
       TenantFrames.write(polls, out.u8(END_POLLS));
     } else if (operation instanceof ReadOperation.Versions versions) {
       TenantFrames.write(versions, out.u8(VERSIONS));
+    } else if (operation instanceof ReadOperation.KeptVersions kept) {
+      TenantFrames.write(kept, out.u8(KEPT_VERSIONS));
     } else if (operation instanceof ReadOperation.Commits commits) {
       TenantFrames.write(commits, out.u8(COMMITS));
     }
@@ -230,6 +248,7 @@ public final class ReadFrames {
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);
       case VERSIONS -> TenantFrames.versions(in);
+      case KEPT_VERSIONS -> TenantFrames.keptVersions(in);
       case COMMITS -> TenantFrames.commits(in);
       case END_POLLS -> TenantFrames.endPolls(in);
       default -> throw new MalformedException("unknown read kind " + kind);
@@ -288,9 +307,9 @@ public final class ReadFrames {
         waitMs);
   }
 
-  private static void writeResult(ReadResult result, ByteWriter out) {
+  private static void writeResult(ReadResult result, boolean withAuthors, ByteWriter out) {
     if (result instanceof ReadResult.Found found) {
-      writeEntry(found.entry(), out.u8(FOUND));
+      RecordFrames.writeEntry(found.entry(), withAuthors, out.u8(FOUND));
     } else if (result instanceof ReadResult.Absent absent) {
       out.u8(ABSENT).varint(absent.revision());
     } else if (result instanceof ReadResult.Page page) {
@@ -302,7 +321,7 @@ public final class ReadFrames {
       out.u8(page.lastCommit() == 0 ? PAGE : PAGE_AFTER_COMMIT)
           .varint(page.revision())
           .u8(page.more() ? 1 : 0);
-      out.list(page.entries(), ReadFrames::writeEntry);
+      out.list(page.entries(), (entry, to) -> RecordFrames.writeEntry(entry, withAuthors, to));
       if (page.lastCommit() != 0) {
         out.varint(page.lastCommit());
       }
@@ -311,7 +330,8 @@ public final class ReadFrames {
     } else if (result instanceof ReadResult.Changed changed) {
       out.u8(changed.parts().isEmpty() ? CHANGED : CHANGED_IN_PARTS)
           .varint(changed.upTo())
-          .list(changed.changes(), ReadFrames::writeChange);
+          .list(
+              changed.changes(), (change, to) -> RecordFrames.writeChange(change, withAuthors, to));
       if (!changed.parts().isEmpty()) {
         out.list(changed.parts(), ReadFrames::writePart);
       }
@@ -328,11 +348,12 @@ public final class ReadFrames {
     } else if (result instanceof ReadResult.Counted counted) {
       TenantFrames.write(counted, out.u8(COUNTED));
     } else if (result instanceof ReadResult.AtRevision wrapped) {
-      writeResult(wrapped.result(), out.u8(AT_REVISION).varint(wrapped.tenantRevision()));
+      writeResult(
+          wrapped.result(), withAuthors, out.u8(AT_REVISION).varint(wrapped.tenantRevision()));
     } else if (result instanceof ReadResult.TenantState state) {
       TenantFrames.write(state, out.u8(STATE_FOUND));
     } else if (result instanceof ReadResult.VersionPage page) {
-      TenantFrames.write(page, out.u8(VERSION_PAGE));
+      TenantFrames.write(page, withAuthors, out.u8(VERSION_PAGE));
     }
   }
 
@@ -345,19 +366,19 @@ public final class ReadFrames {
 
   private static ReadResult readResult(int kind, ByteReader in) {
     return switch (kind) {
-      case FOUND -> new ReadResult.Found(readEntry(in));
+      case FOUND -> new ReadResult.Found(RecordFrames.readEntry(in));
       case ABSENT -> new ReadResult.Absent(in.varint());
       case PAGE, PAGE_AFTER_COMMIT ->
           new ReadResult.Page(
               in.varint(),
               in.flag(),
-              in.list("rows", Limits.MAX_SCAN_ROWS, ReadFrames::readEntry),
+              in.list("rows", Limits.MAX_SCAN_ROWS, RecordFrames::readEntry),
               kind == PAGE ? 0 : in.varint());
       case COMMIT_POINT -> TenantFrames.commitPoint(in);
       case CHANGED, CHANGED_IN_PARTS ->
           new ReadResult.Changed(
               in.varint(),
-              in.list("changes", Limits.MAX_REPLY_CHANGES, ReadFrames::readChange),
+              in.list("changes", Limits.MAX_REPLY_CHANGES, RecordFrames::readChange),
               kind == CHANGED
                   ? List.of()
                   : in.list("parts", Limits.MAX_CHANGES, ReadFrames::readPart));
@@ -380,74 +401,5 @@ public final class ReadFrames {
   private static TransactionPart readPart(ByteReader in) {
     return new TransactionPart(
         in.varint(), in.varint(), in.boundedVarint("parts", Shards.MAX_SHARDS));
-  }
-
-  private static void writeChange(Change change, ByteWriter out) {
-    Entry put = change.put();
-    Entry previous = change.previous();
-    out.bytes(change.key()).varint(change.revision());
-    out.u8(
-        (put != null ? 1 : 0) | (previous != null ? 2 : 0) | (change.hasPreviousValue() ? 4 : 0));
-    if (put != null) {
-      writeRecord(put, out);
-    }
-    if (previous != null) {
-      writeRecord(previous, out);
-    }
-  }
-
-  private static Change readChange(ByteReader in) {
-    byte[] key = in.bytes("key", Limits.MAX_KEY_BYTES);
-    long revision = in.varint();
-    int flags = in.u8();
-    boolean hasPrevious = (flags & 2) != 0;
-    boolean hasPreviousValue = (flags & 4) != 0;
-    if (flags > 7 || (hasPreviousValue && !hasPrevious)) {
-      throw new MalformedException("a change with flags " + flags);
-    }
-    return new Change(
-        key,
-        revision,
-        (flags & 1) != 0 ? readRecord(key, in) : null,
-        hasPrevious ? readRecord(key, in) : null,
-        hasPreviousValue);
-  }
-
-  static ByteWriter writeEntry(Entry entry, ByteWriter out) {
-    return writeRecord(entry, out.bytes(entry.key()));
-  }
-
-  static Entry readEntry(ByteReader in) {
-    return readRecord(in.bytes("key", Limits.MAX_KEY_BYTES), in);
-  }
-
-  private static ByteWriter writeRecord(Entry entry, ByteWriter out) {
-    out.bytes(entry.value()).varint(entry.modRevision()).varint(entry.createRevision());
-    out.varint(entry.version());
-    Entry.End end = entry.end();
-    out.varint(2 * (1 + end.expiresInMs()) + (end.leaseId() == 0 ? 0 : 1));
-    return end.leaseId() == 0 ? out : out.varint(end.leaseId());
-  }
-
-  private static Entry readRecord(byte[] key, ByteReader in) {
-    return new Entry(
-        key,
-        in.bytes("value", Limits.MAX_VALUE_BYTES),
-        in.varint(),
-        in.varint(),
-        in.varint(),
-        readEnd(in));
-  }
-
-  private static Entry.End readEnd(ByteReader in) {
-    long number = in.varint();
-    if (number == 0) {
-      return Entry.End.NEVER;
-    }
-    long leaseId = (number & 1) == 0 ? 0 : in.varint();
-    if (leaseId < 0 || (leaseId == 0 && (number & 1) != 0)) {
-      throw new MalformedException("a record of lease " + leaseId);
-    }
-    return new Entry.End((number >>> 1) - 1, leaseId);
   }
 }

@@ -39,7 +39,7 @@ final class StepResults {
     return switch (result.kind()) {
       case GOT -> {
         Entry entry = ((StepResult.Got) result).entry();
-        yield entry == null ? out.u8(NOTHING) : ReadFrames.writeEntry(entry, out.u8(GOT));
+        yield entry == null ? out.u8(NOTHING) : RecordFrames.writeEntry(entry, false, out.u8(GOT));
       }
       case WRITTEN -> {
         StepResult.Written written = (StepResult.Written) result;
@@ -54,7 +54,7 @@ final class StepResults {
       case ROWS -> {
         StepResult.Rows rows = (StepResult.Rows) result;
         out.u8(ROWS).varint(rows.count()).u8(rows.more() ? 1 : 0);
-        yield out.list(rows.entries(), ReadFrames::writeEntry);
+        yield out.list(rows.entries(), (row, to) -> RecordFrames.writeEntry(row, false, to));
       }
       case NESTED -> {
         StepResult.Nested nested = (StepResult.Nested) result;
@@ -67,7 +67,7 @@ final class StepResults {
     int kind = in.u8();
     return switch (kind) {
       case NOTHING -> new StepResult.Got(null);
-      case GOT -> new StepResult.Got(ReadFrames.readEntry(in));
+      case GOT -> new StepResult.Got(RecordFrames.readEntry(in));
       case WRITTEN -> new StepResult.Written(in.varint(), in.varint());
       case DELETED -> new StepResult.Deleted(in.varint());
       case COUNTED -> new StepResult.Counted(in.i64(), in.varint(), in.varint());
@@ -75,7 +75,7 @@ final class StepResults {
           new StepResult.Rows(
               in.varint(),
               in.flag(),
-              in.list("rows", Limits.MAX_TXN_RANGE_KEYS, ReadFrames::readEntry));
+              in.list("rows", Limits.MAX_TXN_RANGE_KEYS, RecordFrames::readEntry));
       case NESTED -> new StepResult.Nested(in.flag(), read(in, depth + 1));
       default -> throw new MalformedException("unknown kind of a step's result: " + kind);
     };

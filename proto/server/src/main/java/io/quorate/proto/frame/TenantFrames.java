@@ -83,11 +83,28 @@ final class TenantFrames {
         in.bytes("key", Limits.MAX_KEY_BYTES));
   }
 
-  static void write(ReadResult.VersionPage page, ByteWriter out) {
+  static void write(ReadOperation.KeptVersions read, ByteWriter out) {
+    out.varint(read.tenantId()).varint(read.shard()).varint(read.epoch());
+    out.varint(read.below()).varint(read.skip()).varint(read.limit()).bytes(read.key());
+  }
+
+  static ReadOperation keptVersions(ByteReader in) {
+    return new ReadOperation.KeptVersions(
+        tenant(in),
+        shard(in),
+        in.varint(),
+        in.varint(),
+        in.boundedVarint("skip", Integer.MAX_VALUE),
+        in.boundedVarint("limit", ReadOperation.Versions.MAX_LIMIT),
+        in.bytes("key", Limits.MAX_KEY_BYTES));
+  }
+
+  static void write(ReadResult.VersionPage page, boolean withAuthors, ByteWriter out) {
     out.u8(page.more() ? 1 : 0);
     out.list(
         page.versions(),
-        (version, to) -> ReadFrames.writeEntry(version.entry(), to.varint(version.timeMs())));
+        (version, to) ->
+            RecordFrames.writeEntry(version.entry(), withAuthors, to.varint(version.timeMs())));
   }
 
   static ReadResult versionPage(ByteReader in) {
@@ -96,7 +113,7 @@ final class TenantFrames {
         in.list(
             "versions",
             ReadOperation.Versions.MAX_LIMIT,
-            from -> new ReadResult.TimedVersion(from.varint(), ReadFrames.readEntry(from))));
+            from -> new ReadResult.TimedVersion(from.varint(), RecordFrames.readEntry(from))));
   }
 
   static void write(ReadOperation.Commits read, ByteWriter out) {

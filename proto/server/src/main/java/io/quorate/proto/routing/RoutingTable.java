@@ -8,13 +8,17 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +45,8 @@ public final class RoutingTable {
 
   /** Built on first use, since most tenants send no request before the next table. */
   private final Map<Integer, TenantRoute> tenants = new ConcurrentHashMap<>();
+
+  private final Map<Integer, VersionRules> versionRules = new ConcurrentHashMap<>();
 
   private RoutingTable(TenantDirectory directory) {
     this.directory = directory;
@@ -188,6 +194,26 @@ public final class RoutingTable {
   /** Whether all nodes have the format level {@link FormatLevel#TRANSACTIONS}. */
   public boolean hasTransactions() {
     return FormatLevel.TRANSACTIONS.isActiveIn(directory.view());
+  }
+
+  /** Whether all nodes have the format level {@link FormatLevel#AUTHORS}. */
+  public boolean hasAuthors() {
+    return FormatLevel.AUTHORS.isActiveIn(directory.view());
+  }
+
+  /** The context for a change of a tenant's keys; none until all nodes can read it. */
+  public WriteContext change(int tenantId, @Nullable Author author) {
+    if (!hasAuthors()) {
+      return WriteContext.NONE;
+    }
+    VersionRules known = versionRules.get(tenantId);
+    return WriteContext.change(
+        author,
+        known != null
+            ? known
+            : versionRules.computeIfAbsent(
+                tenantId,
+                id -> directory.find(id).map(VersionRuleRecords::of).orElse(VersionRules.NONE)));
   }
 
   /**

@@ -4,8 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Modification;
 import io.quorate.v1.KeyValue;
 
 /** Converts records, errors and lifetimes from and to the messages of kv.proto. */
@@ -25,7 +27,23 @@ public final class Records {
     if (entry.end().hasTtl()) {
       message.setExpiresInMs(entry.end().expiresInMs());
     }
+    Modification modified = entry.modified();
+    if (modified != null) {
+      message.setModifiedAtMs(modified.timeMs());
+      if (modified.author() != null) {
+        message.setModifiedBy(message(modified.author()));
+      }
+    }
     return message.build();
+  }
+
+  public static io.quorate.v1.Author message(Author author) {
+    return io.quorate.v1.Author.newBuilder()
+        .setUser(author.user())
+        .setApiKey(author.apiKeyId())
+        .setJob(author.jobId())
+        .setExpiry(author.isExpiry())
+        .build();
   }
 
   /** Converts the error of one operation in a batch. */

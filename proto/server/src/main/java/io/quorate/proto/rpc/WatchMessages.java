@@ -6,6 +6,7 @@ import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.Modification;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
@@ -73,6 +74,13 @@ public final class WatchMessages {
     Entry put = change.put();
     if (put != null) {
       message.setPut(Records.message(put));
+    }
+    Modification modified = change.modified();
+    if (modified != null) {
+      message.setModifiedAtMs(modified.timeMs());
+      if (modified.author() != null) {
+        message.setModifiedBy(Records.message(modified.author()));
+      }
     }
     Entry previous = change.previous();
     if (previous != null) {

@@ -2,6 +2,7 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.key.Shards;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
@@ -64,9 +65,7 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
     long keys = 0;
     try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
       int tenantId = source.tenantId();
-      KeyRange all =
-          new KeyRange(
-              StoreKeys.of(tenantId, 0, new byte[0]), StoreKeys.of(tenantId + 1, 0, new byte[0]));
+      KeyRange all = StoreKeys.keysOf(tenantId, 0, Shards.MAX_SHARDS - 1);
       Iterator<Row> rows = LegacyParts.rows(reader, backup, part, tenantId, List.of(all));
       while (rows.hasNext()) {
         Row row = rows.next();

@@ -5,6 +5,7 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
@@ -22,6 +23,7 @@ import io.quorate.storage.background.backup.WriteBatch.Destination;
 import io.quorate.storage.background.backup.legacy.LegacyParts;
 import io.quorate.storage.cluster.catalog.CounterFloors;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
+import io.quorate.storage.data.apply.state.KeptRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.Group;
@@ -38,6 +40,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -54,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A restore into a new tenant uses put-if-absent, so it can resume another leader's attempt; an
  * in-place restore writes only what differs. The archived changes follow, in order. Keys with a
  * lease are skipped, since leases are not restored; so are expired keys.
+ *
+ * <p>A new tenant gets the keys' times, authors and kept versions. An in-place restore is a change
+ * by its job, so it adds to the versions that the tenant has.
  */
 public final class BackupReader {
   /** Archived changes are sorted in runs of this size, so that they make large blocks. */
@@ -69,6 +75,12 @@ public final class BackupReader {
 
   /** Keyed by the tenant's id in the backup. */
   private final Map<Integer, Target> targets = new HashMap<>();
+
+  /** By tenant, a shard that has got kept versions. */
+  private final Map<Integer, Destination> withKeptVersions = new TreeMap<>();
+
+  /** Whether the group can store times, authors and kept versions. */
+  private boolean isCopy;
 
   /** Keys restored from the backup, excluding those with a TTL. */
   private long writtenKeys;
@@ -105,7 +117,7 @@ public final class BackupReader {
   }
 
   /** Writes the keys whose shards are in this group. */
-  public void restore(CatalogView catalog) {
+  public void restore(JobRecord job, CatalogView catalog) {
     BackupInfo backup = store.read(work.getBackupId());
     addTargets(backup, group.groupId(), catalog);
     if (FormatLevel.LARGE_DATA.isActiveIn(catalog)) {
@@ -114,13 +126,19 @@ public final class BackupReader {
     List<KeyRange> ranges =
         targets.entrySet().stream()
             .flatMap(BackupReader::ranges)
+            .filter(range -> !work.getOverwrite() || StoreKeys.isUserKey(range.start()))
             .sorted((left, right) -> Arrays.compareUnsigned(left.start(), right.start()))
             .toList();
     if (work.getOverwrite()) {
+      batch.recordAs(job, catalog);
       var inPlace = new InPlaceRestore(this, backup, group.groupId(), savedRevision);
       store.run(() -> inPlace.run(ranges, FormatLevel.UNDO.isActiveIn(catalog)));
       compact(etcdTenants(catalog).filter(this::isTracked));
       return;
+    }
+    isCopy = FormatLevel.AUTHORS.isActiveIn(catalog);
+    if (isCopy) {
+      batch.copy();
     }
     boolean isNewTenant = work.getTenant().getShards() > 0 && !work.getTrial();
     if (isNewTenant) {
@@ -128,9 +146,10 @@ public final class BackupReader {
       etcdTenants(catalog).forEach(shard -> batch.revise(shard, Action.RAISE, floor));
     }
     addAll(backup, ranges);
-    if (isNewTenant) {
-      compact(etcdTenants(catalog));
-    }
+    // The history has the restored versions again, and lacks some between them.
+    Stream<Destination> replayed =
+        work.getRevisionsCount() == 0 ? Stream.empty() : withKeptVersions.values().stream();
+    compact(Stream.concat(replayed, isNewTenant ? etcdTenants(catalog) : Stream.empty()));
   }
 
   /**
@@ -295,10 +314,7 @@ public final class BackupReader {
       long revision = view.position().revision();
       group.historyHolds().keep(Holder.READ_BACK, revision);
       List<KeyRange> ranges =
-          targets.values().stream()
-              .flatMap(target -> target.routes().stream())
-              .map(BackupWriter::keys)
-              .toList();
+          BackupWriter.rows(targets.values().stream().flatMap(target -> target.routes().stream()));
       StateMerge.SortedRows rows = StateMerge.rowsAt(view, revision, ranges);
       for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
         batch.keyRead();
@@ -349,8 +365,10 @@ public final class BackupReader {
     int before = entry.getKey();
     return target.tenant().getShards() == target.shardsBefore()
         ? target.routes().stream()
-            .map(route -> BackupWriter.keys(before, route.getFirstShard(), route.getLastShard()))
-        : Stream.of(BackupWriter.keys(before, 0, target.shardsBefore() - 1));
+            .flatMap(
+                route ->
+                    StoreKeys.rowsOf(before, route.getFirstShard(), route.getLastShard()).stream())
+        : StoreKeys.rowsOf(before, 0, target.shardsBefore() - 1).stream();
   }
 
   private void add(BackupInfo backup, BackupInfo.Part part, List<KeyRange> ranges)
@@ -361,7 +379,7 @@ public final class BackupReader {
       while (rows.hasNext()) {
         batch.keyRead();
         Row row = rows.next();
-        copied.increment();
+        copied.add(StoreKeys.isKept(StoreKeys.shardOf(row.key())) ? 0 : 1);
         add(row.key(), row.versions().get(0), Condition.ABSENT);
       }
     }
@@ -370,7 +388,22 @@ public final class BackupReader {
   /** Adds a write for a store key from the backup, if it belongs to this group. */
   private void add(byte[] storeKey, Version version, Condition condition) {
     byte[] key = StoreKeys.keyOf(storeKey);
-    place(storeKey, key).ifPresent(place -> add(place, key, version, condition));
+    Destination place = place(storeKey, key).orElse(null);
+    if (place == null) {
+      return;
+    }
+    if (!isCopy && (version.stamp().isKnown() || StoreKeys.isKept(place.shard()))) {
+      throw ErrorCode.CONFLICT.error(
+          "the backup has the authors of keys, which needs all storage nodes to be upgraded; finish the upgrade, and restore again");
+    }
+    if (StoreKeys.isKept(place.shard())) {
+      withKeptVersions.putIfAbsent(
+          place.tenantId(),
+          new Destination(place.tenantId(), StoreKeys.routedShard(place.shard()), place.epoch()));
+      add(place, KeptRow.read(key).restored().name(), version, condition);
+    } else {
+      add(place, key, version, condition);
+    }
   }
 
   private void add(Destination place, byte[] key, Version version, Condition condition) {
@@ -385,16 +418,26 @@ public final class BackupReader {
     write(place, key, isGone ? null : version, condition);
   }
 
-  /** Returns a key's destination, or empty if this group does not restore it. */
-  Optional<Destination> place(byte[] storeKey, byte[] key) {
+  /**
+   * Returns the destination of a key or a kept version, or empty if this group does not restore it.
+   */
+  Optional<Destination> place(byte[] storeKey, byte[] name) {
+    boolean isKept = StoreKeys.isKept(StoreKeys.shardOf(storeKey));
+    byte[] key = isKept ? KeptRow.read(name).key() : name;
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
-    if (target == null || !UnsafeByteOperations.unsafeWrap(key).startsWith(work.getPrefix())) {
+    if (target == null
+        || (isKept && work.getOverwrite())
+        || !UnsafeByteOperations.unsafeWrap(key).startsWith(work.getPrefix())) {
       return Optional.empty();
     }
     int shard = Shards.shardOf(key, target.tenant().getShards());
     for (ShardRangeRecord route : target.routes()) {
       if (route.getFirstShard() <= shard && shard <= route.getLastShard()) {
-        return Optional.of(new Destination(route.getTenantId(), shard, route.getEpoch()));
+        return Optional.of(
+            new Destination(
+                route.getTenantId(),
+                isKept ? StoreKeys.keptShard(shard) : shard,
+                route.getEpoch()));
       }
     }
     return Optional.empty();
@@ -417,7 +460,7 @@ public final class BackupReader {
       batch.delete(place, key, condition);
       return;
     }
-    batch.put(place, key, version.value(), ttlMs(version), condition);
+    batch.put(place, key, version, ttlMs(version), condition);
   }
 
   /** The remaining TTL of a backup's version; 0 if it has none. */

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Writes the parts of backups. Each group's leader writes a file with its keys of the tenant, at
@@ -40,7 +41,8 @@ import java.util.function.BooleanSupplier;
  * records from {@code meta}. Blocks, with a page of keys in memory.
  *
  * <p>Each file is a snapshot file of store keys. Its name differs between attempts, so two leaders
- * never write the same file. Expiry times are converted from group time to Unix time.
+ * never write the same file. Expiry times are converted from group time to Unix time, and the ids
+ * of authors to their names. Kept versions follow a tenant's keys.
  *
  * @param cancelled checked for each block; true makes the call throw {@link CancellationException}
  * @param copied counts the keys that are written
@@ -105,7 +107,7 @@ public record BackupWriter(
       ranges.addAll(allTenants(view, groupId, catalog));
     } else {
       List<ShardRangeRecord> routes = routes(work.getTenant(), groupId, catalog);
-      routes.forEach(route -> ranges.add(keys(route)));
+      ranges.addAll(rows(routes.stream()));
       firstShard = routes.get(0).getFirstShard();
       lastShard = routes.get(routes.size() - 1).getLastShard();
     }
@@ -122,11 +124,16 @@ public record BackupWriter(
     try (BackupFile file = store.create(work.getBackupId(), name);
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
       StateMerge.SortedRows rows = StateMerge.rowsAt(view, revision, ranges);
+      long keys = 0;
       for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
-        out.add(row.key(), List.of(row.version().expiringLater(clockLagMs)));
-        copied.increment();
+        out.add(
+            row.key(), List.of(view.exported(row.key(), row.version()).expiringLater(clockLagMs)));
+        if (!StoreKeys.isKept(StoreKeys.shardOf(row.key()))) {
+          keys++;
+          copied.increment();
+        }
       }
-      long keys = out.finish().rows();
+      var unused = out.finish();
       return BackupPart.newBuilder()
           .setFile(name)
           .setGroupId(groupId)
@@ -144,15 +151,13 @@ public record BackupWriter(
   /** The keys of all tenants, without the rows that moves have copied here or not yet deleted. */
   private static List<KeyRange> allTenants(StateView view, String groupId, CatalogView catalog) {
     List<KeyRange> elsewhere =
-        catalog.getRoutesList().stream()
-            .filter(
-                route ->
-                    !route.getGroupId().equals(groupId)
-                        && (route.getHandoversCount() > 0
-                            || view.ownership().hasMoved(route.getTenantId())))
-            .map(BackupWriter::keys)
-            .sorted((one, other) -> Arrays.compareUnsigned(one.start(), other.start()))
-            .toList();
+        rows(
+            catalog.getRoutesList().stream()
+                .filter(
+                    route ->
+                        !route.getGroupId().equals(groupId)
+                            && (route.getHandoversCount() > 0
+                                || view.ownership().hasMoved(route.getTenantId()))));
     List<KeyRange> ranges = new ArrayList<>();
     byte[] start = StoreKeys.startOfTenants();
     for (KeyRange skipped : elsewhere) {
@@ -177,15 +182,15 @@ public record BackupWriter(
         .toList();
   }
 
-  /** The store key range of a range of shards. */
-  static KeyRange keys(int tenantId, int firstShard, int lastShard) {
-    return new KeyRange(
-        StoreKeys.of(tenantId, firstShard, new byte[0]),
-        StoreKeys.endOf(tenantId, lastShard, new byte[0]));
-  }
-
-  static KeyRange keys(ShardRangeRecord range) {
-    return keys(range.getTenantId(), range.getFirstShard(), range.getLastShard());
+  /** The store keys of some routes' shards and of their kept versions, ascending. */
+  static List<KeyRange> rows(Stream<ShardRangeRecord> routes) {
+    return routes
+        .flatMap(
+            route ->
+                StoreKeys.rowsOf(route.getTenantId(), route.getFirstShard(), route.getLastShard())
+                    .stream())
+        .sorted((one, other) -> Arrays.compareUnsigned(one.start(), other.start()))
+        .toList();
   }
 
   static boolean hasTenant(BackupInfo backup, TenantRecord tenant) {

@@ -148,7 +148,7 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
         for (Change change : page.changes()) {
           // The store may have published more since the view was made.
           if (change.revision() <= last && !moved.contains(change.key(), change.revision())) {
-            out.add(key(change.revision(), change.key()), versions(change, clockLagMs));
+            out.add(key(change.revision(), change.key()), versions(view, change, clockLagMs));
           }
         }
         after = page.upTo();
@@ -187,15 +187,16 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
     return StoreKeys.ownKey(CatalogKeys.bytes(CatalogKeys.CUT));
   }
 
-  private static List<Version> versions(Change change, long clockLagMs) {
+  private static List<Version> versions(StateView view, Change change, long clockLagMs) {
     Version next =
-        Objects.requireNonNullElseGet(change.next(), () -> Version.tombstone(change.revision()));
+        Objects.requireNonNullElseGet(
+            view.written(change), () -> Version.tombstone(change.revision()));
     Version previous = change.previous();
     return previous != null
             && change.hasPreviousValue()
             && (Arrays.equals(change.key(), cutKey()) || Arrays.equals(change.key(), moveKey()))
         ? List.of(next, previous)
-        : List.of(next.expiringLater(clockLagMs));
+        : List.of(view.exported(change.key(), next).expiringLater(clockLagMs));
   }
 
   static byte[] key(long revision, byte[] storeKey) {

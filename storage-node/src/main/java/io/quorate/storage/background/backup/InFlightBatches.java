@@ -2,8 +2,8 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.WaitingCalls;
 import java.util.ArrayDeque;
@@ -42,7 +42,7 @@ final class InFlightBatches {
   private int bytesInFlight;
 
   private record SentBatch(
-      List<Operation> writes, int bytes, CompletableFuture<Reply<Outcome>> reply) {}
+      List<Command.Data> writes, int bytes, CompletableFuture<Reply<Outcome>> reply) {}
 
   /**
    * @param cancelled checked before each attempt; true makes it throw {@link
@@ -55,7 +55,7 @@ final class InFlightBatches {
   }
 
   /** Sends a batch as soon as the window has room for it. */
-  void send(List<Operation> writes, int bytes) {
+  void send(List<Command.Data> writes, int bytes) {
     while (inFlight.size() >= MAX_BATCHES
         || (!inFlight.isEmpty() && bytesInFlight + bytes > MAX_BYTES)) {
       awaitOldest();
@@ -71,7 +71,7 @@ final class InFlightBatches {
     }
   }
 
-  private CompletableFuture<Reply<Outcome>> attempt(List<Operation> writes) {
+  private CompletableFuture<Reply<Outcome>> attempt(List<Command.Data> writes) {
     BackupStore.throwIfCancelled(cancelled);
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
     WaitingCalls.of(group).restore(writes, reply::complete);
@@ -83,7 +83,7 @@ final class InFlightBatches {
     bytesInFlight -= oldest.bytes();
     long acceptedNanos = nanoTime.getAsLong();
     Reply<Outcome> reply = oldest.reply().join();
-    List<Operation> left = rejected(oldest.writes(), reply);
+    List<Command.Data> left = rejected(oldest.writes(), reply);
     while (!left.isEmpty()) {
       if (!isOverloaded(reply)) {
         acceptedNanos = nanoTime.getAsLong();
@@ -102,13 +102,13 @@ final class InFlightBatches {
     return reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.OVERLOADED;
   }
 
-  private static List<Operation> rejected(List<Operation> batch, Reply<Outcome> reply) {
+  private static List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {
     if (reply instanceof Reply.Failed<Outcome> failed) {
       requireRetryable(failed.code());
       return batch;
     }
     List<Outcome> outcomes = ((Reply.Results<Outcome>) reply).results();
-    List<Operation> rejected = new ArrayList<>();
+    List<Command.Data> rejected = new ArrayList<>();
     for (int i = 0; i < outcomes.size(); i++) {
       if (outcomes.get(i) instanceof Outcome.Refused refused) {
         // The routing epoch is stale until the group learns that it holds the tenant's shards.

@@ -89,7 +89,7 @@ final class InPlaceRestore {
             } else if (place != null && wanted != null && !BackupReader.isGone(wanted)) {
               if (replicasKeepDeletions) {
                 reader.batch.putUntouched(
-                    place, key, wanted.value(), BackupReader.ttlMs(wanted), savedRevision);
+                    place, key, wanted, BackupReader.ttlMs(wanted), savedRevision);
               } else if (!view.isSupersededAfter(storeKey, savedRevision)) {
                 reader.write(place, key, wanted, Condition.ABSENT);
               }

@@ -1,12 +1,23 @@
 package io.quorate.storage.background.backup;
 
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Operation.Ingest.Mode;
 import io.quorate.proto.op.SortedBlock;
+import io.quorate.proto.op.WriteContext;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +53,7 @@ public final class WriteBatch {
 
   private static final int KEYS_BETWEEN_CANCEL_CHECKS = 20;
 
-  /** A shard that keys are restored to, with the routing epoch. */
+  /** A shard of the store that keys are restored to, with the routing epoch. */
   public record Destination(int tenantId, int shard, long epoch) {}
 
   private record BlockId(Destination destination, Mode mode) {}
@@ -60,7 +72,12 @@ public final class WriteBatch {
     Operation build() {
       Destination to = id.destination();
       return new Operation.Ingest(
-          to.tenantId(), to.shard(), to.epoch(), id.mode(), unchangedSince, rows.build());
+          to.tenantId(),
+          StoreKeys.routedShard(to.shard()),
+          to.epoch(),
+          id.mode(),
+          unchangedSince,
+          rows.build());
     }
   }
 
@@ -68,12 +85,15 @@ public final class WriteBatch {
   private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
 
-  private final List<Operation> singles = new ArrayList<>();
+  private final List<Command.Data> singles = new ArrayList<>();
   private final Map<BlockId, OpenBlock> blocks = new LinkedHashMap<>();
   private @Nullable OpenBlock lastBlock;
 
   /** The buffer of each batch's first block, which is usually its only one. */
-  private final SortedBlock.Builder firstRows = new SortedBlock.Builder(0);
+  private SortedBlock.Builder firstRows = new SortedBlock.Builder(0);
+
+  private IntFunction<WriteContext> contexts = tenantId -> WriteContext.NONE;
+  private boolean isCopy;
 
   private boolean usesBlocks;
   private int rows;
@@ -99,23 +119,65 @@ public final class WriteBatch {
   }
 
   /**
+   * Makes the writes changes by a job, which keep versions by the tenants' rules. To be called
+   * before the first write.
+   */
+  public void recordAs(JobRecord job, CatalogView catalog) {
+    TenantDirectory tenants = TenantDirectory.of(catalog);
+    RoutingTable routing = RoutingTable.of(tenants);
+    Actor actor = job.getActor();
+    contexts =
+        tenantId -> {
+          boolean isOwnUser =
+              tenants
+                  .find(tenantId)
+                  .filter(tenant -> tenant.getName().equals(actor.getTenant()))
+                  .isPresent();
+          String user =
+              isOwnUser ? actor.getSubject() : actor.getTenant() + "/" + actor.getSubject();
+          return routing.change(tenantId, new Author(user, "", job.getJobId()));
+        };
+  }
+
+  /**
+   * Makes the rows keep their own times and authors. To be called before the first write; it needs
+   * the format level {@code AUTHORS}.
+   */
+  void copy() {
+    isCopy = true;
+    contexts = tenantId -> WriteContext.COPY;
+    firstRows = new SortedBlock.Builder(0, true);
+  }
+
+  private Command.Data write(Destination to, Operation operation) {
+    return new Command.Data(
+        operation,
+        StoreKeys.isKept(to.shard())
+            ? WriteContext.KEPT
+            : contexts.apply(to.tenantId()).narrowedTo(operation));
+  }
+
+  /**
    * Adds a put, and sends the batch when it is full.
    *
    * @param condition always, absent, or the key's mod revision. All such revisions must come from
    *     one state of the group: a block checks only that a key is no newer than the highest of
    *     them.
    */
-  void put(Destination to, byte[] key, byte[] value, long ttlMs, Condition condition) {
+  void put(Destination to, byte[] key, Version version, long ttlMs, Condition condition) {
+    byte[] value = version.value();
     if (!usesBlocks) {
       Lifetime lifetime = Lifetime.ofTtl(ttlMs);
       singles.add(
-          new Operation.Put(
-              to.tenantId(), to.shard(), to.epoch(), condition, key, value, lifetime));
+          write(
+              to,
+              new Operation.Put(
+                  to.tenantId(), to.shard(), to.epoch(), condition, key, value, lifetime)));
       added(OPERATION_ROWS, key.length + value.length);
       return;
     }
     long since = condition instanceof Condition.Revisions unchanged ? unchanged.revisions()[0] : 0;
-    addRow(to, key, value, ttlMs, modeOf(condition), since);
+    addRow(to, key, version, ttlMs, modeOf(condition), since);
   }
 
   /**
@@ -124,25 +186,35 @@ public final class WriteBatch {
    *
    * @param since the same for all keys of a tenant
    */
-  public void putUntouched(Destination to, byte[] key, byte[] value, long ttlMs, long since) {
-    addRow(to, key, value, ttlMs, Mode.IF_UNTOUCHED, since);
+  public void putUntouched(Destination to, byte[] key, Version version, long ttlMs, long since) {
+    addRow(to, key, version, ttlMs, Mode.IF_UNTOUCHED, since);
   }
 
-  private void addRow(Destination to, byte[] key, byte[] value, long ttlMs, Mode mode, long since) {
+  private void addRow(
+      Destination to, byte[] key, Version version, long ttlMs, Mode mode, long since) {
+    byte[] value = version.value();
     OpenBlock block = block(to, mode);
     if (!block.rows.hasRoomFor(key.length, value.length)
         || !block.rows.isNext(key, 0, key.length)) {
       send();
       block = block(to, mode);
     }
-    block.rows.add(key, value, ttlMs);
+    block.rows.add(key, value, ttlMs, version.stamp().modification());
     block.unchangedSince = Math.max(block.unchangedSince, since);
     added(1, key.length + value.length);
   }
 
   /** Adds a deletion, and sends the batch when it is full. */
   public void delete(Destination to, byte[] key, Condition condition) {
-    singles.add(new Operation.Delete(to.tenantId(), to.shard(), to.epoch(), condition, key));
+    int shard = StoreKeys.routedShard(to.shard());
+    // The name of a kept version may be longer than a key.
+    singles.add(
+        write(
+            to,
+            StoreKeys.isKept(to.shard())
+                ? new Operation.DeleteRange(
+                    to.tenantId(), shard, to.epoch(), key, Keys.successor(key), 1)
+                : new Operation.Delete(to.tenantId(), shard, to.epoch(), condition, key)));
     added(OPERATION_ROWS, key.length);
   }
 
@@ -150,7 +222,10 @@ public final class WriteBatch {
   void revise(Destination of, Operation.Revise.Action action, long revision) {
     flush();
     window.send(
-        List.of(new Operation.Revise(of.tenantId(), of.shard(), of.epoch(), action, revision)), 0);
+        List.of(
+            new Command.Data(
+                new Operation.Revise(of.tenantId(), of.shard(), of.epoch(), action, revision))),
+        0);
     window.drain();
   }
 
@@ -170,7 +245,7 @@ public final class WriteBatch {
       block =
           blocks.computeIfAbsent(
               new BlockId(to, mode),
-              id -> new OpenBlock(id, isFirst ? firstRows : new SortedBlock.Builder(0)));
+              id -> new OpenBlock(id, isFirst ? firstRows : new SortedBlock.Builder(0, isCopy)));
       lastBlock = block;
     }
     return block;
@@ -204,8 +279,8 @@ public final class WriteBatch {
   }
 
   private void send() {
-    List<Operation> writes = new ArrayList<>(singles);
-    blocks.values().forEach(block -> writes.add(block.build()));
+    List<Command.Data> writes = new ArrayList<>(singles);
+    blocks.values().forEach(block -> writes.add(write(block.id.destination(), block.build())));
     window.send(writes, bytes);
     boolean givesWay = throttle.isGivingWay();
     if (givesWay) {

@@ -3,11 +3,14 @@ package io.quorate.storage.data.apply;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.handover.LeaseHandover;
 import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.state.HistoryHold;
@@ -55,6 +58,8 @@ import org.jspecify.annotations.Nullable;
  * it changes. Runs on the apply thread; the caller publishes.
  */
 final class Applier {
+  private static final WriteContext EXPIRY = WriteContext.change(Author.EXPIRY, VersionRules.NONE);
+
   private final MvccStore store;
   private final KeyWriter writer;
   private final DeduplicationTable requests;
@@ -74,6 +79,10 @@ final class Applier {
   private long revision;
   private long compactRevision;
   private long stampMs;
+  private long wallMs;
+
+  /** That of the current command. */
+  private WriteContext context = WriteContext.NONE;
 
   private long insertBlockBytes;
 
@@ -176,9 +185,12 @@ final class Applier {
     appliedIndex = index;
     appliedTerm = term;
     stampMs = Math.max(stampMs, entry.stampMs());
-    transactions.beginEntry(term, stampMs);
+    wallMs = entry.wallMs();
+    transactions.beginEntry(term, stampMs, wallMs);
     List<CommandResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
+      context = contextOf(command);
+      writer.recordAs(context, wallMs);
       results.add(apply(command));
       tenants.endCommand(writer, revision);
       if (moves.endCommand(writer, revision)) {
@@ -192,6 +204,23 @@ final class Applier {
       revision = marks.endEntry(entry.wallMs(), term, revisionBefore, revision);
     }
     return results;
+  }
+
+  /** The steps of a two-phase commit have the contexts of their parts. */
+  private static WriteContext contextOf(Command command) {
+    if (command instanceof Command.Data data) {
+      return data.context();
+    }
+    return command instanceof Command.Expire expire && expire.isStamped()
+        ? EXPIRY
+        : WriteContext.NONE;
+  }
+
+  /** The shard in the store that a range or a block is written to. */
+  private int storeShard(Operation operation) {
+    return context.kind() == WriteContext.Kind.KEPT
+        ? StoreKeys.keptShard(operation.shard())
+        : operation.shard();
   }
 
   private CommandResult apply(Command command) {
@@ -259,6 +288,7 @@ final class Applier {
   private boolean isLocked(Operation operation) {
     return transactions.open().hasIntents(operation.tenantId())
         && !(operation instanceof Operation.Idempotent || operation instanceof Operation.OfLease)
+        && context.kind() != WriteContext.Kind.KEPT
         && transactions.open().blocks(operation.tenantId(), KeyLocks.of(operation));
   }
 
@@ -311,8 +341,8 @@ final class Applier {
   }
 
   private Outcome deleteRange(Operation.DeleteRange range) {
-    byte[] start = StoreKeys.of(range.tenantId(), range.shard(), range.start());
-    byte[] end = StoreKeys.endOf(range.tenantId(), range.shard(), range.end());
+    byte[] start = StoreKeys.of(range.tenantId(), storeShard(range), range.start());
+    byte[] end = StoreKeys.endOf(range.tenantId(), storeShard(range), range.end());
     if (Arrays.compareUnsigned(start, end) >= 0) {
       return new Outcome.Deleted(revision, 0, false);
     }
@@ -351,7 +381,8 @@ final class Applier {
         && operation.unchangedSince() < compactRevision(Keyspaces.ofTenant(operation.tenantId()))) {
       return new Outcome.Refused(ErrorCode.REVISION_COMPACTED);
     }
-    Outcome.Ingested outcome = new IngestRun(writer, operation, revision + 1, stampMs).write(store);
+    Outcome.Ingested outcome =
+        new IngestRun(writer, operation, storeShard(operation), revision + 1, stampMs).write(store);
     if (operation.mode() == Operation.Ingest.Mode.IF_ABSENT) {
       insertBlockBytes += operation.block().encodedBytes();
     }

@@ -53,7 +53,7 @@ record PublishedState(
     }
     SortedMap<Integer, Usage> counted = new TreeMap<>(stored);
     counted.putAll(moving);
-    counted.values().removeIf(usage -> usage.keys() == 0);
+    counted.values().removeIf(Usage.NONE::equals);
     return counted;
   }
 }

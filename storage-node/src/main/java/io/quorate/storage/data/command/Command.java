@@ -4,10 +4,13 @@ import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.internal.v1.TxnPart;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -50,7 +53,22 @@ public sealed interface Command {
   Kind kind();
 
   /** A user's write. */
-  record Data(Operation operation) implements Command {
+  record Data(Operation operation, WriteContext context) implements Command {
+    /** Creates a write that records no time and no author. */
+    public Data(Operation operation) {
+      this(operation, WriteContext.NONE);
+    }
+
+    /** Reads a write that fills the reader. */
+    public static Data read(ByteReader in) {
+      WriteContext context = WriteContext.read(in);
+      return new Data(OperationCodec.read(context, in), context);
+    }
+
+    public byte[] encode() {
+      return OperationCodec.encode(context, operation);
+    }
+
     @Override
     public Kind kind() {
       return Kind.DATA;
@@ -190,8 +208,14 @@ public sealed interface Command {
    * @param upToMs the leader's view of the group time; nothing expires that is due after it, or
    *     after the group time
    * @param limit the maximum number of keys with a TTL, and also of leases
+   * @param isStamped whether the deletions have a time and an author; it needs the format level
+   *     {@code AUTHORS}
    */
-  record Expire(long upToMs, int limit) implements Command {
+  record Expire(long upToMs, int limit, boolean isStamped) implements Command {
+    public Expire(long upToMs, int limit) {
+      this(upToMs, limit, false);
+    }
+
     public Expire {
       if (upToMs < 0 || limit < 1 || limit > Limits.MAX_EXPIRE_STEP) {
         throw new IllegalArgumentException("an expiry up to " + upToMs + " of " + limit);

@@ -1,7 +1,6 @@
 package io.quorate.storage.data.command;
 
 import io.quorate.proto.bytes.ByteWriter;
-import io.quorate.proto.op.Operation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,8 +21,8 @@ public final class EntryBuilder {
    *     #build}
    * @param decoded what OperationCodec read from them
    */
-  public void add(byte[] operation, Operation decoded) {
-    commands.add(new Command.Data(decoded));
+  public void add(byte[] operation, Command.Data decoded) {
+    commands.add(decoded);
     bodies.add(operation);
     bodyBytes += operation.length;
   }

@@ -8,7 +8,6 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.OperationCodec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +24,7 @@ import java.util.List;
  * checkpoint (4) = previousIndex:varint previousChecksum:i64
  * transact   (5) = count:varint (key:bytes modRevision:varint){count}
  *                  count:varint (0 key:bytes value:bytes | 1 key:bytes){count}
- * expire     (6) = upToMs:varint limit:varint
+ * expire     (6) = upToMs:varint limit:varint [1 (stamped)]
  * remove     (7) = tenant:varint limit:varint
  * raise      (8) = floor:varint certainUpTo:varint
  * keyspace   (9) = keyspace:varint revision:varint
@@ -73,7 +72,7 @@ public final class EntryCodec {
     ByteWriter out = new ByteWriter(64);
     ByteWriter body =
         switch (command.kind()) {
-          case DATA -> OperationCodec.write(((Command.Data) command).operation(), out);
+          case DATA -> out.raw(((Command.Data) command).encode());
           case ASSIGN_SHARDS -> {
             Command.AssignShards assign = (Command.AssignShards) command;
             out.varint(assign.tenantId()).varint(assign.firstShard()).varint(assign.lastShard());
@@ -93,7 +92,8 @@ public final class EntryCodec {
           case CATALOG_UPDATE -> catalogUpdate((Command.CatalogUpdate) command, out);
           case EXPIRE -> {
             Command.Expire expire = (Command.Expire) command;
-            yield out.varint(expire.upToMs()).varint(expire.limit());
+            out.varint(expire.upToMs()).varint(expire.limit());
+            yield expire.isStamped() ? out.u8(1) : out;
           }
           case REMOVE_TENANT -> {
             Command.RemoveTenant remove = (Command.RemoveTenant) command;
@@ -112,7 +112,7 @@ public final class EntryCodec {
     try {
       Command command =
           switch (kind) {
-            case DATA -> new Command.Data(OperationCodec.read(in));
+            case DATA -> Command.Data.read(in);
             case ASSIGN_SHARDS -> assign(in);
             case MOVE -> new Command.Move(MoveCommand.parseFrom(in.rest()));
             case COMMIT_STEP -> Command.CommitStep.of(CommitCommand.parseFrom(in.rest()));
@@ -121,7 +121,10 @@ public final class EntryCodec {
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());
             case CATALOG_UPDATE -> catalogUpdate(in);
             case EXPIRE ->
-                new Command.Expire(in.varint(), in.boundedVarint("limit", Limits.MAX_EXPIRE_STEP));
+                new Command.Expire(
+                    in.varint(),
+                    in.boundedVarint("limit", Limits.MAX_EXPIRE_STEP),
+                    in.remaining() > 0 && in.peek() == 1 && in.flag());
             case REMOVE_TENANT ->
                 new Command.RemoveTenant(
                     in.boundedVarint("tenant", Integer.MAX_VALUE),

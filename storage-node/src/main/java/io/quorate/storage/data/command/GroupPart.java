@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.TxnPart;
 import io.quorate.internal.v1.TxnRequestKey;
 import io.quorate.proto.bytes.ByteReader;
-import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.WriteContext;
 import java.util.BitSet;
 
 /**
@@ -14,8 +14,9 @@ import java.util.BitSet;
  *
  * @param operation a {@link Operation.TransactShards}, idempotent if the whole transaction is
  * @param shards those of the transaction's shards that the group must own
+ * @param context that of the whole transaction
  */
-public record GroupPart(Operation operation, BitSet shards) {
+public record GroupPart(Operation operation, BitSet shards, WriteContext context) {
   public GroupPart {
     if (!(operation.plain() instanceof Operation.TransactShards several)
         || shards.isEmpty()
@@ -31,21 +32,18 @@ public record GroupPart(Operation operation, BitSet shards) {
    * @throws io.quorate.proto.bytes.MalformedException if its operation is not well-formed
    */
   public static GroupPart read(TxnPart part) {
+    Command.Data write = Command.Data.read(new ByteReader(part.getOperation().toByteArray()));
     return new GroupPart(
-        OperationCodec.read(new ByteReader(part.getOperation().toByteArray())),
-        BitSet.valueOf(part.getShards().asReadOnlyByteBuffer()));
+        write.operation(),
+        BitSet.valueOf(part.getShards().asReadOnlyByteBuffer()),
+        write.context());
   }
 
   public TxnPart encode() {
     return TxnPart.newBuilder()
-        .setOperation(encode(operation))
+        .setOperation(ByteString.copyFrom(OperationCodec.encode(context, operation)))
         .setShards(ByteString.copyFrom(shards.toByteArray()))
         .build();
-  }
-
-  public static ByteString encode(Operation operation) {
-    ByteWriter out = OperationCodec.write(operation, new ByteWriter(256));
-    return ByteString.copyFrom(out.array(), 0, out.size());
   }
 
   public Operation.TransactShards plain() {

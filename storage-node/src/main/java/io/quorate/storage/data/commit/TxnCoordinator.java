@@ -1,5 +1,6 @@
 package io.quorate.storage.data.commit;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnRecord;
@@ -9,13 +10,11 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.op.Operation;
-import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.OperationValidation;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.command.Command;
-import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.group.Coordinator;
 import io.quorate.storage.data.group.Failures;
 import io.quorate.storage.data.group.Group;
@@ -87,7 +86,8 @@ public final class TxnCoordinator implements Coordinator {
   }
 
   @Override
-  public CompletionStage<Outcome> run(Operation operation, int waitMs) {
+  public CompletionStage<Outcome> run(Command.Data transaction, int waitMs) {
+    Operation operation = transaction.operation();
     return CompletableFuture.completedStage(operation)
         .thenCompose(
             now -> {
@@ -95,7 +95,7 @@ public final class TxnCoordinator implements Coordinator {
               if (invalid != null) {
                 return CompletableFuture.completedStage(new Outcome.Refused(invalid));
               }
-              TxnPlan plan = new TxnPlan(operation, peers.routing());
+              TxnPlan plan = new TxnPlan(transaction, peers.routing());
               LockWait request =
                   new LockWait(
                       LockWait.Kind.COORDINATE, operation.tenantId(), KeyLocks.NONE, plan.bytes());
@@ -147,7 +147,7 @@ public final class TxnCoordinator implements Coordinator {
         TxnCall.newBuilder()
             .setGroupId(plan.home())
             .setWaitMs(waitMs)
-            .setRun(GroupPart.encode(plan.operation()))
+            .setRun(ByteString.copyFrom(plan.transaction().encode()))
             .build();
     return peers
         .call(call, waitMs + RESOLVE_MS)
@@ -179,10 +179,10 @@ public final class TxnCoordinator implements Coordinator {
   public CompletionStage<TxnReply> serve(TxnCall call) {
     CommitCommand command = call.getCommand();
     if (call.hasRun()) {
-      Operation operation = OperationCodec.read(new ByteReader(call.getRun().toByteArray()));
+      Command.Data transaction = Command.Data.read(new ByteReader(call.getRun().toByteArray()));
       // Nodes with different routes must not pass a transaction back and forth.
-      return new TxnPlan(operation, peers.routing()).home().equals(group.groupId())
-          ? run(operation, call.getWaitMs()).thenApply(Outcomes::reply)
+      return new TxnPlan(transaction, peers.routing()).home().equals(group.groupId())
+          ? run(transaction, call.getWaitMs()).thenApply(Outcomes::reply)
           : CompletableFuture.completedStage(Outcomes.refusal(ErrorCode.STALE_EPOCH));
     }
     return switch (command.getStepCase()) {

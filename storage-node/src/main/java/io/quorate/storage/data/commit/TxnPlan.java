@@ -10,8 +10,10 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnShards;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.GroupPart;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,6 +33,7 @@ final class TxnPlan {
       new TxnStep.Nested(new Txn(List.of(), List.of(), List.of()));
 
   private final Operation operation;
+  private final WriteContext context;
   private final Operation.TransactShards whole;
   private final long epoch;
   private final String home;
@@ -41,8 +44,9 @@ final class TxnPlan {
    *
    * @throws io.quorate.proto.error.QuorateException if the tenant or one of its shards has no route
    */
-  TxnPlan(Operation operation, RoutingTable routing) {
-    this.operation = operation;
+  TxnPlan(Command.Data transaction, RoutingTable routing) {
+    this.operation = transaction.operation();
+    this.context = transaction.context();
     this.whole = (Operation.TransactShards) operation.plain();
     this.epoch = routing.epoch();
     TenantRoute tenant = routing.tenant(whole.tenantId());
@@ -62,6 +66,10 @@ final class TxnPlan {
 
   Operation operation() {
     return operation;
+  }
+
+  Command.Data transaction() {
+    return new Command.Data(operation, context);
   }
 
   String home() {
@@ -114,7 +122,8 @@ final class TxnPlan {
         operation instanceof Operation.Idempotent request
             ? new Operation.Idempotent(request.requestId(), request.fingerprint(), part)
             : part,
-        shards);
+        shards,
+        context);
   }
 
   private List<TxnStep> steps(List<TxnStep> branch, BitSet shards, TxnVote.Branch others) {

@@ -14,6 +14,11 @@ public interface Admission {
   /** Admits every operation. */
   Admission FREE = new Admission() {};
 
+  /** Whether all replicas can read the commands that record times and authors. */
+  default boolean hasAuthors() {
+    return false;
+  }
+
   /** Why a tenant may not read; null: it may. */
   default @Nullable ErrorCode refusalOfRead(int tenantId) {
     return null;

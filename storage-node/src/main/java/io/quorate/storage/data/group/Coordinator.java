@@ -2,8 +2,8 @@ package io.quorate.storage.data.group;
 
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.command.Command;
 import java.util.concurrent.CompletionStage;
 
 /** A group's side of transactions over several groups. Thread-safe and non-blocking. */
@@ -17,5 +17,5 @@ public interface Coordinator {
    * @param waitMs how long it may wait for locks and for groups, before its commit point
    * @return fails with a {@link io.quorate.proto.error.QuorateException}
    */
-  CompletionStage<Outcome> run(Operation operation, int waitMs);
+  CompletionStage<Outcome> run(Command.Data transaction, int waitMs);
 }

@@ -91,7 +91,7 @@ public final class Expirer implements AutoCloseable {
   private void propose() {
     // Timestamps are truncated to milliseconds, so only earlier ones have certainly passed.
     long upToMs = Math.max(0, clock.now().ms() - 1);
-    Command step = new Command.Expire(upToMs, Limits.MAX_EXPIRE_STEP);
+    Command step = new Command.Expire(upToMs, Limits.MAX_EXPIRE_STEP, group.hasAuthors());
     group
         .propose(step)
         .whenComplete(

@@ -390,6 +390,10 @@ public final class Group implements AutoCloseable {
     reader.admitBy(rules);
   }
 
+  boolean hasAuthors() {
+    return admission.hasAuthors();
+  }
+
   public HistoryHolds historyHolds() {
     return historyHolds;
   }

@@ -5,8 +5,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
-import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingWrite implements QueuedCommands {
   private final List<byte[]> operations;
-  private final List<Operation> decoded;
+  private final List<Command.Data> decoded;
   private final @Nullable ErrorCode[] refusals;
   private final long arrivedNanos;
   private final Consumer<Reply<Outcome>> done;
@@ -46,10 +46,11 @@ final class PendingWrite implements QueuedCommands {
     this.arrivedNanos = arrivedNanos;
     this.done = done;
     for (byte[] each : operations) {
-      Operation operation = OperationCodec.read(new ByteReader(each));
+      Command.Data write = Command.Data.read(new ByteReader(each));
+      Operation operation = write.operation();
       ErrorCode refused = refusal.apply(operation);
       refusals[decoded.size()] = refused;
-      decoded.add(operation);
+      decoded.add(write);
       if (refused == null) {
         accepted++;
         bytes += sizeOf(each, operation);
@@ -85,13 +86,13 @@ final class PendingWrite implements QueuedCommands {
       if (!isAccepted(i)) {
         continue; // a rejected operation does not enter the log
       }
-      int next = decoded.get(i).tenantId();
+      int next = decoded.get(i).operation().tenantId();
       if (next != tenantId && cost > 0) {
         bill.add(tenantId, cost);
         cost = 0;
       }
       tenantId = next;
-      cost += WriteQueue.OPERATION_COST + sizeOf(operations.get(i), decoded.get(i));
+      cost += WriteQueue.OPERATION_COST + sizeOf(operations.get(i), decoded.get(i).operation());
     }
     bill.add(tenantId, cost);
   }

@@ -182,6 +182,8 @@ final class ReadExecutor {
               Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId())),
               clock)
           .page(revision, limits.scanTimeMs());
+    } else if (operation instanceof ReadOperation.KeptVersions kept) {
+      return KeptVersionReader.page(view, kept);
     } else if (operation instanceof ReadOperation.Count count) {
       return count(view, count, revision);
     } else if (operation instanceof ReadOperation.TenantState state) {
@@ -224,7 +226,8 @@ final class ReadExecutor {
       return new ReadResult.Absent(revision);
     }
     Version shown = get.withoutValue() ? version.withoutValue() : version;
-    return new ReadResult.Found(shown.entry(get.key(), clock.nowMs(view.position())));
+    return new ReadResult.Found(
+        view.entry(get.tenantId(), get.key(), shown, clock.nowMs(view.position())));
   }
 
   private ReadResult scan(StateView view, ReadOperation.Scan scan, long revision, int maxBytes) {

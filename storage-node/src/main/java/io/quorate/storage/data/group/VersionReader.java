@@ -1,10 +1,12 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     last
  */
 record VersionReader(StateView view, ReadOperation.Versions read, long oldest, GroupClock clock) {
-  private static final int MAX_PAGE_BYTES = 256 << 10;
+  static final int MAX_PAGE_BYTES = 256 << 10;
 
   /** Reads from a revision backwards. The page has at least one version, if there is any. */
   ReadResult page(long revision, long timeMs) {
@@ -30,10 +32,11 @@ record VersionReader(StateView view, ReadOperation.Versions read, long oldest, G
     Version next = lastUpTo(revision);
     while (next != null) {
       long written = next.modRevision();
-      Entry entry = next.entry(read.key(), nowMs);
+      Entry entry = view.entry(read.tenantId(), read.key(), next, nowMs);
+      boolean needsMark = !next.stamp().isKnown() && next.originRevision() == 0;
       found.add(
           new ReadResult.TimedVersion(
-              next.originRevision() == 0 ? timeline.timeOf(written) : 0, entry));
+              needsMark ? timeline.timeOf(written) : next.stamp().timeMs(), entry));
       bytes += entry.bytes();
       next = written > oldest ? lastUpTo(written - 1) : null;
       if (found.size() >= read.limit()
@@ -53,6 +56,12 @@ record VersionReader(StateView view, ReadOperation.Versions read, long oldest, G
       return version;
     }
     long deleted = view.lastSuperseded(key, oldest, revision);
-    return deleted == 0 ? null : Version.tombstone(deleted);
+    if (deleted == 0) {
+      return null;
+    }
+    List<MvccStore.KeyRange> only = List.of(new MvccStore.KeyRange(key, Keys.successor(key)));
+    MvccStore.ChangePage deletion =
+        view.changes(only, deleted - 1, new MvccStore.ChangeBudget(1, 1, 0));
+    return Version.tombstone(deleted, deletion.changes().get(0).deletion());
   }
 }

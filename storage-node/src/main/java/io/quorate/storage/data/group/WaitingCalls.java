@@ -1,17 +1,16 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.ByteReader;
-import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
-import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.command.Command;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,8 +46,8 @@ public record WaitingCalls(Group group, int waitMs) {
       byte[] encoded, Reply<Outcome> reply, Consumer<Reply<Outcome>> done) {
     if (reply instanceof Reply.Results<Outcome> applied
         && WRITES.refusal().apply(applied.results().get(0)) == ErrorCode.CROSS_SHARD_TXN) {
-      Operation refused = decode(encoded);
-      if (refused.plain() instanceof Operation.TransactShards) {
+      Command.Data refused = decode(encoded);
+      if (refused.operation().plain() instanceof Operation.TransactShards) {
         coordinate(refused, done);
         return;
       }
@@ -56,11 +55,11 @@ public record WaitingCalls(Group group, int waitMs) {
     done.accept(reply);
   }
 
-  private void coordinate(Operation operation, Consumer<Reply<Outcome>> done) {
+  private void coordinate(Command.Data transaction, Consumer<Reply<Outcome>> done) {
     Consumer<Reply<Outcome>> withHint = group.replies(done);
     group
         .coordinator()
-        .run(operation, waitMs)
+        .run(transaction, waitMs)
         .whenComplete(
             (outcome, error) -> withHint.accept(error == null ? Reply.of(outcome) : failed(error)));
   }
@@ -73,11 +72,8 @@ public record WaitingCalls(Group group, int waitMs) {
   /**
    * As {@link Group#restore}. Without a turn, a block of many keys might never find all unlocked.
    */
-  public void restore(List<Operation> operations, Consumer<Reply<Outcome>> done) {
-    List<byte[]> encoded =
-        operations.stream()
-            .map(operation -> OperationCodec.write(operation, new ByteWriter(512)).toByteArray())
-            .toList();
+  public void restore(List<Command.Data> writes, Consumer<Reply<Outcome>> done) {
+    List<byte[]> encoded = writes.stream().map(Command.Data::encode).toList();
     group.restore(encoded, first -> repeatLocked(first, encoded, WRITES, group::restore, done));
   }
 
@@ -107,7 +103,7 @@ public record WaitingCalls(Group group, int waitMs) {
   private static final Access<byte[], Outcome> WRITES =
       new Access<>(
           encoded -> {
-            Operation write = decode(encoded);
+            Operation write = decode(encoded).operation();
             return new LockWait(
                 LockWait.Kind.ACCESS,
                 write.tenantId(),
@@ -125,8 +121,8 @@ public record WaitingCalls(Group group, int waitMs) {
           result -> result instanceof ReadResult.Refused refused ? refused.code() : null,
           code -> new ReadResult.Refused(code, ""));
 
-  private static Operation decode(byte[] encoded) {
-    return OperationCodec.read(new ByteReader(encoded));
+  private static Command.Data decode(byte[] encoded) {
+    return Command.Data.read(new ByteReader(encoded));
   }
 
   private <O, R> void repeatLocked(

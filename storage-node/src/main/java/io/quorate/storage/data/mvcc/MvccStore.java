@@ -212,17 +212,26 @@ public interface MvccStore extends AutoCloseable {
   /**
    * One key's change at one revision.
    *
-   * @param next the new version; null for a deletion
+   * @param next the new version; null for a deletion. Its value may be {@link #LEFT_OUT}.
    * @param previous the previous version, without its value when that did not fit or was not
    *     requested; null when the key was absent
    * @param hasPreviousValue whether the previous version includes its value
+   * @param deletion the stamp of a deletion; else {@link Stamp#NONE}
    */
   record Change(
       byte[] key,
       long revision,
       @Nullable Version next,
       @Nullable Version previous,
-      boolean hasPreviousValue) {}
+      boolean hasPreviousValue,
+      Stamp deletion) {
+    /**
+     * Stands for the values of a revision that are larger together than any request, as kept
+     * versions can be. Compared by identity.
+     */
+    @SuppressWarnings("MutablePublicArray") // It is empty.
+    public static final byte[] LEFT_OUT = new byte[0];
+  }
 
   /** A page of changes, complete up to revision {@code upTo}. */
   record ChangePage(long upTo, List<Change> changes) {}

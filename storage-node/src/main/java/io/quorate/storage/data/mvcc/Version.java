@@ -1,6 +1,8 @@
 package io.quorate.storage.data.mvcc;
 
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Modification;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One version of a key, valid from its mod revision on. A tombstone ({@link #isDeleted()}) marks a
@@ -13,6 +15,7 @@ import io.quorate.proto.op.Entry;
  * @param expiresAtMs the group time at which the key expires, or 0 for never
  * @param leaseId the lease that the key is attached to, or 0 for none
  * @param originRevision for a version that came from another group, its mod revision there; else 0
+ * @param stamp when and by whom it was written, or the key was deleted
  */
 public record Version(
     long modRevision,
@@ -21,10 +24,11 @@ public record Version(
     long expiresAtMs,
     long leaseId,
     long originRevision,
+    Stamp stamp,
     byte[] value) {
   private static final byte[] NOTHING = new byte[0];
 
-  /** A version that is written in this group. */
+  /** A version that is written in this group, without a stamp. */
   public Version(
       long modRevision,
       long createRevision,
@@ -32,7 +36,7 @@ public record Version(
       long expiresAtMs,
       long leaseId,
       byte[] value) {
-    this(modRevision, createRevision, version, expiresAtMs, leaseId, 0, value);
+    this(modRevision, createRevision, version, expiresAtMs, leaseId, 0, Stamp.NONE, value);
   }
 
   /** The mod revision that clients see and compare, which a move does not change. */
@@ -41,7 +45,16 @@ public record Version(
   }
 
   public static Version tombstone(long revision) {
-    return new Version(revision, 0, 0, 0, 0, NOTHING);
+    return tombstone(revision, Stamp.NONE);
+  }
+
+  public static Version tombstone(long revision, Stamp stamp) {
+    return new Version(revision, 0, 0, 0, 0, 0, stamp, NOTHING);
+  }
+
+  public Version withStamp(Stamp other) {
+    return new Version(
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, other, value);
   }
 
   /** The same version with an empty value, for scans of keys only. */
@@ -52,7 +65,7 @@ public record Version(
   /** A copy with another value, for engines that store values out of line. */
   public Version withValue(byte[] other) {
     return new Version(
-        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, other);
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, stamp, other);
   }
 
   /** A copy that expires that much later, if it has a TTL. */
@@ -60,17 +73,29 @@ public record Version(
     return expiresAtMs == 0
         ? this
         : new Version(
-            modRevision, createRevision, version, expiresAtMs + ms, leaseId, originRevision, value);
+            modRevision,
+            createRevision,
+            version,
+            expiresAtMs + ms,
+            leaseId,
+            originRevision,
+            stamp,
+            value);
   }
 
   /**
-   * Converts this version to the entry that clients receive.
+   * Converts this version to an entry without its time and author.
    *
    * @param nowMs the group's time
    */
   public Entry entry(byte[] key, long nowMs) {
+    return entry(key, nowMs, null);
+  }
+
+  /** Converts this version to the entry that clients receive. */
+  public Entry entry(byte[] key, long nowMs, @Nullable Modification modified) {
     Entry.End end = Entry.End.of(expiresAtMs, leaseId, nowMs);
-    return new Entry(key, value, visibleRevision(), createRevision, version, end);
+    return new Entry(key, value, visibleRevision(), createRevision, version, end, modified);
   }
 
   /** Whether the key has a TTL or a lease. */

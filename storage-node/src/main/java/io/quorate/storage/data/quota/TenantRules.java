@@ -6,12 +6,14 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadRoutes;
+import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -43,6 +45,7 @@ public final class TenantRules implements Admission {
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile boolean hasEtcdApi;
   private volatile boolean hasTransactions;
+  private volatile boolean hasAuthors;
 
   public TenantRules(UsageLedger ledger) {
     this.ledger = ledger;
@@ -52,6 +55,12 @@ public final class TenantRules implements Admission {
     tenants = learned;
     hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(learned.view());
     hasTransactions = FormatLevel.TRANSACTIONS.isActiveIn(learned.view());
+    hasAuthors = FormatLevel.AUTHORS.isActiveIn(learned.view());
+  }
+
+  @Override
+  public boolean hasAuthors() {
+    return hasAuthors;
   }
 
   private TenantRecord tenant(int tenantId) {
@@ -123,14 +132,14 @@ public final class TenantRules implements Admission {
             ? here.usage()
             : ledger.total(groupId, tenantId, here);
     if (operation.plain() instanceof Operation.Ingest ingest) {
-      return refusalOfBlock(ingest, quota, usage, machine);
+      return refusalOfBlock(ingest, tenant, usage, machine);
     }
     boolean hasAllBytes = isReached(quota.getMaxBytes(), usage.bytes());
     boolean hasAllKeys = isReached(quota.getMaxKeys(), usage.keys());
     if ((!hasAllBytes && !hasAllKeys) || !operation.adds()) {
       return null;
     }
-    UsageGrowth growth = evaluate(operation, machine, UsageGrowth::of);
+    UsageGrowth growth = evaluate(operation, tenant, machine, UsageGrowth::of);
     boolean mayGrow =
         growth == UsageGrowth.BYTES
             && machine.tenantRevision(tenantId).isTracked()
@@ -167,12 +176,13 @@ public final class TenantRules implements Admission {
 
   /** A block may be far larger than what is left of a quota, so it must fit as a whole. */
   private static @Nullable ErrorCode refusalOfBlock(
-      Operation.Ingest ingest, StorageQuota quota, Usage usage, GroupStateMachine machine) {
+      Operation.Ingest ingest, TenantRecord tenant, Usage usage, GroupStateMachine machine) {
+    StorageQuota quota = tenant.getStorageQuota();
     Usage most = new Usage(ingest.block().keys(), ingest.block().dataBytes());
     // Only a block that may not fit is compared with the current keys.
     return excess(quota, usage, most) == null
         ? null
-        : excess(quota, usage, evaluate(ingest, machine, UsageGrowth::addedBy));
+        : excess(quota, usage, evaluate(ingest, tenant, machine, UsageGrowth::addedBy));
   }
 
   private static @Nullable ErrorCode excess(StorageQuota quota, Usage usage, Usage added) {
@@ -192,17 +202,27 @@ public final class TenantRules implements Admission {
     return most != 0 && present >= most;
   }
 
-  /** Applies a function to an operation and to the current versions of its keys. */
+  /**
+   * Applies a function to an operation and to the current versions of its keys. A version that a
+   * rule keeps frees no bytes, so it is passed without its value.
+   */
   private static <O extends Operation, R> R evaluate(
       O operation,
+      TenantRecord tenant,
       GroupStateMachine machine,
       BiFunction<O, Function<byte[], @Nullable Version>, R> function) {
+    VersionRules rules = VersionRuleRecords.of(tenant);
     try (StateView view = machine.view()) {
       long revision = view.position().revision();
       return function.apply(
           operation,
-          key ->
-              view.get(StoreKeys.of(operation.tenantId(), operation.shardOf(key), key), revision));
+          key -> {
+            Version present =
+                view.get(StoreKeys.of(operation.tenantId(), operation.shardOf(key), key), revision);
+            return present != null && !present.expires() && rules.versionsOf(key, 0) > 1
+                ? present.withoutValue()
+                : present;
+          });
     }
   }
 }

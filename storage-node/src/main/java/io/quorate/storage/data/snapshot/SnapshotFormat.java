@@ -3,6 +3,7 @@ package io.quorate.storage.data.snapshot;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 
 /**
@@ -19,8 +20,8 @@ import io.quorate.storage.data.mvcc.Version;
  *              bytes, then the suffix; shared is 0 in a block's first row
  *              a key whose versions are larger than 4 MiB has several rows, each the first of its block: older
  *              readers reject them
- *     version := flags:u8 modRevision:varint                     newest first
- *              flags 0: tombstone, nothing more; else 1 for a value, 2 if it has times, and 4 if it was moved
+ *     version := flags:u8 modRevision:varint [stamp]             newest first
+ *              flags: 1 for a value and not a tombstone, 2 if it has times, 4 if it was moved, 8 with a {@link Stamp}
  *              [modRevision - createRevision:varint version:varint [expiresAtMs:varint
  *              leaseId:varint] [originRevision:varint] value]
  *   index   := 2:u8 length:i32 body xxh64(head and body)
@@ -72,6 +73,7 @@ final class SnapshotFormat {
   private static final int VALUE = 1;
   private static final int TIMED = 2;
   private static final int MOVED = 4;
+  private static final int STAMPED = 8;
 
   private SnapshotFormat() {}
 
@@ -90,15 +92,20 @@ final class SnapshotFormat {
   }
 
   static void writeVersion(ByteWriter out, Version version) {
+
+    boolean timed = version.expiresAtMs() != 0 || version.leaseId() != 0;
+    int kind =
+        version.isDeleted()
+            ? TOMBSTONE
+            : VALUE | (timed ? TIMED : 0) | (version.originRevision() == 0 ? 0 : MOVED);
+    out.u8(kind | (version.stamp().isKnown() ? STAMPED : 0)).varint(version.modRevision());
+    if (version.stamp().isKnown()) {
+      version.stamp().write(out);
+    }
     if (version.isDeleted()) {
-      out.u8(TOMBSTONE).varint(version.modRevision());
       return;
     }
-    boolean timed = version.expiresAtMs() != 0 || version.leaseId() != 0;
-    out.u8(VALUE | (timed ? TIMED : 0) | (version.originRevision() == 0 ? 0 : MOVED))
-        .varint(version.modRevision())
-        .varint(version.modRevision() - version.createRevision())
-        .varint(version.version());
+    out.varint(version.modRevision() - version.createRevision()).varint(version.version());
     if (timed) {
       out.varint(version.expiresAtMs()).varint(version.leaseId());
     }
@@ -111,11 +118,13 @@ final class SnapshotFormat {
   static Version readVersion(ByteReader in) {
     int flags = in.u8();
     long modRevision = in.varint();
-    if (flags == TOMBSTONE) {
-      return Version.tombstone(modRevision);
-    }
-    if ((flags & ~(TIMED | MOVED)) != VALUE) {
+    boolean isTombstone = (flags & ~STAMPED) == TOMBSTONE;
+    if (!isTombstone && (flags & ~(TIMED | MOVED | STAMPED)) != VALUE) {
       throw new SnapshotDamagedException("a version with flags " + flags);
+    }
+    Stamp stamp = (flags & STAMPED) == 0 ? Stamp.NONE : Stamp.read(in);
+    if (isTombstone) {
+      return Version.tombstone(modRevision, stamp);
     }
     long createRevision = modRevision - in.varint();
     long version = in.varint();
@@ -125,6 +134,6 @@ final class SnapshotFormat {
     long originRevision = (flags & MOVED) == 0 ? 0 : in.varint();
     byte[] value = in.bytes("value", in.remaining());
     return new Version(
-        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, value);
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, stamp, value);
   }
 }

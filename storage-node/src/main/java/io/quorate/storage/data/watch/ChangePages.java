@@ -89,16 +89,21 @@ public final class ChangePages {
         return new ReadResult.Compacted(unchangedUpTo, windowStart);
       }
     }
-    ReadResult.Changed changed = changed(page, request, history.record().compactRevision(), nowMs);
+    ReadResult.Changed changed =
+        changed(view, page, request, history.record().compactRevision(), nowMs);
     PartMarks marks = new PartMarks(view, request.tenantId());
     return request.filter().transactions() ? marks.all(changed, from) : marks.ofChanges(changed);
   }
 
   private static ReadResult.Changed changed(
-      ChangePage page, ReadOperation.Changes request, long compactRevision, long nowMs) {
+      StateView view,
+      ChangePage page,
+      ReadOperation.Changes request,
+      long compactRevision,
+      long nowMs) {
     List<Change> changes = new ArrayList<>(page.changes().size());
     for (MvccStore.Change change : page.changes()) {
-      Change shown = change(change, nowMs);
+      Change shown = change(view, change, nowMs);
       if (request.waitMs() == 0 && change.revision() <= compactRevision) {
         shown = withoutPreviousValue(shown);
       }
@@ -165,14 +170,18 @@ public final class ChangePages {
     return ranges;
   }
 
-  private static Change change(MvccStore.Change change, long nowMs) {
+  private static Change change(StateView view, MvccStore.Change change, long nowMs) {
+    int tenantId = StoreKeys.tenantOf(change.key());
+    Version next = view.written(change);
+    Version previous = change.previous();
     byte[] key = StoreKeys.keyOf(change.key());
     return new Change(
         key,
         change.revision(),
-        entry(key, change.next(), nowMs),
-        entry(key, change.previous(), nowMs),
-        change.hasPreviousValue());
+        next == null ? null : view.entry(tenantId, key, next, nowMs),
+        previous == null ? null : view.entry(tenantId, key, previous, nowMs),
+        change.hasPreviousValue(),
+        view.modified(tenantId, change.deletion()));
   }
 
   private static Change withoutPreviousValue(Change change) {
@@ -189,10 +198,7 @@ public final class ChangePages {
                 previous.modRevision(),
                 previous.createRevision(),
                 previous.version()),
-            false);
-  }
-
-  private static @Nullable Entry entry(byte[] key, @Nullable Version version, long nowMs) {
-    return version == null ? null : version.entry(key, nowMs);
+            false,
+            change.deleted());
   }
 }

@@ -108,7 +108,7 @@ final class KvBatch {
       Operation routed = session.route(write);
       part(routed.shard())
           .writes
-          .add(index, KvSession.encode(routed, session.requestId(requestId, index)));
+          .add(index, session.encode(routed, session.requestId(requestId, index)));
     } else {
       ReadOperation.Get get = session.route(operation.key(), message.getGet());
       Part part = part(get.shard());

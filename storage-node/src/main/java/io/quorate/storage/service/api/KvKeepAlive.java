@@ -58,7 +58,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
         .leaders()
         .require(groupId, false)
         .write(
-            List.of(KvSession.encode(keep, null)),
+            List.of(session.encode(keep, null)),
             reply ->
                 context.runOnContext(ignored -> attempt(() -> respond(leaseId, groupId, reply))));
   }

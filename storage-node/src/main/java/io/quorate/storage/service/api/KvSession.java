@@ -2,7 +2,6 @@ package io.quorate.storage.service.api;
 
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
-import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
@@ -111,10 +110,14 @@ record KvSession(
     return RequestId.of(tenantId(), field, part);
   }
 
-  /** Encodes an operation for the log, with its deduplication id if it has one. */
-  static byte[] encode(Operation operation, @Nullable RequestId id) {
+  /**
+   * Encodes an operation for the log, with the caller as its author, and with its deduplication id
+   * if it has one.
+   */
+  byte[] encode(Operation operation, @Nullable RequestId id) {
     Operation logged = id == null ? operation : Operation.Idempotent.of(id, operation);
-    return OperationCodec.write(logged, new ByteWriter(256)).toByteArray();
+    return OperationCodec.encode(
+        routing.change(tenantId(), caller.author()).narrowedTo(operation), logged);
   }
 
   /** Runs a single write, and completes the call with its result. */

@@ -105,6 +105,9 @@ public final class DataService implements Service {
     pending.run(
         () -> {
           ReadFrames.Request request = ReadFrames.readRequest(frame);
+          if (request.withAuthors()) {
+            pending.writer = ReadFrames::writeReplyWithAuthors;
+          }
           if (pending.meters == watches
               && !(request.operations().size() == 1
                   && request.operations().get(0) instanceof ReadOperation.Changes)) {
@@ -131,8 +134,9 @@ public final class DataService implements Service {
     private final FrameMeters meters;
     private final boolean isTimed;
     private final Consumer<ByteWriter> out;
-    private final BiConsumer<Reply<T>, ByteWriter> writer;
+
     private final int usualBytes;
+    private BiConsumer<Reply<T>, ByteWriter> writer;
     private long beganNanos;
     private int operations;
 

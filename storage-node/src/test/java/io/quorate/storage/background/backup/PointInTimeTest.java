@@ -18,6 +18,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.command.Command;
@@ -159,7 +160,8 @@ class PointInTimeTest {
     GroupPart part =
         new GroupPart(
             new Operation.TransactShards(GroupHarness.TENANT, 0, GroupHarness.EPOCH, 1, txn),
-            BitSet.valueOf(new long[] {1}));
+            BitSet.valueOf(new long[] {1}),
+            WriteContext.NONE);
     CommitCommand.Builder command = CommitCommand.newBuilder().setTenantId(GroupHarness.TENANT);
     command.getPrepareBuilder().setId(id).setHome("g1").setPart(part.encode());
     cluster.propose("g2", Command.CommitStep.of(command.build()));

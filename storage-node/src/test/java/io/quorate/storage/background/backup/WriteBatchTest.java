@@ -54,7 +54,7 @@ class WriteBatchTest {
   }
 
   private void put(int number, int valueBytes, Condition condition) {
-    batch.put(SHARD, key(number), new byte[valueBytes], 0, condition);
+    batch.put(SHARD, key(number), new Version(1, 1, 1, 0, 0, new byte[valueBytes]), 0, condition);
   }
 
   private Version version(int number) {

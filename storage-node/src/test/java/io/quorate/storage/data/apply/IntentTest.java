@@ -21,6 +21,7 @@ import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.Command;
@@ -57,7 +58,9 @@ class IntentTest {
 
   private static TxnPart part(Txn txn) {
     return new GroupPart(
-            new Operation.TransactShards(TENANT, 0, 1, 2, txn), BitSet.valueOf(new long[] {3}))
+            new Operation.TransactShards(TENANT, 0, 1, 2, txn),
+            BitSet.valueOf(new long[] {3}),
+            WriteContext.NONE)
         .encode();
   }
 

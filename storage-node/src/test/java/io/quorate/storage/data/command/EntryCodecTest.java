@@ -157,7 +157,7 @@ class EntryCodecTest {
     OperationCodec.write(operation, out);
     byte[] raw = out.toByteArray();
     EntryBuilder builder = new EntryBuilder();
-    builder.add(raw, OperationCodec.read(new ByteReader(raw)));
+    builder.add(raw, Command.Data.read(new ByteReader(raw)));
     EntryBuilder.Built built = builder.build(STAMP_MS, 0);
     assertThat(built.bytes()).isEqualTo(write(data(operation)));
     assertThat(HexFormat.of().formatHex(built.bytes())).endsWith(HexFormat.of().formatHex(raw));

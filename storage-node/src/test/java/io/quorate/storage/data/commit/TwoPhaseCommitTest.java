@@ -25,7 +25,6 @@ import io.quorate.storage.Await;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
-import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.group.Admission;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.LockWait;
@@ -236,7 +235,7 @@ class TwoPhaseCommitTest {
         Operation.Idempotent.of(
             RequestId.of(SPREAD, "once", 0),
             new Operation.TransactShards(SPREAD, 0, 1, TxnCluster.SHARDS, txn(add(AT_HOME, 1))));
-    Outcome first = await(cluster.group("g1").coordinator().run(atHome, WAIT_MS));
+    Outcome first = await(cluster.group("g1").coordinator().run(new Command.Data(atHome), WAIT_MS));
 
     assertThat(await(cluster.write("g1", atHome, WAIT_MS))).isEqualTo(first);
     assertThat(cluster.value(AT_HOME)).isEqualTo("1");
@@ -249,12 +248,13 @@ class TwoPhaseCommitTest {
         Operation.Idempotent.of(
             RequestId.of(SPREAD, "once", 0),
             new Operation.TransactShards(SPREAD, 0, 1, TxnCluster.SHARDS, txn(add(AT_HOME, 1))));
-    assertThat(await(cluster.group("g1").coordinator().run(atHome, WAIT_MS)))
+    assertThat(await(cluster.group("g1").coordinator().run(new Command.Data(atHome), WAIT_MS)))
         .isInstanceOf(Outcome.StepRefused.class);
     await(cluster.write(TxnCluster.put(AT_HOME, "7", Lifetime.FOREVER), WAIT_MS));
     Outcome inOneGroup = await(cluster.write("g1", atHome, WAIT_MS));
 
-    assertThat(await(cluster.group("g1").coordinator().run(atHome, WAIT_MS))).isEqualTo(inOneGroup);
+    assertThat(await(cluster.group("g1").coordinator().run(new Command.Data(atHome), WAIT_MS)))
+        .isEqualTo(inOneGroup);
   }
 
   @Test
@@ -335,9 +335,7 @@ class TwoPhaseCommitTest {
             });
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
 
-    cluster
-        .group("g1")
-        .write(List.of(GroupPart.encode(once(TRANSFER)).toByteArray()), reply::complete);
+    cluster.group("g1").write(List.of(new Command.Data(once(TRANSFER)).encode()), reply::complete);
 
     assertThat(await(reply)).isEqualTo(Reply.of(new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN)));
   }
@@ -347,7 +345,9 @@ class TwoPhaseCommitTest {
     var unused = cluster.commitWithoutResolve(TRANSFER);
     CompletableFuture<Reply<Outcome>> restored = new CompletableFuture<>();
     new WaitingCalls(cluster.group("g2"), WAIT_MS)
-        .restore(List.of(TxnCluster.put(IN_G2, "10", Lifetime.FOREVER)), restored::complete);
+        .restore(
+            List.of(new Command.Data(TxnCluster.put(IN_G2, "10", Lifetime.FOREVER))),
+            restored::complete);
     cluster.replica("g2").awaitApplied();
     CompletableFuture<Outcome> later = cluster.run(TRANSFER);
 

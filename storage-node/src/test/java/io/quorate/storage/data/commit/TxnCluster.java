@@ -24,7 +24,6 @@ import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.InMemorySnapshots;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.command.Command;
-import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.GroupClock;
 import io.quorate.storage.data.group.GroupLimits;
@@ -194,7 +193,7 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
   CompletableFuture<Outcome> write(String groupId, Operation operation, int waitMs) {
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
     new WaitingCalls(group(groupId), waitMs)
-        .write(List.of(GroupPart.encode(operation).toByteArray()), reply::complete);
+        .write(List.of(new Command.Data(operation).encode()), reply::complete);
     return reply.thenApply(
         done ->
             done instanceof Reply.Failed<Outcome> failed

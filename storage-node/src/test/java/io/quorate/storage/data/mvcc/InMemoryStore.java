@@ -171,7 +171,14 @@ final class InMemoryStore implements MvccStore {
           if (next.modRevision() > after && next.modRevision() <= position.revision()) {
             Version before = visible(row.getValue(), next.modRevision() - 1);
             Version put = next.isDeleted() ? null : next;
-            all.add(new Change(row.getKey(), next.modRevision(), put, before, false));
+            all.add(
+                new Change(
+                    row.getKey(),
+                    next.modRevision(),
+                    put,
+                    before,
+                    false,
+                    next.isDeleted() ? next.stamp() : Stamp.NONE));
           }
         }
       }
@@ -227,7 +234,7 @@ final class InMemoryStore implements MvccStore {
       boolean has = before != null && previousLeft > 0 && before.value().length <= previousLeft;
       Version shown = before == null || has ? before : before.withoutValue();
       previousLeft -= has ? before.value().length : 0;
-      page.add(new Change(change.key(), revision, change.next(), shown, has));
+      page.add(new Change(change.key(), revision, change.next(), shown, has, change.deletion()));
       bytes += change.key().length;
       bytes += change.next() == null ? 0 : change.next().value().length;
       bytes += shown == null ? 0 : shown.value().length;

@@ -21,6 +21,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.scan.ScanRange;
@@ -104,7 +105,7 @@ class KvMessagesFuzzTest {
   }
 
   private static void logged(Operation operation) {
-    byte[] bytes = KvSession.encode(operation, null);
+    byte[] bytes = OperationCodec.encode(WriteContext.NONE, operation);
     Operation read = OperationCodec.read(new ByteReader(bytes));
     assertThat(read).usingRecursiveComparison().isEqualTo(operation);
   }

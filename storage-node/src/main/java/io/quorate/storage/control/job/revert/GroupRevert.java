@@ -73,6 +73,7 @@ public final class GroupRevert {
     this.current = found.layout(RevertWorks.start(scope), RevertWorks.end(scope));
     this.formerOwners = formerOwners;
     this.batch = new WriteBatch(group, throttle, cancelled, System::nanoTime);
+    batch.recordAs(job, catalog);
   }
 
   /** Whether each group of the tenant has a share of this revert. */
@@ -126,7 +127,7 @@ public final class GroupRevert {
       batch.delete(key.shard(), key.key(), new Condition.Revisions(unchanged));
     } else if (key.effect() != RevertEffect.SKIP) {
       batch.putUntouched(
-          key.shard(), key.key(), Objects.requireNonNull(key.wanted()).value(), 0, key.since());
+          key.shard(), key.key(), Objects.requireNonNull(key.wanted()), 0, key.since());
     }
   }
 

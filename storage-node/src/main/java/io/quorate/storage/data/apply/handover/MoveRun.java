@@ -5,9 +5,11 @@ import io.quorate.internal.v1.MovePage;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveStatus;
 import io.quorate.internal.v1.ShardMove;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.catalog.MoveOutcome;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.MoveState;
@@ -25,6 +27,7 @@ import io.quorate.storage.data.apply.write.TenantRevisions;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Iterator;
 import java.util.List;
@@ -181,18 +184,28 @@ public final class MoveRun {
             .toList();
     Iterator<MovePage.Key> keys = page.getKeysList().iterator();
     if (page.getInitial() && keys.hasNext()) {
-      writer.writeSorted(storeKeys, (storeKey, previous) -> version(keys.next()));
+      writer.writeSorted(
+          storeKeys,
+          page.getKeysList().stream().map(MoveRun::stamp).toList(),
+          revision,
+          (storeKey, previous) -> version(keys.next()));
       return;
     }
     for (byte[] storeKey : storeKeys) {
       MovePage.Key key = keys.next();
       Version previous = writer.present(storeKey);
       if (key.getVersion() != 0) {
-        writer.write(storeKey, previous, version(key));
+        writer.write(storeKey, previous, version(key).withStamp(stamp(key)));
       } else if (previous != null) {
         writer.delete(storeKey, previous, revision);
       }
     }
+  }
+
+  private static Stamp stamp(MovePage.Key key) {
+    return key.getModified().isEmpty()
+        ? Stamp.NONE
+        : Stamp.of(Modification.read(new ByteReader(key.getModified().toByteArray())));
   }
 
   private Version version(MovePage.Key key) {
@@ -203,6 +216,7 @@ public final class MoveRun {
         key.getRemainingMs() == 0 ? 0 : stampMs + key.getRemainingMs(),
         key.getLeaseId(),
         key.getModRevision(),
+        Stamp.NONE,
         key.getValue().toByteArray());
   }
 
@@ -320,8 +334,10 @@ public final class MoveRun {
     int left =
         Limits.MAX_DELETE_STEP
             - writer.expirations().unpark(state.tenantId(), Limits.MAX_DELETE_STEP, revision);
-    if (state.phase() == MovePhase.MOVE_PHASE_DROPPING) {
-      List<byte[]> keys = store.latestKeys(state.keys().start(), state.keys().end(), left);
+    List<MvccStore.KeyRange> dropped =
+        state.phase() == MovePhase.MOVE_PHASE_DROPPING ? state.rows() : List.of();
+    for (MvccStore.KeyRange range : dropped) {
+      List<byte[]> keys = store.latestKeys(range.start(), range.end(), left);
       for (byte[] storeKey : keys) {
         writer.delete(storeKey, revision);
         if (state.digest().bytes() - moves.of(state.tenantId()).digest().bytes()

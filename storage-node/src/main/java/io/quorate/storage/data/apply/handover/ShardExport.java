@@ -11,6 +11,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.op.Modification;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.MoveState;
 import io.quorate.storage.data.apply.state.RequestRow;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one page of everything that belongs to moving shards, at their source:
  *
  * <ol>
- *   <li>the keys as of the move's first revision, with their TTLs;
+ *   <li>the keys as of the move's first revision, with their TTLs, authors and kept versions;
  *   <li>their later changes, and the tenant's deduplication records, which name no shard;
  *   <li>once the source is frozen, the leases and the tenant's revision record.
  * </ol>
@@ -65,7 +66,7 @@ public final class ShardExport {
     this.state = state;
     this.nowMs = nowMs;
     this.maxRows = maxRows;
-    this.nextKey = state.keys().start();
+    this.nextKey = state.rows().get(0).start();
     this.revision = state.revision();
     this.nextRequest = requestsOf(DeduplicationTable.importedOf(state.tenantId()));
   }
@@ -155,7 +156,16 @@ public final class ShardExport {
   }
 
   private void addInitialKeys() {
-    List<MvccStore.KeyVersion> rows = scan(nextKey, state.keys().end(), revision);
+    List<MvccStore.KeyVersion> rows = List.of();
+    for (MvccStore.KeyRange range : state.rows()) {
+      if (rows.isEmpty() && Arrays.compareUnsigned(nextKey, range.end()) < 0) {
+        rows =
+            scan(
+                Arrays.compareUnsigned(nextKey, range.start()) < 0 ? range.start() : nextKey,
+                range.end(),
+                revision);
+      }
+    }
     StateChecksum hasher = new StateChecksum();
     ShardDigest digest = ShardDigest.EMPTY;
     for (MvccStore.KeyVersion row : rows) {
@@ -171,14 +181,13 @@ public final class ShardExport {
    */
   private boolean addChanges() {
     MvccStore.ChangePage changes =
-        view.changes(
-            List.of(state.keys()), revision, new MvccStore.ChangeBudget(maxRows, PAGE_BYTES, 0));
+        view.changes(state.rows(), revision, new MvccStore.ChangeBudget(maxRows, PAGE_BYTES, 0));
     List<MvccStore.Change> all = changes.changes();
     SortedMap<byte[], MovePage.Key> latest = new TreeMap<>(Arrays::compareUnsigned);
     int next = sentOfNextRevision;
     for (long bytes = 0; next < all.size() && bytes < 2L * PAGE_BYTES; next++) {
       MvccStore.Change change = all.get(next);
-      MovePage.Key key = key(change.key(), change.next());
+      MovePage.Key key = key(change.key(), view.written(change));
       latest.put(change.key(), key);
       bytes += key.getSerializedSize();
     }
@@ -204,6 +213,10 @@ public final class ShardExport {
                   : Math.max(1, version.expiresAtMs() - nowMs + ROUNDING_MS))
           .setLeaseId(version.leaseId())
           .setValue(UnsafeByteOperations.unsafeWrap(version.value()));
+      Modification modified = view.modified(state.tenantId(), version.stamp());
+      if (modified != null) {
+        key.setModified(ByteString.copyFrom(modified.write(new ByteWriter(64)).toByteArray()));
+      }
     }
     return key.build();
   }

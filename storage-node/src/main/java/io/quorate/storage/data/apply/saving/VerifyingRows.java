@@ -61,7 +61,7 @@ final class VerifyingRows implements Iterator<Row> {
     lastKey = row.key();
     if (!isCounted && !newest.isDeleted()) {
       if (!StoreKeys.isOwn(row.key())) {
-        keys++;
+        keys += StoreKeys.isUserKey(row.key()) ? 1 : 0;
         usage.changed(row.key(), null, newest);
       }
       sum.add(row.key(), newest);

@@ -71,6 +71,8 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
       return reading(one(get.key()));
     } else if (read instanceof ReadOperation.Versions versions) {
       return reading(one(versions.key()));
+    } else if (read instanceof ReadOperation.KeptVersions kept) {
+      return reading(one(kept.key()));
     } else if (read instanceof ReadOperation.Count count) {
       return reading(new KeyRange(count.start(), count.end()));
     }

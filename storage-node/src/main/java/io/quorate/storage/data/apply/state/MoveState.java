@@ -87,7 +87,9 @@ public record MoveState(
     return move.getTenantId();
   }
 
-  public boolean covers(int shard) {
+  /** Whether the move has a shard, or the shard that a twin has the kept versions of. */
+  public boolean covers(int storeShard) {
+    int shard = StoreKeys.routedShard(storeShard);
     return shard >= move.getFirstShard() && shard <= move.getLastShard();
   }
 
@@ -142,9 +144,9 @@ public record MoveState(
     return Math.max(0, all - Math.max(0, hidden));
   }
 
-  /** The store keys of the moving shards. */
-  public MvccStore.KeyRange keys() {
-    return movingRows(StoreKeys.of(tenantId()));
+  /** The store keys of the moving shards and of their kept versions, ascending. */
+  public List<MvccStore.KeyRange> rows() {
+    return StoreKeys.rowsOf(tenantId(), move.getFirstShard(), move.getLastShard());
   }
 
   /**

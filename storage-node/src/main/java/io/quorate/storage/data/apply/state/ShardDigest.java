@@ -2,12 +2,13 @@ package io.quorate.storage.data.apply.state;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The number, size and hash of some keys, or the change of these. It is the same in every group,
- * because it covers only what clients see.
+ * because it covers only what clients see, and not the ids of authors.
  */
 public record ShardDigest(long keys, long bytes, long hash) {
   public static final ShardDigest EMPTY = new ShardDigest(0, 0, 0);
@@ -24,9 +25,13 @@ public record ShardDigest(long keys, long bytes, long hash) {
             version.version(),
             Long.signum(version.expiresAtMs()),
             version.leaseId(),
+            0,
+            new Stamp(version.stamp().timeMs(), 0, null),
             version.value());
     return new ShardDigest(
-        1, UsageCounts.bytes(storeKey, version), hasher.ofKey(storeKey, portable));
+        UsageCounts.keys(storeKey, version),
+        UsageCounts.bytes(storeKey, version),
+        hasher.ofKey(storeKey, portable));
   }
 
   public ShardDigest plus(ShardDigest other) {

@@ -10,7 +10,8 @@ import io.quorate.storage.data.mvcc.Version;
  * so a write updates it with one subtraction and one addition, and key order does not matter.
  *
  * <pre>
- * of a key   = XXH64(mod:i64 create:i64 version:i64 expiresAtMs:i64 leaseId:i64 [origin:i64] XXH64(value):i64 storeKey)
+ * of a key   = XXH64(mod:i64 create:i64 version:i64 expiresAtMs:i64 leaseId:i64 [origin:i64]
+ *                    [timeMs:i64 authorId:i32] XXH64(value):i64 storeKey)
  * of a state = XXH64(revision:i64 compactRevision:i64 stampMs:i64 keys:i64 checksum:i64)
  * </pre>
  *
@@ -26,6 +27,9 @@ public final class StateChecksum {
     buffer.i64(version.expiresAtMs()).i64(version.leaseId());
     if (version.originRevision() != 0) {
       buffer.i64(version.originRevision());
+    }
+    if (version.stamp().isKnown()) {
+      buffer.i64(version.stamp().timeMs()).i32(version.stamp().authorId());
     }
     // Hash the value in place: it may be 1 MiB, and copying costs as much as hashing.
     buffer.i64(XxHash64.hash(version.value())).raw(storeKey);

@@ -1,10 +1,13 @@
 package io.quorate.storage.data.apply.state;
 
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.HistoryUsage;
 import io.quorate.storage.data.mvcc.Keyspaces;
+import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.data.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
@@ -12,6 +15,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,6 +33,31 @@ public record StateView(
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#get}. */
   public @Nullable Version get(byte[] storeKey, long revision) {
     return handle.store().get(storeKey, revision);
+  }
+
+  /** The time and the author of a tenant's version or deletion; null if it has no stamp. */
+  public @Nullable Modification modified(int tenantId, Stamp stamp) {
+    return handle.authors().of(tenantId, stamp);
+  }
+
+  /** Converts a tenant's version to the entry that clients receive. */
+  public Entry entry(int tenantId, byte[] key, Version version, long nowMs) {
+    return version.entry(key, nowMs, modified(tenantId, version.stamp()));
+  }
+
+  /** A version as it may leave the group: with its author instead of the author's id. */
+  public Version exported(byte[] storeKey, Version version) {
+    return version.stamp().authorId() == 0
+        ? version
+        : version.withStamp(Stamp.of(modified(StoreKeys.tenantOf(storeKey), version.stamp())));
+  }
+
+  /** The version that a change has written, with its value; null for a deletion. */
+  public @Nullable Version written(MvccStore.Change change) {
+    Version next = change.next();
+    return next != null && next.value() == MvccStore.Change.LEFT_OUT
+        ? get(change.key(), change.revision())
+        : next;
   }
 
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#scan}. */

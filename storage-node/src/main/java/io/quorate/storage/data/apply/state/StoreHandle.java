@@ -14,6 +14,7 @@ public final class StoreHandle {
   private final MvccStore store;
   private final Path directory;
   private final UsageCounts usage;
+  private final AuthorNames authors;
   private volatile boolean mayBeAheadOfLog;
   // One reference for the state machine until it retires the store, one per reader; 0 is final.
   private final AtomicInteger users = new AtomicInteger(1);
@@ -24,6 +25,7 @@ public final class StoreHandle {
     this.store = store;
     this.directory = directory;
     this.usage = usage;
+    this.authors = new AuthorNames(store);
   }
 
   public static StoreHandle rolledBack(MvccStore store, Path directory, UsageCounts usage) {
@@ -47,6 +49,10 @@ public final class StoreHandle {
 
   public Path directory() {
     return directory;
+  }
+
+  AuthorNames authors() {
+    return authors;
   }
 
   public UsageCounts usage() {

@@ -24,8 +24,11 @@ import java.util.function.Consumer;
  * shard 5 the keys that are attached to leases, shard 6 the time mark, shard 7 the {@link
  * io.quorate.storage.data.mvcc.CompactRevisions} of tenants, shard 8 their {@link TenantRevision},
  * shard 9 their {@link MoveState}, shard 10 the leases that a move has staged, shard 11 the intents
- * of transactions over several groups, shard 12 their commit records, and shard 13 each tenant's
- * {@link LastCommit}.
+ * of transactions over several groups, shard 12 their commit records, shard 13 each tenant's {@link
+ * LastCommit}, and shard 14 the {@link AuthorNames}.
+ *
+ * <p>Each shard of a tenant has a twin, whose number has the highest bit set. It holds the shard's
+ * {@link KeptRow kept versions}.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;
@@ -44,6 +47,10 @@ public final class StoreKeys {
   public static final int INTENTS = 11;
   public static final int COMMIT_RECORDS = 12;
   static final int LAST_COMMITS = 13;
+  static final int AUTHORS = 14;
+
+  /** Marks the shard of a kept version. */
+  private static final int KEPT = 0x8000;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -114,6 +121,38 @@ public final class StoreKeys {
   /** Whether a key is internal to the group rather than a tenant's. */
   public static boolean isOwn(byte[] storeKey) {
     return tenantOf(storeKey) == OWN_TENANT;
+  }
+
+  /** Whether a key is one that clients read and write: neither internal nor a kept version. */
+  public static boolean isUserKey(byte[] storeKey) {
+    return !isOwn(storeKey) && !isKept(shardOf(storeKey));
+  }
+
+  /** The twin of a shard, which has its kept versions. */
+  public static int keptShard(int shard) {
+    return shard | KEPT;
+  }
+
+  /** Whether the shard of a store key is such a twin. */
+  public static boolean isKept(int storeShard) {
+    return (storeShard & KEPT) != 0;
+  }
+
+  /** The shard that the shard of a store key is routed by: itself, or the one whose twin it is. */
+  public static int routedShard(int storeShard) {
+    return storeShard & ~KEPT;
+  }
+
+  /** The store keys of some shards. */
+  public static KeyRange keysOf(int tenantId, int firstShard, int lastShard) {
+    return new KeyRange(of(tenantId, firstShard, NO_END), endOf(tenantId, lastShard, NO_END));
+  }
+
+  /** The store keys of some shards, and then those of their kept versions. */
+  public static List<KeyRange> rowsOf(int tenantId, int firstShard, int lastShard) {
+    return List.of(
+        keysOf(tenantId, firstShard, lastShard),
+        keysOf(tenantId, keptShard(firstShard), keptShard(lastShard)));
   }
 
   public static int tenantOf(byte[] storeKey) {

@@ -4,7 +4,8 @@ package io.quorate.storage.data.apply.state;
  * A tenant's storage usage in a group.
  *
  * @param keys the number of live keys
- * @param bytes the size of these keys and their current values; older versions are not counted
+ * @param bytes the size of these keys, their current values and their kept versions; the history is
+ *     not counted
  */
 public record Usage(long keys, long bytes) {
   public static final Usage NONE = new Usage(0, 0);

@@ -64,11 +64,16 @@ public final class UsageCounts {
 
   /** Records a change of a tenant's key; a null version means absent. */
   public void changed(byte[] storeKey, @Nullable Version before, @Nullable Version after) {
-    int keys = (after == null ? 0 : 1) - (before == null ? 0 : 1);
+    int keys = keys(storeKey, after) - keys(storeKey, before);
     long bytes = bytes(storeKey, after) - bytes(storeKey, before);
     if (keys != 0 || bytes != 0) {
       add(StoreKeys.tenantOf(storeKey), keys, bytes);
     }
+  }
+
+  /** A kept version counts with its bytes, but not as a key. */
+  static int keys(byte[] storeKey, @Nullable Version version) {
+    return version != null && StoreKeys.isUserKey(storeKey) ? 1 : 0;
   }
 
   static long bytes(byte[] storeKey, @Nullable Version version) {
@@ -83,7 +88,7 @@ public final class UsageCounts {
     }
     Usage usage = count.usage.plus(keys, bytes);
     count.usage = usage;
-    if (usage.keys() == 0) {
+    if (usage.equals(Usage.NONE)) {
       counts.remove(tenantId);
       latest = null;
     }

@@ -56,7 +56,7 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
         (committed.succeeded() ? others.getSuccess() : others.getFailure()).getWriters()
             + (writes ? 1 : 0);
     if (writes) {
-      run.write();
+      applier.write(run, part);
       applier.table().committed(tenantId, new LastCommit(number, writers, number));
     }
     TxnRecord record =

@@ -160,7 +160,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
       return new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
     }
     if (!run.overlay().isEmpty()) {
-      run.write();
+      applier.write(run, part);
       applier
           .table()
           .committed(tenantId, new LastCommit(commit.getNumber(), commit.getWriters(), revision));

@@ -32,6 +32,7 @@ public final class TxnApplier {
 
   private long term;
   private long stampMs;
+  private long wallMs;
 
   /** What the transactions of the current entry may still read. */
   private int entryBytes;
@@ -61,7 +62,8 @@ public final class TxnApplier {
     return revision;
   }
 
-  public void beginEntry(long entryTerm, long entryStampMs) {
+  public void beginEntry(long entryTerm, long entryStampMs, long entryWallMs) {
+    wallMs = entryWallMs;
     term = entryTerm;
     stampMs = entryStampMs;
     entryBytes = Limits.MAX_ENTRY_READ_BYTES;
@@ -148,6 +150,12 @@ public final class TxnApplier {
     entryBytes -=
         run.budget().visitedBytes()
             + (returned instanceof Outcome.Committed ? run.budget().readBytes() : 0);
+  }
+
+  /** Writes the evaluated steps of a part, with its author and rules. */
+  void write(TxnRun run, GroupPart part) {
+    writer.recordAs(part.context(), wallMs);
+    run.write();
   }
 
   void advanceTo(long next) {

@@ -5,6 +5,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class IngestRun {
   private final KeyWriter writer;
   private final Operation.Ingest operation;
+  private final int shard;
   private final long revision;
   private final long stampMs;
   private final SortedBlock.Cursor row;
@@ -23,10 +25,13 @@ public final class IngestRun {
   private int written;
 
   /**
+   * @param shard in the store, which is a twin for kept versions
    * @param revision the revision that the written keys will have
    * @param stampMs the group's time
    */
-  public IngestRun(KeyWriter writer, Operation.Ingest operation, long revision, long stampMs) {
+  public IngestRun(
+      KeyWriter writer, Operation.Ingest operation, int shard, long revision, long stampMs) {
+    this.shard = shard;
     this.writer = writer;
     this.operation = operation;
     this.revision = revision;
@@ -35,22 +40,21 @@ public final class IngestRun {
   }
 
   public Outcome.Ingested write(MvccStore store) {
-    List<byte[]> storeKeys = storeKeys();
+    List<byte[]> storeKeys = new ArrayList<>(operation.block().keys());
+    List<Stamp> stamps = new ArrayList<>(operation.block().keys());
+    for (SortedBlock.Cursor each = operation.block().cursor(); each.next(); ) {
+      storeKeys.add(
+          StoreKeys.withPrefix(operation.tenantId(), shard, each.keyAfter(StoreKeys.PREFIX_BYTES)));
+      stamps.add(Stamp.of(each.modified()));
+    }
     if (operation.mode() == Operation.Ingest.Mode.IF_UNTOUCHED) {
       superseded = store.supersededAfter(storeKeys, operation.unchangedSince());
     }
-    writer.writeSorted(storeKeys, (storeKey, previous) -> nextRow(previous));
+    writer.writeSorted(storeKeys, stamps, revision, (storeKey, previous) -> nextRow(previous));
     return new Outcome.Ingested(
-        written == 0 ? revision - 1 : revision, written, operation.block().keys() - written);
-  }
-
-  private List<byte[]> storeKeys() {
-    List<byte[]> storeKeys = new ArrayList<>(operation.block().keys());
-    for (SortedBlock.Cursor each = operation.block().cursor(); each.next(); ) {
-      byte[] storeKey = each.keyAfter(StoreKeys.PREFIX_BYTES);
-      storeKeys.add(StoreKeys.withPrefix(operation.tenantId(), operation.shard(), storeKey));
-    }
-    return storeKeys;
+        written == 0 && !writer.hasAddedAuthor(revision) ? revision - 1 : revision,
+        written,
+        operation.block().keys() - written);
   }
 
   /** The version that the next row gives its key; null if the row is skipped. */

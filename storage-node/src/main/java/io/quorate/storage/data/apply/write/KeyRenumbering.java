@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 
 /**
  * Gives new revisions to the keys for which a {@link RaiseRevision} alone is not enough. Values,
- * versions, TTLs and leases stay.
+ * versions, stamps, TTLs and leases stay.
  *
  * <ul>
  *   <li>The end of a survivor's log may never have been committed. The lost leader then used the
@@ -67,6 +67,8 @@ public record KeyRenumbering(MvccStore store, KeyWriter writer) {
             old.version(),
             old.expiresAtMs(),
             old.leaseId(),
+            0,
+            old.stamp(),
             old.value()));
   }
 }

@@ -1,19 +1,23 @@
 package io.quorate.storage.data.apply.write;
 
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.state.StateChecksum;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes keys to a store and maintains all derived state: versions, key count, checksum, tenants'
- * usage and the expiration index. On the apply thread.
+ * Writes keys to a store and maintains all derived state: versions, stamps, kept versions, key
+ * count, checksum, tenants' usage and the expiration index. On the apply thread.
  */
 public final class KeyWriter {
   private final MvccStore store;
@@ -22,6 +26,13 @@ public final class KeyWriter {
   private final StateChecksum hash = new StateChecksum();
   private final ExpirationIndex expirations;
   private final MoveTable moves;
+  private final AuthorIds authors;
+  private final VersionKeeper keeper;
+
+  // What the current command records about the keys that it changes.
+  private Stamp stamp = Stamp.NONE;
+  private VersionRules rules = VersionRules.NONE;
+
   private long keys;
   private long checksum;
 
@@ -37,8 +48,49 @@ public final class KeyWriter {
     this.changed = changed;
     this.moves = new MoveTable(store);
     this.expirations = new ExpirationIndex(store, this);
+    this.authors = new AuthorIds(store, this);
+    this.keeper = new VersionKeeper(store, this);
     this.keys = store.position().keys();
     this.checksum = store.position().checksum();
+  }
+
+  /**
+   * Sets what the following writes record. Without a change, they keep the stamps that their
+   * versions have.
+   *
+   * @param wallMs the time of the log entry; 0 in a group that records no times yet
+   */
+  public void recordAs(WriteContext context, long wallMs) {
+    boolean isChange = context.kind() == WriteContext.Kind.CHANGE && wallMs != 0;
+    stamp = isChange ? new Stamp(wallMs, 0, context.author()) : Stamp.NONE;
+    rules = context.rules();
+  }
+
+  /** Whether a new author's rows have taken a revision, even if no key was written at it. */
+  boolean hasAddedAuthor(long revision) {
+    return authors.lastRevision() == revision;
+  }
+
+  /**
+   * The stamp with which a key is stored: that of the current change, or else the one that it
+   * brings.
+   */
+  private Stamp stampOf(byte[] storeKey, Stamp brought, long revision) {
+    Stamp chosen = stamp.isKnown() && StoreKeys.isUserKey(storeKey) ? stamp : brought;
+    return authors.stored(StoreKeys.tenantOf(storeKey), chosen, revision);
+  }
+
+  private int versionsOf(byte[] storeKey) {
+    return rules.rules().isEmpty() || !StoreKeys.isUserKey(storeKey)
+        ? 0
+        : rules.versionsOf(storeKey, StoreKeys.PREFIX_BYTES);
+  }
+
+  private void keep(byte[] storeKey, @Nullable Version previous, Version next) {
+    int versions = versionsOf(storeKey);
+    if (versions > 0) {
+      keeper.changed(storeKey, previous, next, versions);
+    }
   }
 
   public long keys() {
@@ -94,16 +146,51 @@ public final class KeyWriter {
   }
 
   /** Writes the next version of a key; {@code previous} is what {@link #present} returned. */
-  public void write(byte[] storeKey, @Nullable Version previous, Version next) {
+  public void write(byte[] storeKey, @Nullable Version previous, Version written) {
+    Stamp stored = stampOf(storeKey, written.stamp(), written.modRevision());
+    Version next = stored.isKnown() ? written.withStamp(stored) : written;
     store.put(storeKey, previous, next);
     count(storeKey, previous, next);
     if (expires(previous, next)) {
       expirations.changed(storeKey, previous, next, next.modRevision());
     }
+    keep(storeKey, previous, next);
   }
 
-  /** Writes keys in ascending order, as {@link MvccStore#putSorted} does. */
-  public void writeSorted(List<byte[]> storeKeys, MvccStore.NextVersion versions) {
+  /**
+   * Writes keys in ascending order, as {@link MvccStore#putSorted} does.
+   *
+   * @param brought the stamp that each key brings; it replaces that of the key's version
+   */
+  public void writeSorted(
+      List<byte[]> storeKeys, List<Stamp> brought, long revision, MvccStore.NextVersion versions) {
+    // Authors and kept versions are in the store too, which can't be used during its own pass.
+    List<Stamp> stored = new ArrayList<>(storeKeys.size());
+    for (byte[] storeKey : storeKeys) {
+      stored.add(stampOf(storeKey, brought.get(stored.size()), revision));
+    }
+    if (!rules.rules().isEmpty()
+        && storeKeys.stream().anyMatch(storeKey -> versionsOf(storeKey) > 0)) {
+      for (byte[] storeKey : storeKeys) {
+        Version previous = present(storeKey);
+        Version next = versions.of(storeKey, previous);
+        if (next != null) {
+          write(storeKey, previous, next);
+        }
+      }
+    } else {
+      Iterator<Stamp> stamps = stored.iterator();
+      writeInOnePass(
+          storeKeys,
+          (storeKey, previous) -> {
+            Stamp own = stamps.next();
+            Version next = versions.of(storeKey, previous);
+            return next == null || !own.isKnown() ? next : next.withStamp(own);
+          });
+    }
+  }
+
+  private void writeInOnePass(List<byte[]> storeKeys, MvccStore.NextVersion versions) {
     // The expiration index is in the store too, so it can only be written afterwards.
     List<Runnable> indexUpdates = new ArrayList<>();
     store.putSorted(
@@ -131,7 +218,7 @@ public final class KeyWriter {
   /** Updates the derived state that is kept in memory. */
   private void count(byte[] storeKey, @Nullable Version previous, Version next) {
     if (previous == null) {
-      keys += StoreKeys.isOwn(storeKey) ? 0 : 1;
+      keys += StoreKeys.isUserKey(storeKey) ? 1 : 0;
     } else {
       checksum -= hash.ofKey(storeKey, previous);
     }
@@ -149,20 +236,22 @@ public final class KeyWriter {
   }
 
   public void delete(byte[] storeKey, Version previous, long revision) {
-    store.put(storeKey, previous, Version.tombstone(revision));
-    keys -= StoreKeys.isOwn(storeKey) ? 0 : 1;
+    Version tombstone = Version.tombstone(revision, stampOf(storeKey, Stamp.NONE, revision));
+    store.put(storeKey, previous, tombstone);
+    keys -= StoreKeys.isUserKey(storeKey) ? 1 : 0;
     checksum -= hash.ofKey(storeKey, previous);
     if (previous.expires()) {
       expirations.changed(storeKey, previous, null, revision);
     }
     notifyListener(storeKey, previous, null);
+    keep(storeKey, previous, tombstone);
   }
 
   private void notifyListener(byte[] storeKey, @Nullable Version previous, @Nullable Version next) {
     if (!StoreKeys.isOwn(storeKey)) {
       usage.changed(storeKey, previous, next);
       moves.changed(storeKey, previous, next);
-      if (!moves.hides(storeKey)) {
+      if (StoreKeys.isUserKey(storeKey) && !moves.hides(storeKey)) {
         changed.accept(storeKey);
       }
     }

@@ -2,6 +2,7 @@ package io.quorate.storage.data.apply.write;
 
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.Shards;
+import io.quorate.storage.data.apply.state.AuthorNames;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore;
@@ -26,6 +27,7 @@ public record TenantRemoval(
     }
     // Keys first: deleting them also deletes their index rows, which leaves the leases empty.
     int left = limit - deleteAll(StoreKeys.of(tenantId), limit, revision);
+    left -= deleteAll(AuthorNames.rowsOf(tenantId), left, revision);
     left -= leases.endAll(tenantId, left, revision);
     left -= requests.removeTenant(tenantId, left, revision);
     int imported = DeduplicationTable.importedOf(tenantId);

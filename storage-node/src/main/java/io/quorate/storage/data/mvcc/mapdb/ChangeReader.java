@@ -4,6 +4,7 @@ import io.quorate.storage.data.mvcc.MvccStore.Change;
 import io.quorate.storage.data.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.data.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; the caller holds a reference to the tree that it passes.
  */
 record ChangeReader(History history, RevisionReader versions) {
+
+  private static final long MAX_PAGE_BYTES = 32 << 20;
 
   ChangePage read(
       CurrentTree tree, List<KeyRange> ranges, long after, long published, ChangeBudget budget) {
@@ -45,12 +48,21 @@ record ChangeReader(History history, RevisionReader versions) {
     Version now = versions.get(tree, key, revision);
     // Without a version of exactly this revision, the change was a deletion.
     Version next = now != null && now.modRevision() == revision ? now : null;
+    if (next != null && page.bytes > MAX_PAGE_BYTES) {
+      next = next.withValue(Change.LEFT_OUT);
+    }
     if (found.isCreation()) {
-      return new Change(key, revision, next, null, false);
+      return new Change(key, revision, next, null, false, Stamp.NONE);
     }
     Version previous = found.version(!page.wantsPrevious());
     boolean hasValue = page.wantsPrevious() && page.takePrevious(previous.value().length);
-    return new Change(key, revision, next, hasValue ? previous : previous.withoutValue(), hasValue);
+    return new Change(
+        key,
+        revision,
+        next,
+        hasValue ? previous : previous.withoutValue(),
+        hasValue,
+        next == null ? found.deletion() : Stamp.NONE);
   }
 
   /** A page that grows by whole revisions. */

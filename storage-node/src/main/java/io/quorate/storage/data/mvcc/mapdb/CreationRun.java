@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.storage.data.mvcc.Keyspaces;
+import io.quorate.storage.data.mvcc.Stamp;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,7 +58,7 @@ final class CreationRun {
       history.addRun(keys.get(0), encode(), revision);
     } else {
       for (int i = 0; i < keys.size(); i++) {
-        history.add(keys.get(i), null, revision);
+        history.add(keys.get(i), null, revision, Stamp.NONE);
       }
     }
     keys.clear();

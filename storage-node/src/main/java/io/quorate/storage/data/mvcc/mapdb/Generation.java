@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,8 +59,9 @@ final class Generation {
   }
 
   /** Adds a record: see {@link HistoryLog#append}. */
-  void add(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
-    added(log.append(key, supersededBy, version), key, supersededBy);
+  void add(byte[] key, long supersededBy, @Nullable Version version, Stamp deletion)
+      throws IOException {
+    added(log.append(key, supersededBy, version, deletion), key, supersededBy);
   }
 
   /** Adds the record of a {@link CreationRun}. */

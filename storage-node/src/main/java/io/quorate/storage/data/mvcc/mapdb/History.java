@@ -1,6 +1,7 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.storage.data.mvcc.HistoryUsage;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,10 +127,11 @@ final class History {
    * Adds a version that the revision {@code supersededBy} replaces or deletes.
    *
    * @param version null for an absent key that is created; only watches need these records
+   * @param deletion {@link Stamp#NONE} unless that revision deletes the key
    */
-  synchronized void add(byte[] key, @Nullable Version version, long supersededBy)
+  synchronized void add(byte[] key, @Nullable Version version, long supersededBy, Stamp deletion)
       throws IOException {
-    activeFor(HistoryLog.recordBytes(key, version)).add(key, supersededBy, version);
+    activeFor(HistoryLog.recordBytes(key, version)).add(key, supersededBy, version, deletion);
   }
 
   /** Adds the record of a {@link CreationRun}. */

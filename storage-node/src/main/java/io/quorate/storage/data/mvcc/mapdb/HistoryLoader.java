@@ -4,6 +4,7 @@ import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +31,9 @@ final class HistoryLoader {
   /** The revision of the key's last version so far; 0 before its first. */
   private long successor;
 
+  /** The stamp of that version if it is a tombstone; else {@link Stamp#NONE}. */
+  private Stamp deletion = Stamp.NONE;
+
   private boolean isDeleted;
   private boolean hasOneVersion;
 
@@ -51,8 +55,9 @@ final class HistoryLoader {
         isDeleted = version.isDeleted();
         hasOneVersion = successor == 0;
         if (successor > compactRevision) {
-          history.add(key, isDeleted ? null : version, successor);
+          history.add(key, isDeleted ? null : version, successor, deletion);
         }
+        deletion = isDeleted ? version.stamp() : Stamp.NONE;
         successor = version.modRevision();
       }
     } catch (IOException e) {
@@ -76,7 +81,7 @@ final class HistoryLoader {
     if (joinsRun) {
       created.add(key, successor);
     } else if (needsCreation) {
-      history.add(key, null, successor);
+      history.add(key, null, successor, Stamp.NONE);
     }
     successor = 0;
   }

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.file.WriteBehind;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * record = head value
  * head   = checksum:i32 supersededBy:i64 modRevision:i64 keyLength:i32 versionLength:u8
- *          valueLength:i32 valueChecksum:i32 key version          the version without its value
+ *          valueLength:i32 valueChecksum:i32 key version [stamp]
+ *          the version without its value, and the stamp of its deletion; versionLength counts both
  * </pre>
  *
  * Checksums are CRC32C. That of a head covers the rest of the head and is XORed with the record's
@@ -120,7 +122,10 @@ final class HistoryLog {
 
   /** An upper bound of the record's size. */
   static int recordBytes(byte[] key, @Nullable Version version) {
-    int versionBytes = version == null ? 0 : VersionCodec.MAX_HEAD_BYTES + version.value().length;
+    int versionBytes =
+        version == null
+            ? 0
+            : VersionCodec.MAX_HEAD_BYTES + Stamp.MAX_STORED_BYTES + version.value().length;
     return HEADER_BYTES + key.length + versionBytes;
   }
 
@@ -134,9 +139,12 @@ final class HistoryLog {
    * Returns the record's offset.
    *
    * @param version null for a key that was created at {@code supersededBy}
+   * @param deletion {@link Stamp#NONE} unless that revision deleted the key
    */
-  int append(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
-    return append(key, supersededBy, version, version == null ? NOTHING : version.value());
+  int append(byte[] key, long supersededBy, @Nullable Version version, Stamp deletion)
+      throws IOException {
+    return append(
+        key, supersededBy, version, deletion, version == null ? NOTHING : version.value());
   }
 
   /**
@@ -145,10 +153,11 @@ final class HistoryLog {
    * @param otherKeys the value of a {@link CreationRun}; empty for a single key
    */
   int appendCreation(byte[] key, long revision, byte[] otherKeys) throws IOException {
-    return append(key, revision, null, otherKeys);
+    return append(key, revision, null, Stamp.NONE, otherKeys);
   }
 
-  private int append(byte[] key, long supersededBy, @Nullable Version version, byte[] value)
+  private int append(
+      byte[] key, long supersededBy, @Nullable Version version, Stamp deletion, byte[] value)
       throws IOException {
     int offset = used;
     head.clear();
@@ -156,6 +165,9 @@ final class HistoryLog {
     head.i32(key.length).u8(0).i32(value.length).i32(checksum(value, 0, value.length)).raw(key);
     if (version != null) {
       VersionCodec.head(head, version, 0);
+      if (deletion.isKnown()) {
+        deletion.write(head);
+      }
       head.array()[VERSION_LENGTH_AT] = (byte) (head.size() - HEADER_BYTES - key.length);
     }
     head.i32At(0, checksum(head.array(), Integer.BYTES, head.size() - Integer.BYTES) ^ offset);

@@ -35,7 +35,8 @@ final class HistoryMerge {
         int offset =
             record.isCreation()
                 ? log.appendCreation(record.key(), record.supersededBy(), record.value())
-                : log.append(record.key(), record.supersededBy(), record.version(false));
+                : log.append(
+                    record.key(), record.supersededBy(), record.version(false), record.deletion());
         index.add(record, offset);
         progress.accept(record.bytes());
       }

@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.storage.data.mvcc.Keyspaces;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -117,6 +118,18 @@ final class HistoryRecord {
   Version version(boolean withoutValue) {
     Version version = VersionCodec.decode(new ByteReader(head, keyEnd, head.length - keyEnd), true);
     return withoutValue ? version : version.withValue(value());
+  }
+
+  /**
+   * When and by whom the key was deleted; {@link Stamp#NONE} if it was not, or if that is not
+   * known.
+   */
+  Stamp deletion() {
+    ByteReader in = new ByteReader(head, keyEnd, head.length - keyEnd);
+    if (!isCreation()) {
+      var unused = VersionCodec.decode(in, true);
+    }
+    return in.remaining() == 0 ? Stamp.NONE : Stamp.read(in);
   }
 
   byte[] value() {

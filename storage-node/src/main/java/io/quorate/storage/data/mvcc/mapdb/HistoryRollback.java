@@ -81,7 +81,10 @@ record HistoryRollback(History history, long revision) {
       history.addRun(record.key(), record.value(), record.supersededBy());
     } else {
       history.add(
-          record.key(), record.isCreation() ? null : record.version(false), record.supersededBy());
+          record.key(),
+          record.isCreation() ? null : record.version(false),
+          record.supersededBy(),
+          record.deletion());
     }
   }
 }

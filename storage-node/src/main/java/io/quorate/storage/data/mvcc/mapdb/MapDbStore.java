@@ -15,6 +15,7 @@ import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.Version;
@@ -159,7 +160,7 @@ final class MapDbStore implements MvccStore {
     }
     guard.mutate(
         () -> {
-          archive(key, previous, next.modRevision());
+          archive(key, previous, next);
           // A transaction that deletes a key and creates it again writes only the new version.
           boolean isCreatedAgain =
               previous != null && next.createRevision() > previous.createRevision();
@@ -192,7 +193,7 @@ final class MapDbStore implements MvccStore {
           requireNew(null, next.modRevision());
           created.add(key, next.modRevision());
         } else if (next != null) {
-          archive(key, previous, next.modRevision());
+          archive(key, previous, next);
         }
         return next;
       } catch (IOException e) {
@@ -201,10 +202,10 @@ final class MapDbStore implements MvccStore {
     };
   }
 
-  /** Adds the version that a revision supersedes to the history. */
-  private void archive(byte[] key, @Nullable Version previous, long revision) throws IOException {
-    requireNew(previous, revision);
-    history.add(key, previous, revision);
+  /** Adds the version that the next one supersedes to the history. */
+  private void archive(byte[] key, @Nullable Version previous, Version next) throws IOException {
+    requireNew(previous, next.modRevision());
+    history.add(key, previous, next.modRevision(), next.isDeleted() ? next.stamp() : Stamp.NONE);
   }
 
   private void requireNew(@Nullable Version previous, long revision) {

@@ -2,6 +2,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
 
@@ -12,6 +13,7 @@ import java.util.Arrays;
  *   u8 flags | varint modRevision | varint modRevision - createRevision | varint version
  *   with TIMED: varint expiresAtMs, varint leaseId
  *   with MOVED: varint originRevision
+ *   with STAMPED: a {@link Stamp}
  *   the value to the end; with EXTERNAL instead the ids of its records, i64 each
  * </pre>
  */
@@ -19,10 +21,11 @@ final class VersionCodec {
   private static final int TIMED = 1;
   private static final int EXTERNAL = 2;
   private static final int MOVED = 4;
+  private static final int STAMPED = 8;
   private static final byte[] NOTHING = new byte[0];
 
   /** The maximum size of an encoded version without its value. */
-  static final int MAX_HEAD_BYTES = 61;
+  static final int MAX_HEAD_BYTES = 61 + Stamp.MAX_STORED_BYTES;
 
   private VersionCodec() {}
 
@@ -39,14 +42,21 @@ final class VersionCodec {
 
   static ByteWriter head(ByteWriter out, Version version, int flags) {
     boolean timed = version.expiresAtMs() != 0 || version.leaseId() != 0;
-    out.u8(flags | (timed ? TIMED : 0) | (version.originRevision() == 0 ? 0 : MOVED))
+    out.u8(
+            flags
+                | (timed ? TIMED : 0)
+                | (version.originRevision() == 0 ? 0 : MOVED)
+                | (version.stamp().isKnown() ? STAMPED : 0))
         .varint(version.modRevision())
         .varint(version.modRevision() - version.createRevision())
         .varint(version.version());
     if (timed) {
       out.varint(version.expiresAtMs()).varint(version.leaseId());
     }
-    return version.originRevision() == 0 ? out : out.varint(version.originRevision());
+    if (version.originRevision() != 0) {
+      out.varint(version.originRevision());
+    }
+    return version.stamp().isKnown() ? version.stamp().write(out) : out;
   }
 
   static long modRevision(byte[] bytes) {
@@ -83,8 +93,9 @@ final class VersionCodec {
       leaseId = in.varint();
     }
     long originRevision = (flags & MOVED) == 0 ? 0 : in.varint();
+    Stamp stamp = (flags & STAMPED) == 0 ? Stamp.NONE : Stamp.read(in);
     byte[] value = withoutValue ? NOTHING : in.rest();
     return new Version(
-        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, value);
+        modRevision, createRevision, version, expiresAtMs, leaseId, originRevision, stamp, value);
   }
 }

@@ -110,7 +110,9 @@ final class VersionList extends AbstractList<Version> {
         record = pass.next();
       }
       if (nextIndex++ == index) {
-        return isDeletion ? Version.tombstone(current.supersededBy()) : current.version(false);
+        return isDeletion
+            ? Version.tombstone(current.supersededBy(), current.deletion())
+            : current.version(false);
       }
     }
   }

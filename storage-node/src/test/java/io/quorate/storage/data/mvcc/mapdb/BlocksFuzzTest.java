@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -124,8 +125,8 @@ class BlocksFuzzTest {
       history.close(false);
       makeHistory();
     }
-    HistoryRecord first = history.record(history.append(left, 9, version));
-    HistoryRecord second = history.record(history.append(right, 9, version));
+    HistoryRecord first = history.record(history.append(left, 9, version, Stamp.NONE));
+    HistoryRecord second = history.record(history.append(right, 9, version, Stamp.NONE));
     int order = Integer.signum(Arrays.compareUnsigned(left, right));
     assertThat(Integer.signum(HistoryRecord.KEY_ORDER.compare(first, second))).isEqualTo(order);
     assertThat(Integer.signum(first.compareKey(right))).isEqualTo(order);

@@ -5,6 +5,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,7 +92,11 @@ final class EngineBenchmark {
           () -> {
             for (int i = 0; i < OPERATIONS; i++) {
               try {
-                history.add(key(i * 31 % 100_003), new Version(i + 1, 1, 1, 0, 0, value), i + 2);
+                history.add(
+                    key(i * 31 % 100_003),
+                    new Version(i + 1, 1, 1, 0, 0, value),
+                    i + 2,
+                    Stamp.NONE);
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }

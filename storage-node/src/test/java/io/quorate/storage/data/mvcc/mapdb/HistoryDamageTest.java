@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class HistoryDamageTest {
     for (int revision = 1; revision <= WRITES; revision++) {
       Version previous =
           revision <= KEYS ? null : new Version(revision - KEYS, 1, 1, 0, 0, key(revision, 0));
-      history.add(keyOf(revision), previous, revision);
+      history.add(keyOf(revision), previous, revision, Stamp.NONE);
     }
   }
 
@@ -135,7 +136,7 @@ final class HistoryDamageTest {
     Generation damaged = history.unretained().get(0);
     int lastValueByte = damaged.usedBytes() - 1;
     history.seal();
-    history.add(keyOf(0), null, WRITES + 1);
+    history.add(keyOf(0), null, WRITES + 1, Stamp.NONE);
     history.seal();
     flip(damaged.file(), lastValueByte);
 

@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ final class HistoryLogTest {
   void aDelayedSyncMayFindItsFileSealedOrClosed() throws IOException {
     Path file = directory.resolve("history-0.log");
     HistoryLog log = HistoryLog.create(file, 1 << 20);
-    var unused = log.append(new byte[] {1}, 2, new Version(1, 1, 1, 0, 0, new byte[100_000]));
+    var unused =
+        log.append(new byte[] {1}, 2, new Version(1, 1, 1, 0, 0, new byte[100_000]), Stamp.NONE);
     int end = log.usedBytes();
 
     log.seal(new byte[8], end);

@@ -19,6 +19,7 @@ import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -203,7 +204,11 @@ final class HistoryTest {
   void aMergeWaitsUntilTheDiskHasRoomForIt() throws IOException {
     History history = History.create(directory, Runnable::run);
     for (int revision = 1; revision <= 2; revision++) {
-      history.add(key(QUIET, 1), new Version(revision, 1, 1, 0, 0, new byte[1_000]), revision + 1);
+      history.add(
+          key(QUIET, 1),
+          new Version(revision, 1, 1, 0, 0, new byte[1_000]),
+          revision + 1,
+          Stamp.NONE);
       history.seal();
     }
     new HistoryMaintenance(history, new MergePolicy(1), () -> 3_000).merge(bytes -> {});

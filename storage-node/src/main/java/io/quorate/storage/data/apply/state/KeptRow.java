@@ -1,0 +1,78 @@
+package io.quorate.storage.data.apply.state;
+
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.key.KeptNames;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.Version;
+
+/**
+ * The name of a version or deletion that a rule has kept. It is an ordinary row of the store, in
+ * the twin of its key's shard, with the version's value and stamp. So snapshots, moves, backups and
+ * quotas treat it like a key.
+ *
+ * <pre>
+ * name = key ~sequence:i64 revision:varint createRevision:varint version:varint restored:u8
+ * </pre>
+ *
+ * The key is escaped by {@link KeptNames}. Names sort by key, and then from the newest version to
+ * the oldest. The numbers are in the name, because moves and restores give the row other revisions.
+ *
+ * @param sequence rises with each version of the key
+ * @param version 0 for a deletion
+ * @param isRestored whether a restore has brought it, so that its revisions are those of another
+ *     history
+ */
+public record KeptRow(
+    byte[] key,
+    long sequence,
+    long revision,
+    long createRevision,
+    long version,
+    boolean isRestored) {
+
+  /** A key has at most one deletion for each version. */
+  public static final int MAX_ROWS = 2 * VersionRules.MAX_VERSIONS;
+
+  public static KeptRow of(byte[] key, long sequence, Version kept) {
+    return new KeptRow(
+        key, sequence, kept.visibleRevision(), kept.createRevision(), kept.version(), false);
+  }
+
+  public boolean isDeletion() {
+    return version == 0;
+  }
+
+  public KeptRow restored() {
+    return new KeptRow(key, sequence, revision, createRevision, version, true);
+  }
+
+  public byte[] name() {
+    return new ByteWriter(key.length + 48)
+        .raw(KeptNames.ofKey(key))
+        .i64(~sequence)
+        .varint(revision)
+        .varint(createRevision)
+        .varint(version)
+        .u8(isRestored ? 1 : 0)
+        .toByteArray();
+  }
+
+  /** Reads a name, which is a store key without its prefix. */
+  public static KeptRow read(byte[] name) {
+    ByteReader in = new ByteReader(name);
+    KeptRow row =
+        new KeptRow(
+            KeptNames.readKey(in), ~in.i64(), in.varint(), in.varint(), in.varint(), in.flag());
+    in.end();
+    return row;
+  }
+
+  /** The store keys of all kept versions of a key. */
+  public static MvccStore.KeyRange rangeOf(int tenantId, int shard, byte[] key) {
+    byte[] start = StoreKeys.of(tenantId, StoreKeys.keptShard(shard), KeptNames.ofKey(key));
+    return new MvccStore.KeyRange(start, KeyPrefix.end(start));
+  }
+}
