@@ -52,6 +52,10 @@ import io.quorate.client.admin.TenantRequests.SuspendTenant;
 import io.quorate.client.admin.TenantRequests.UndeleteTenant;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
 import io.quorate.client.admin.TenantUsage;
+import io.quorate.client.admin.VersionRuleInfo;
+import io.quorate.client.admin.VersionRuleRequests.DeleteVersionRule;
+import io.quorate.client.admin.VersionRuleRequests.ListVersionRules;
+import io.quorate.client.admin.VersionRuleRequests.SetVersionRule;
 import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.Member;
@@ -129,7 +133,12 @@ public final class Admin {
       switch (action.placeOf(member)) {
         case PATH -> path = path.replace("{" + name + "}", PercentEncoding.query(value.asText()));
         case QUERY -> {
-          if (!member.isBoolean() || value.asBoolean()) { // An omitted flag is false.
+          if (member.rawType() == byte[].class) {
+            query.add(
+                name
+                    + "="
+                    + PercentEncoding.query(ApiJson.MAPPER.convertValue(value, byte[].class)));
+          } else if (!member.isBoolean() || value.asBoolean()) { // An omitted flag is false.
             query.add(name + "=" + PercentEncoding.query(value.asText()));
           }
         }
@@ -349,5 +358,24 @@ public final class Admin {
   /** Deletes a role that is not assigned to any user. */
   public void deleteRole(@Nullable String tenant, String name) {
     call(new DeleteRole(name, tenant));
+  }
+
+  /** Lists a tenant's rules for keeping versions, ascending by prefix. */
+  public List<VersionRuleInfo> versionRules(String tenant) {
+    return call(new ListVersionRules(tenant));
+  }
+
+  /**
+   * Keeps the last versions of each key with a prefix, beyond the history window.
+   *
+   * @param versions counts the current version too; 0 exempts the keys from a shorter prefix's rule
+   */
+  public VersionRuleInfo setVersionRule(String tenant, byte[] prefix, int versions) {
+    return call(new SetVersionRule(tenant, prefix, versions));
+  }
+
+  /** Removes the rule of a prefix. The versions that it has kept stay until they are purged. */
+  public void deleteVersionRule(String tenant, byte[] prefix) {
+    call(new DeleteVersionRule(tenant, prefix));
   }
 }

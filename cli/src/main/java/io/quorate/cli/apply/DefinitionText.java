@@ -66,7 +66,7 @@ final class DefinitionText {
       String name = member.getKey();
       JsonNode value = member.getValue();
       switch (name) {
-        case "name", "users", "roles", "grants" -> {}
+        case "name", "users", "roles", "grants", "keep_versions" -> {}
         case "quota", "rates", "backup_schedule" ->
             value
                 .properties()

@@ -1,5 +1,6 @@
 package io.quorate.cli.apply;
 
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.admin.TenantDefinition;
 import io.quorate.client.admin.TenantDefinition.CustomRole;
 import io.quorate.client.admin.TenantDefinition.User;
@@ -29,6 +30,17 @@ final class Definitions {
     return roles;
   }
 
+  /** The number of versions that each rule keeps, by the keys that it covers, as text. */
+  static Map<String, Integer> versionRules(@Nullable TenantDefinition tenant) {
+    Map<String, Integer> rules = new LinkedHashMap<>();
+    if (tenant != null && tenant.keepVersions() != null) {
+      tenant
+          .keepVersions()
+          .forEach(rule -> rules.put(RecordFormatter.prefix(rule.prefix()), rule.versions()));
+    }
+    return rules;
+  }
+
   /** A list that the tenant omits stays omitted. */
   static TenantDefinition with(
       TenantDefinition tenant, Collection<CustomRole> roles, Collection<User> users) {
@@ -42,6 +54,7 @@ final class Definitions {
         tenant.rates(),
         tenant.backupSchedule(),
         tenant.roles() == null ? null : List.copyOf(roles),
-        tenant.users() == null ? null : List.copyOf(users));
+        tenant.users() == null ? null : List.copyOf(users),
+        tenant.keepVersions());
   }
 }

@@ -32,6 +32,7 @@ final class PlanText {
   static List<String> tenant(
       @Nullable TenantDefinition before, TenantDefinition after, List<ApiKeyInfo> keys) {
     List<String> lines = new ArrayList<>(DefinitionText.settings(before, after));
+    lines.addAll(versionRules(Definitions.versionRules(before), Definitions.versionRules(after)));
     Map<String, CustomRole> oldRoles = Definitions.roles(before);
     Map<String, CustomRole> roles = Definitions.roles(after);
     for (String name : names(oldRoles, roles)) {
@@ -48,6 +49,24 @@ final class PlanText {
     Map<String, User> users = Definitions.users(after);
     for (String name : names(oldUsers, users)) {
       lines.addAll(user(name, oldUsers.get(name), users.get(name), keys));
+    }
+    return lines;
+  }
+
+  private static List<String> versionRules(
+      Map<String, Integer> before, Map<String, Integer> after) {
+    List<String> lines = new ArrayList<>();
+    for (String keys : names(before, after)) {
+      String rule = "keep_versions for " + keys + ": ";
+      Integer old = before.get(keys);
+      Integer next = after.get(keys);
+      if (old == null) {
+        lines.add("+ " + rule + next);
+      } else if (next == null) {
+        lines.add("- " + rule + old);
+      } else if (!old.equals(next)) {
+        lines.add("~ " + rule + old + " -> " + next);
+      }
     }
     return lines;
   }

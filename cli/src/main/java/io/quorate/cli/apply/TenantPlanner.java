@@ -117,6 +117,9 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
     users.removeAll(Definitions.users(wanted).keySet());
     Set<String> roles = Definitions.roles(wanted.roles() == null ? null : current).keySet();
     roles.removeAll(Definitions.roles(wanted).keySet());
+    Set<String> rules =
+        Definitions.versionRules(wanted.keepVersions() == null ? null : current).keySet();
+    rules.removeAll(Definitions.versionRules(wanted).keySet());
     boolean lacksSchedule =
         Schedule.NONE.equals(wanted.backupSchedule())
             && !Schedule.NONE.equals(current.backupSchedule());
@@ -124,6 +127,7 @@ record TenantPlanner(QuorateClient client, boolean prunes, Consumer<String> note
         Stream.of(
                 users.isEmpty() ? "" : "users" + of + ": " + String.join(", ", users),
                 roles.isEmpty() ? "" : "roles" + of + ": " + String.join(", ", roles),
+                rules.isEmpty() ? "" : "version rules" + of + ": " + String.join(", ", rules),
                 lacksSchedule ? "the backup schedule" + of : "")
             .filter(part -> !part.isEmpty())
             .toList();

@@ -9,6 +9,7 @@ import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.StorageQuota;
 import io.quorate.client.admin.TenantDefinition;
 import io.quorate.client.admin.TenantRates;
+import io.quorate.client.admin.VersionRuleInfo;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.Member;
 import io.quorate.proto.bytes.ByteCount;
@@ -32,7 +33,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  * prefix {@code 010} stays text. It continues after an error, to find the others. Not thread-safe.
  */
 final class YamlRecords {
-  /** The key of a grant that stands for the empty prefix. */
+  /** The key of a grant or version rule that stands for the empty prefix. */
   static final String ALL_KEYS = "all_keys";
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -47,6 +48,16 @@ final class YamlRecords {
       Map.of(
           TenantDefinition.User.class, Map.of("username", "name"),
           TenantDefinition.Schedule.class, Map.of("try", "trial"));
+
+  /**
+   * The records that can cover all keys, with the error for naming no keys or naming them twice.
+   */
+  private static final Map<Class<?>, String> CHOICES_OF_KEYS =
+      Map.of(
+          KeyGrant.class,
+          "a grant needs either 'prefix', or 'start' and 'end', or 'all_keys: true'",
+          VersionRuleInfo.class,
+          "a version rule needs either 'prefix' or 'all_keys: true'");
 
   private static final Set<Class<?>> LIMITS = Set.of(StorageQuota.class, TenantRates.class);
 
@@ -65,7 +76,7 @@ final class YamlRecords {
 
   Map<String, NodeTuple> members(Node node, String key, Class<?> type) {
     List<String> known = new ArrayList<>(schema(type).stream().map(Member::name).toList());
-    if (type == KeyGrant.class) {
+    if (CHOICES_OF_KEYS.containsKey(type)) {
       known.add(ALL_KEYS);
     }
     return file.members(node, key, known, SYNONYMS.getOrDefault(type, Map.of()));
@@ -87,12 +98,13 @@ final class YamlRecords {
       } else if (given != null && member.rawType() == byte[].class) {
         // An unset variable of a template must not widen a grant.
         file.error(node, "'" + member.name() + "' has no value");
-      } else if (!member.isOptional() && areKeysKnown) {
+      } else if (!member.isOptional() && member.rawType() != byte[].class && areKeysKnown) {
         file.error(node, "'%s' is missing in %s".formatted(member.name(), key));
       }
     }
+    String choices = CHOICES_OF_KEYS.get(type);
     boolean hasAllKeys =
-        type == KeyGrant.class && file.errors().count() == errors && allKeys(node, written, json);
+        choices != null && file.errors().count() == errors && allKeys(node, written, json, choices);
     Optional<T> read =
         file.errors().count() == errors ? record(node, key, json, type) : Optional.empty();
     if (read.orElse(null) instanceof KeyGrant grant && !hasAllKeys) {
@@ -102,14 +114,15 @@ final class YamlRecords {
     return read;
   }
 
-  /** Whether a grant asks for all keys; it then gets the empty prefix. */
-  private boolean allKeys(Node grant, Map<String, NodeTuple> written, ObjectNode json) {
+  /** Whether a grant or rule asks for all keys; it then gets the empty prefix. */
+  private boolean allKeys(
+      Node node, Map<String, NodeTuple> written, ObjectNode json, String choices) {
     NodeTuple member = written.get(ALL_KEYS);
     boolean isAll =
         member != null
             && file.text(member.getValueNode(), ALL_KEYS).filter(YamlRecords::isTrue).isPresent();
     if (isAll == (json.has("prefix") || json.has("start") || json.has("end"))) {
-      file.error(grant, "a grant needs either 'prefix', or 'start' and 'end', or 'all_keys: true'");
+      file.error(node, choices);
     } else if (isAll) {
       json.put("prefix", "");
     }

@@ -120,11 +120,16 @@ public final class RecordFormatter {
     }
   }
 
+  /** Names the keys with a prefix, as {@code prefix users/} or {@code all keys}. */
+  public static String prefix(byte[] prefix) {
+    return prefix.length == 0 ? "all keys" : "prefix " + text(prefix);
+  }
+
   /** Formats what a role allows, such as {@code read prefix users/}. */
   public static String grant(GrantInfo grant) {
     String verbs = grant.read() && grant.write() ? "read, write" : grant.read() ? "read" : "write";
     if (grant.isPrefix()) {
-      return verbs + (grant.start().length == 0 ? " all keys" : " prefix " + text(grant.start()));
+      return verbs + " " + prefix(grant.start());
     }
     String end = grant.end().length == 0 ? "the end" : "before " + text(grant.end());
     return verbs + " from " + text(grant.start()) + " to " + end;

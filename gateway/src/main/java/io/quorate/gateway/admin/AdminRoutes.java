@@ -26,6 +26,7 @@ import io.quorate.gateway.admin.tenant.DefinitionActions;
 import io.quorate.gateway.admin.tenant.HistoryProbe;
 import io.quorate.gateway.admin.tenant.TenantActions;
 import io.quorate.gateway.admin.tenant.TenantReports;
+import io.quorate.gateway.admin.tenant.VersionRuleActions;
 import io.quorate.gateway.audit.AuditReader;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
@@ -99,6 +100,7 @@ public record AdminRoutes(
     tenants.mount(routes);
     new TenantReports(catalogs, client, new HistoryProbe(nodes), tenants).mount(routes);
     new DefinitionActions(tenants, schedules).mount(routes);
+    new VersionRuleActions(catalogs, client).mount(routes);
     new AuditRoutes(access, catalogs, client, new AuditReader(client), clock).mount(router, routes);
     EventStreams events = new EventStreams(vertx, access, this::view, probe::recent);
     router

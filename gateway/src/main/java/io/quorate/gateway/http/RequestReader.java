@@ -113,6 +113,8 @@ public final class RequestReader {
         values.put(name, value);
       } else if (member.isBoolean() && text != null) {
         values.put(name, query.flag(name));
+      } else if (text != null && member.rawType() == byte[].class) {
+        values.set(name, ApiJson.MAPPER.valueToTree(query.bytes(name)));
       } else if (text != null) {
         values.put(name, text);
       }

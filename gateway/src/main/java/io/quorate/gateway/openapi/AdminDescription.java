@@ -86,7 +86,11 @@ final class AdminDescription {
             .put("name", AdminAction.nameOf(member))
             .put("in", place.name().toLowerCase(Locale.ROOT))
             .put("required", !member.isOptional())
-            .put("schema", requested(member.present()));
+            .put(
+                "schema",
+                member.rawType() == byte[].class
+                    ? typed(member, "string")
+                    : requested(member.present()));
     putText(parameter, "description", member.schema().value());
     putText(parameter, "example", member.schema().example());
     return parameter;

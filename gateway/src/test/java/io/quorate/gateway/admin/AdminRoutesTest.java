@@ -655,6 +655,20 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aVersionRuleNeedsItsFormatLevelAndTheOwnerOfTheTenant() {
+    String path = "/admin/v1/tenants/default/version-rules";
+    var rule = HttpRequest.BodyPublishers.ofString("{\"prefix\":\"\",\"versions\":10}");
+    assertThat(send(request(path, "owner").PUT(rule)).body()).contains("needs format level 13");
+    assertThat(send(request(path + "?prefix=", "owner").DELETE()).body())
+        .contains("needs format level 13");
+    assertThat(send(request(path, "owner").DELETE()).body()).contains("'prefix' is missing");
+    assertThat(send(request(path, "writer").PUT(rule)).statusCode()).isEqualTo(403);
+    assertThat(send(request(path.replace("default", "system"), "owner").PUT(rule)).statusCode())
+        .isEqualTo(404);
+    assertThat(nodes.changes).isEmpty();
+  }
+
+  @Test
   void anInvalidEscapeInTheQueryOfARouteWithParametersGetsAProblem() {
     int port = request("/", "admin").build().uri().getPort();
     try (RawHttp http = new RawHttp(port)) {

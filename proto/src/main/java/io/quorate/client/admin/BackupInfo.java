@@ -95,9 +95,19 @@ public record BackupInfo(
       @Schema("The groups that held its shards; empty from an earlier version") List<String> groups,
       @Schema("The shards that a recovery had lost; only a cluster restore takes such a tenant")
           @JsonInclude(JsonInclude.Include.NON_NULL)
-          @Nullable String lostShards) {
+          @Nullable String lostShards,
+      @Schema("The tenant's rules for keeping versions, which a restored tenant gets")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          List<VersionRuleInfo> keepVersions) {
     public Tenant {
       groups = Lists.copyOrEmpty(groups);
+      keepVersions = Lists.copyOrEmpty(keepVersions);
+    }
+
+    /** Creates a tenant without rules for keeping versions. */
+    public Tenant(
+        String name, int tenantId, int shards, List<String> groups, @Nullable String lostShards) {
+      this(name, tenantId, shards, groups, lostShards, List.of());
     }
 
     /** Creates a tenant without lost shards. */

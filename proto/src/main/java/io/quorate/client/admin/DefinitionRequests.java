@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface DefinitionRequests {
   @AdminRoute(
       value = "GET /admin/v1/tenants/{tenant}/definition",
-      summary = "Show a tenant's settings, backup schedule, roles and users")
+      summary = "Show a tenant's settings, backup schedule, roles, users and version rules")
   record GetDefinition(@Schema(example = "default") String tenant)
       implements AdminRequest<CurrentDefinition> {}
 
@@ -20,14 +20,15 @@ public interface DefinitionRequests {
       summary = "Create a tenant, or make it match a definition",
       description =
           "All changes are made in one transaction, or none. A request that changes nothing"
-              + " succeeds whatever its conditions. Owners can change only the backup schedule, roles and users.")
+              + " succeeds whatever its conditions. Owners can change only the backup schedule, roles, users and version rules.")
   record PutDefinition(
       @Schema(example = "default") String tenant,
       @Schema(
               example =
                   "{\"name\": \"default\", \"users\": [{\"name\": \"deployer\", \"roles\": [\"writer\"]}]}")
           TenantDefinition definition,
-      @Schema("Delete the roles and users that their lists lack, and an empty schedule")
+      @Schema(
+              "Delete the roles, users and version rules that their lists lack, and an empty schedule")
           boolean prune,
       boolean dryRun,
       @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,

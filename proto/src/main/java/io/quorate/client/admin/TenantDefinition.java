@@ -2,6 +2,7 @@ package io.quorate.client.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import java.util.HashSet;
@@ -33,7 +34,10 @@ public record TenantDefinition(
     @Schema("An empty object means no schedule") @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable Schedule backupSchedule,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<CustomRole> roles,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<User> users) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<User> users,
+    @Schema("Rules for keeping versions; responses omit an empty list")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable List<VersionRuleInfo> keepVersions) {
   public static final String DEFAULT_WINDOW = "default";
 
   public TenantDefinition {
@@ -45,6 +49,36 @@ public record TenantDefinition(
     }
     requireUnique("role", Lists.copyOrEmpty(roles).stream().map(CustomRole::name));
     requireUnique("user", Lists.copyOrEmpty(users).stream().map(User::name));
+    requireUnique(
+        "prefix",
+        Lists.copyOrEmpty(keepVersions).stream()
+            .map(rule -> '"' + PercentEncoder.visible(rule.prefix()) + '"'));
+  }
+
+  /** Creates a definition that leaves the rules for keeping versions as they are. */
+  public TenantDefinition(
+      String name,
+      @Nullable Integer shards,
+      @Nullable List<String> allowedGroups,
+      @Nullable Boolean etcd,
+      @Nullable String historyWindow,
+      @Nullable StorageQuota quota,
+      @Nullable TenantRates rates,
+      @Nullable Schedule backupSchedule,
+      @Nullable List<CustomRole> roles,
+      @Nullable List<User> users) {
+    this(
+        name,
+        shards,
+        allowedGroups,
+        etcd,
+        historyWindow,
+        quota,
+        rates,
+        backupSchedule,
+        roles,
+        users,
+        null);
   }
 
   private static void requireUnique(String kind, Stream<String> names) {

@@ -19,6 +19,7 @@ import io.quorate.client.admin.RoleRequests;
 import io.quorate.client.admin.SigningKeyRequests;
 import io.quorate.client.admin.TenantRequests;
 import io.quorate.client.admin.UserRequests;
+import io.quorate.client.admin.VersionRuleRequests;
 import io.quorate.proto.auth.Permission;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -100,7 +101,8 @@ public record AdminAction<R>(
             RoleRequests.class,
             SigningKeyRequests.class,
             TenantRequests.class,
-            UserRequests.class)
+            UserRequests.class,
+            VersionRuleRequests.class)
         .flatMap(capability -> Arrays.stream(capability.getDeclaredClasses()))
         .filter(AdminRequest.class::isAssignableFrom)
         .<AdminAction<?>>map(AdminAction::declaredBy)

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ChangeVersionRuleRequest;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
@@ -117,6 +118,29 @@ class ClusterBackupTest extends BackupCalls {
       assertThat(contents(copy)).isEqualTo(expected);
       assertThat(tenant(copy).getSuspended()).isFalse();
     }
+  }
+
+  @Test
+  void aRestoredTenantHasTheVersionRulesOfItsBackup() {
+    var rule =
+        ChangeVersionRuleRequest.newBuilder()
+            .setTenant("ruled")
+            .setTenantId(createTenant("ruled", 2).getTenant().getTenantId())
+            .setPrefix(ByteString.copyFromUtf8("config/"));
+    ClusterOperator operator = new ClusterOperator(cluster);
+    TenantRecord saved =
+        operator
+            .changeOnce(CatalogChange.newBuilder().setChangeVersionRule(rule.setVersions(10)))
+            .getTenant();
+    String backupId = succeeded(create("ruled")).getBackup().getBackupId();
+    var unused =
+        operator.changeOnce(CatalogChange.newBuilder().setChangeVersionRule(rule.clearVersions()));
+
+    succeeded(restore(backupId, "ruled-copy", 1));
+
+    assertThat(tenant("ruled-copy").getVersionRulesList())
+        .hasSize(1)
+        .isEqualTo(saved.getVersionRulesList());
   }
 
   @Test

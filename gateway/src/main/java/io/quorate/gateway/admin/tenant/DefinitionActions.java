@@ -13,6 +13,7 @@ import io.quorate.client.admin.TenantDefinition;
 import io.quorate.client.admin.TenantDefinition.CustomRole;
 import io.quorate.client.admin.TenantDefinition.Schedule;
 import io.quorate.client.admin.TenantDefinition.User;
+import io.quorate.client.admin.VersionRuleInfo;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.admin.backup.ScheduleActions;
@@ -30,6 +31,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
+import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.Passwords;
@@ -72,6 +74,12 @@ public record DefinitionActions(TenantActions tenants, ScheduleActions schedules
     }
     ApplyTenantRequest.Builder request = request(call, put.tenant()).setPrune(put.prune());
     addSettings(wanted, request);
+    List<VersionRuleInfo> rules = wanted.keepVersions();
+    if (rules != null && !rules.isEmpty()) {
+      FormatLevel.AUTHORS.require(tenants.catalogs().current(), "keep_versions");
+      request.addAllVersionRules(VersionRuleRecords.records(rules));
+    }
+    request.setSetsVersionRules(rules != null);
     Schedule schedule = wanted.backupSchedule();
     if (schedule != null) {
       request.setBackups(backups(call, schedule));
@@ -250,7 +258,8 @@ public record DefinitionActions(TenantActions tenants, ScheduleActions schedules
         state.getRolesList().stream()
             .map(role -> new CustomRole(role.getName(), GrantRecords.grantsOf(role)))
             .toList(),
-        users);
+        users,
+        tenant.getVersionRulesCount() == 0 ? null : VersionRuleRecords.infos(tenant));
   }
 
   private static Schedule schedule(BackupSchedule set) {

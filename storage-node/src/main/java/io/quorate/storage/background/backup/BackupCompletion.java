@@ -9,6 +9,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.data.group.Group;
 import java.time.Instant;
@@ -119,7 +120,8 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
                         groups.getOrDefault(one.getTenantId(), List.of()).stream()
                             .distinct()
                             .toList(),
-                        LostShards.isDamaged(one) ? LostShards.text(one) : null))
+                        LostShards.isDamaged(one) ? LostShards.text(one) : null,
+                        VersionRuleRecords.infos(one)))
             .toList(),
         work.getGroup().isEmpty() ? null : work.getGroup(),
         work.hasCut() ? Instant.ofEpochMilli(work.getCut().getAtMs()).toString() : null,

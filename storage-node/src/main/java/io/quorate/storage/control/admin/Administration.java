@@ -16,6 +16,7 @@ import io.quorate.storage.control.admin.tenant.TenantCreation;
 import io.quorate.storage.control.admin.tenant.TenantLifecycle;
 import io.quorate.storage.control.admin.tenant.TenantPurge;
 import io.quorate.storage.control.admin.tenant.TenantUpdate;
+import io.quorate.storage.control.admin.tenant.VersionRuleChanges;
 import io.quorate.storage.control.admin.topology.AutopilotRules;
 import io.quorate.storage.control.admin.topology.GroupCreation;
 import io.quorate.storage.control.admin.topology.NodeChanges;
@@ -117,6 +118,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
               SigningKeyRotation.apply(change.getRotateSigningKey(), catalog, masterKeys.keys()));
       case PUT_ROLE -> answer.setRole(RoleChanges.put(change.getPutRole(), catalog));
       case DELETE_ROLE -> answer.setRole(RoleChanges.delete(change.getDeleteRole(), catalog));
+      case CHANGE_VERSION_RULE ->
+          answer.setTenant(VersionRuleChanges.apply(change.getChangeVersionRule(), catalog));
       case CREATE_GROUP -> answer.setGroup(GroupCreation.apply(change.getCreateGroup(), catalog));
       case SCHEDULE_BACKUPS -> answer.setTenant(BackupSchedules.schedule(change, catalog));
       case CREATE_JOIN_TOKEN ->

@@ -4,6 +4,7 @@ import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.ApplyTenantRequest;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.ChangeVersionRuleRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteRoleRequest;
@@ -16,6 +17,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.internal.v1.VersionRule;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
@@ -25,6 +27,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
 import io.quorate.storage.control.admin.access.UserChanges;
 import io.quorate.storage.control.admin.tenant.DeclaredState;
+import io.quorate.storage.control.admin.tenant.VersionRuleChanges;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogReader;
@@ -108,6 +111,7 @@ final class TenantReconciliation {
     TenantState current = before.orElse(TenantState.getDefaultInstance());
     putRoles(current);
     putUsers(current);
+    putVersionRules(current.getTenant().getVersionRulesList());
     if (wanted.getPrune()) {
       prune(current);
     }
@@ -236,6 +240,30 @@ final class TenantReconciliation {
       update.getRolesBuilder().addAllNames(user.getRolesList());
       include(part, IdentityChange.newBuilder().setUpdateUser(update));
     }
+  }
+
+  /** Removals come first, so that the tenant is within its limits after every step. */
+  private void putVersionRules(List<VersionRule> current) {
+    Part part = Part.section("keep_versions");
+    List<VersionRule> declared = wanted.getVersionRulesList();
+    for (VersionRule rule :
+        wanted.getPrune() && wanted.getSetsVersionRules() ? current : List.<VersionRule>of()) {
+      if (VersionRuleChanges.find(declared, rule.getPrefix()).isEmpty()) {
+        include(part, plan().setChangeVersionRule(changeOf(rule)));
+      }
+    }
+    for (VersionRule rule : declared) {
+      if (!current.contains(rule)) {
+        include(part, plan().setChangeVersionRule(changeOf(rule).setVersions(rule.getVersions())));
+      }
+    }
+  }
+
+  private ChangeVersionRuleRequest.Builder changeOf(VersionRule rule) {
+    return ChangeVersionRuleRequest.newBuilder()
+        .setTenant(name)
+        .setTenantId(catalog.tenant(name).getTenantId())
+        .setPrefix(rule.getPrefix());
   }
 
   private void prune(TenantState current) {

@@ -53,6 +53,7 @@ public final class DeclaredState {
         .setHistoryWindowMs(tenant.getHistoryWindowMs())
         .setStorageQuota(quota)
         .setRates(rates)
+        .addAllVersionRules(tenant.getVersionRulesList())
         .setBackupSchedule(
             tenant.getBackupSchedule().toBuilder().clearNextAtMs().clearLastAtMs().clearFailed())
         .build();

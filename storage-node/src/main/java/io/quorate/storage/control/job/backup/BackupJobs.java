@@ -121,6 +121,17 @@ public final class BackupJobs implements JobKind {
     if (step.hasSize()) {
       work.setSize(step.getSize());
     }
+    if (step.getVersionRulesCount() > 0) {
+      catalog
+          .findTenant(work.getTenant().getTenantId())
+          .map(
+              copy ->
+                  copy.toBuilder()
+                      .clearVersionRules()
+                      .addAllVersionRules(step.getVersionRulesList())
+                      .build())
+          .ifPresent(catalog::put);
+    }
     work.putAllRevisions(step.getRevisionsMap());
     if (step.hasCut()) {
       work.setCut(step.getCut()).setByClocks(step.getByClocks());

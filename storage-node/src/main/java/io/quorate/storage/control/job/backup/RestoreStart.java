@@ -2,6 +2,7 @@ package io.quorate.storage.control.job.backup;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.VersionRuleInfo;
 import io.quorate.internal.v1.BackupSize;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
@@ -15,6 +16,7 @@ import io.quorate.internal.v1.RestoreCatalogRequest;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.Archiver;
@@ -29,6 +31,7 @@ import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -101,6 +104,12 @@ public record RestoreStart(
           work.toBuilder().setCut(target.cut()).putAllRevisions(result.getRevisionsMap()).build();
       new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
           .requireFewChanges(view);
+    }
+    if (work.getTenant().getShards() > 0
+        && !work.getOverwrite()
+        && FormatLevel.AUTHORS.isActiveIn(view)) {
+      List<VersionRuleInfo> rules = BackupReader.source(backup, work.getSource()).keepVersions();
+      result.addAllVersionRules(VersionRuleRecords.checked(VersionRuleRecords.records(rules)));
     }
     if (work.getTenant().getShards() > 0 || work.getOverwrite()) {
       return;
