@@ -8,7 +8,6 @@ import static io.quorate.client.SingleKey.path;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.RequestId;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -162,21 +162,35 @@ public final class AsyncKv {
 
   /** Compacts the tenant's history, as {@link Kv#compact} does. */
   public CompletableFuture<Map<String, Long>> compact(long revision) {
-    return compaction("{\"revision\":" + revision + "}");
+    return compaction(Map.of("revision", revision), AsyncKv::revisions);
   }
 
   /** Raises the tenant's revision, as {@link Kv#raiseRevision} does. */
   public CompletableFuture<Map<String, Long>> raiseRevision() {
-    return compaction("{\"raise\":true}");
+    return compaction(Map.of("raise", true), AsyncKv::revisions);
   }
 
-  private CompletableFuture<Map<String, Long>> compaction(String json) {
+  /** Deletes the earlier versions of a key, as {@link Kv#purge} does. */
+  public CompletableFuture<PurgeResult> purge(byte[] key) {
+    return compaction(Map.of("key", key), KvResponses::purge);
+  }
+
+  /** Deletes the earlier versions of the keys with a prefix, as {@link Kv#purgePrefix} does. */
+  public CompletableFuture<PurgeResult> purgePrefix(byte[] prefix) {
+    // Gateways of earlier releases reject the member.
+    return compaction(prefix.length == 0 ? Map.of() : Map.of("prefix", prefix), KvResponses::purge);
+  }
+
+  private static Map<String, Long> revisions(byte[] body) {
+    return KvResponses.revisions(Json.object(body));
+  }
+
+  private <T> CompletableFuture<T> compaction(Map<String, ?> members, Function<byte[], T> decoder) {
     HttpCall call =
         new HttpCall("POST", "/v1/compact", HttpCall.Effect.NOT_IDEMPOTENT)
-            .json(BodyPublishers.ofString(json))
+            .json(Json.body(members))
             .once();
-    return transport.send(
-        call, ResponseDecoder.ofBody(body -> KvResponses.revisions(Json.object(body))));
+    return transport.send(call, ResponseDecoder.ofBody(decoder));
   }
 
   /** Reads one page of at most {@code rows} rows; {@code pageToken} is null for the first. */

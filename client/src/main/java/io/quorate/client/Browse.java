@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Modification;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,8 +31,21 @@ public final class Browse {
    *
    * @param time null if it is no longer known
    * @param record null for a deletion
+   * @param author null if it is not known
+   * @param isKept whether it is older than the history window, and a rule has kept it. No read at a
+   *     revision returns it. In a restored tenant, it has a revision of the source tenant.
    */
-  public record HistoryEntry(long revision, @Nullable Instant time, @Nullable KeyValue record) {}
+  public record HistoryEntry(
+      long revision,
+      @Nullable Instant time,
+      @Nullable KeyValue record,
+      @Nullable Author author,
+      boolean isKept) {
+    /** Creates an entry of the history window without an author. */
+    public HistoryEntry(long revision, @Nullable Instant time, @Nullable KeyValue record) {
+      this(revision, time, record, null, false);
+    }
+  }
 
   /** The keys and folders directly below a prefix, in order. A folder ends with the delimiter. */
   public Stream<Name> list(byte[] prefix, byte[] delimiter) {
@@ -49,7 +64,10 @@ public final class Browse {
         .sum();
   }
 
-  /** The versions and deletions of a key within the history window, newest first. */
+  /**
+   * The versions and deletions of a key, newest first: those of the history window, and then those
+   * that a rule has kept.
+   */
   public Stream<HistoryEntry> history(byte[] key) {
     return items(
         "/v1/history?key=" + PercentEncoding.query(key),
@@ -97,9 +115,13 @@ public final class Browse {
   }
 
   private static HistoryEntry historyEntry(JsonNode json) {
+    Modification modified = Modifications.of(json);
     return new HistoryEntry(
         KvResponses.number(json, "revision"),
-        json.has("time") ? KvResponses.time(json.path("time").asText()) : null,
-        json.has("record") ? KvResponses.keyValue(json.path("record")) : null);
+        Modifications.time(modified)
+            .orElse(json.has("time") ? KvResponses.time(json.path("time").asText()) : null),
+        json.has("record") ? KvResponses.keyValue(json.path("record")) : null,
+        Modifications.author(modified).orElse(null),
+        json.path("kept").asBoolean());
   }
 }

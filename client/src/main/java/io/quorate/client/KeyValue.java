@@ -1,7 +1,11 @@
 package io.quorate.client;
 
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Modification;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param modRevision the revision of the key's last write, which is its ETag
  * @param version the number of writes since the key was created, starting at 1
  * @param end the key's remaining TTL at the time of the response, and its lease
+ * @param modified the time and the author of the key's last write; null if an earlier release wrote
+ *     it, or a transaction has read it
  */
 public record KeyValue(
     byte[] key,
@@ -18,12 +24,33 @@ public record KeyValue(
     long modRevision,
     long createRevision,
     long version,
-    Entry.End end) {
+    Entry.End end,
+    @Nullable Modification modified) {
+  /** Creates a record without a time and an author. */
+  public KeyValue(
+      byte[] key,
+      byte @Nullable [] value,
+      long modRevision,
+      long createRevision,
+      long version,
+      Entry.End end) {
+    this(key, value, modRevision, createRevision, version, end, null);
+  }
 
   /** Creates a record without a TTL or lease. */
   public KeyValue(
       byte[] key, byte @Nullable [] value, long modRevision, long createRevision, long version) {
     this(key, value, modRevision, createRevision, version, Entry.End.NEVER);
+  }
+
+  /** Returns the time of the key's last write, if it is known. */
+  public Optional<Instant> modifiedAt() {
+    return Modifications.time(modified);
+  }
+
+  /** Returns the author of the key's last write, if it is known. */
+  public Optional<Author> modifiedBy() {
+    return Modifications.author(modified);
   }
 
   /** Returns the key as text; invalid UTF-8 becomes U+FFFD. */

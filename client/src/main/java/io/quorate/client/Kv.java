@@ -185,7 +185,8 @@ public final class Kv {
   /**
    * Makes the tenant's revisions below one unreadable, for reads and for new watches.
    *
-   * @param revision 0 for the current one; any other needs a tenant in one group
+   * @param revision 0 for the current one, which also deletes all kept versions; any other needs a
+   *     tenant in one group
    * @return the oldest readable revision in each group
    */
   public Map<String, Long> compact(long revision) {
@@ -194,12 +195,25 @@ public final class Kv {
 
   /**
    * Moves the tenant's revision to at least 10^12, above those that etcd has given its clients, and
-   * compacts the history before it.
+   * compacts the history before it. That also deletes all kept versions.
    *
    * @return the new revision in each group
    */
   public Map<String, Long> raiseRevision() {
     return Blocking.write(async.raiseRevision());
+  }
+
+  /**
+   * Deletes the kept versions of a key, and compacts the history window of the whole tenant. The
+   * current value stays, and backups are not changed. It needs the right to write all keys.
+   */
+  public PurgeResult purge(byte[] key) {
+    return Blocking.write(async.purge(key));
+  }
+
+  /** As {@link #purge}, for all keys with a prefix, which may be empty. */
+  public PurgeResult purgePrefix(byte[] prefix) {
+    return Blocking.write(async.purgePrefix(prefix));
   }
 
   /** Reads one page of a scan; {@code pageToken} is null for the first. */

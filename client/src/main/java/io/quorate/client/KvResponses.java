@@ -74,7 +74,8 @@ final class KvResponses {
         numberOrZero(json, "version"),
         new Entry.End(
             Math.max(-1, expiresInMs),
-            json.hasNonNull("lease") ? Math.max(0, leaseId(json.get("lease"))) : 0));
+            json.hasNonNull("lease") ? Math.max(0, leaseId(json.get("lease"))) : 0),
+        Modifications.of(json));
   }
 
   /** Decodes the member that has a revision for each group. */
@@ -83,6 +84,12 @@ final class KvResponses {
     Map<String, Long> revisions = new HashMap<>();
     groups.fieldNames().forEachRemaining(group -> revisions.put(group, number(groups, group)));
     return revisions;
+  }
+
+  /** A gateway that keeps no versions sends no count. */
+  static PurgeResult purge(byte[] body) {
+    JsonNode json = Json.object(body);
+    return new PurgeResult(numberOrZero(json, "purged"), revisions(json));
   }
 
   /** Decodes a transaction's result, and checks that it matches the transaction's operations. */
@@ -161,7 +168,8 @@ final class KvResponses {
     return new WatchEvent.Change(
         record.key(),
         isPut ? record : null,
-        json.has("previous") ? keyValue(json.get("previous")) : null);
+        json.has("previous") ? keyValue(json.get("previous")) : null,
+        record.modified());
   }
 
   /** Decodes the error with which the server ended a watch. */

@@ -77,7 +77,8 @@ final class NodeMessages {
         kv.getModRevision(),
         kv.getCreateRevision(),
         kv.getVersion(),
-        new Entry.End(kv.hasExpiresInMs() ? kv.getExpiresInMs() : -1, kv.getLease()));
+        new Entry.End(kv.hasExpiresInMs() ? kv.getExpiresInMs() : -1, kv.getLease()),
+        Modifications.of(kv));
   }
 
   static WriteResult written(PutResponse put) {

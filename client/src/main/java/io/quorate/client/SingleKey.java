@@ -66,7 +66,8 @@ final class SingleKey {
         record.modRevision(),
         record.createRevision(),
         record.version(),
-        end(response));
+        end(response),
+        Modifications.of(response.headers()));
   }
 
   /** Decodes the response to an increment. */

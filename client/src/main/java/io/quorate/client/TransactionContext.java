@@ -173,6 +173,7 @@ public final class TransactionContext {
         row.modRevision(),
         row.createRevision(),
         row.version(),
-        row.end());
+        row.end(),
+        row.modified());
   }
 }

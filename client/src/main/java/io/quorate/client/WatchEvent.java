@@ -1,6 +1,10 @@
 package io.quorate.client;
 
+import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Modification;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +38,26 @@ public record WatchEvent(
    * @param put the key's new record; null if the key was deleted or has expired
    * @param previous the key's previous record; null if the key was absent, or previous values were
    *     not requested
+   * @param modified the time and the author of the put or the deletion; null if they are not known
    */
-  public record Change(byte[] key, @Nullable KeyValue put, @Nullable KeyValue previous) {
+  public record Change(
+      byte[] key,
+      @Nullable KeyValue put,
+      @Nullable KeyValue previous,
+      @Nullable Modification modified) {
+    /** Creates a change without a time and an author. */
+    public Change(byte[] key, @Nullable KeyValue put, @Nullable KeyValue previous) {
+      this(key, put, previous, null);
+    }
+
+    public Optional<Instant> modifiedAt() {
+      return Modifications.time(modified);
+    }
+
+    public Optional<Author> modifiedBy() {
+      return Modifications.author(modified);
+    }
+
     public boolean isPut() {
       return put != null;
     }
