@@ -18,8 +18,8 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one NDJSON line, as exports and scans write it, into a record. Revisions and versions are
- * ignored. An unknown field is rejected, since it may be a typo.
+ * Parses one NDJSON line, as exports and scans write it, into a record. Revisions, versions, times
+ * and authors are ignored. An unknown field is rejected, since it may be a typo.
  */
 final class RecordParser {
   private final JsonFactory json = new JsonFactory();
@@ -88,7 +88,8 @@ final class RecordParser {
             hasLease = parser.currentToken() != JsonToken.VALUE_NULL;
             parser.skipChildren();
           }
-          case "mod_revision", "create_revision", "version" -> parser.skipChildren();
+          case "mod_revision", "create_revision", "version", "modified_at", "modified_by" ->
+              parser.skipChildren();
           case ConvertCommand.FAILED ->
               throw new MalformedJsonException("`kv convert` failed, so this input is incomplete");
           default -> throw new MalformedJsonException("unknown member \"" + name + "\"");

@@ -2,6 +2,7 @@ package io.quorate.cli.dev;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CliException;
 import io.quorate.client.Admin;
 import io.quorate.client.Lease;
@@ -27,7 +28,9 @@ record DemoData(DevClients clients) {
   private static final String TENANT = "default";
   private static final String LOCK = "schema-migration";
   static final String SUMMARY =
-      "the examples are in the tenants default, payments and search; default also has the users developer and support, the lock "
+      "the examples are in the tenants default, payments and search; default also has the users developer and support, several versions of "
+          + DemoHistory.KEY
+          + ", the lock "
           + LOCK
           + " and a backup";
   private static final Duration LOCK_TTL = Duration.ofDays(30);
@@ -59,6 +62,9 @@ record DemoData(DevClients clients) {
           List<String> roles = List.of(user.getValue());
           var unused = owner.identities().createUser(user.getKey(), roles, clients.password());
         }
+      }
+      if (tenant.keys().get(DemoHistory.KEY) instanceof ObjectNode last) {
+        new DemoHistory(clients, tenant.name()).write(owner, last);
       }
       for (Map.Entry<String, JsonNode> key : tenant.keys().entrySet()) {
         if (owner.kv().get(key.getKey()).isEmpty()) {

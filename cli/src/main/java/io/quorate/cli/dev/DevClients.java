@@ -26,23 +26,33 @@ record DevClients(DevLayout layout, Topology topology) {
     return PrivateFiles.readSecret(layout.passwordFile());
   }
 
-  QuorateClient signIn(String tenant) throws IOException {
+  /** A client that is not signed in. */
+  QuorateClient connect() throws IOException {
     QuorateClient.Builder builder =
         QuorateClient.builder(URI.create(topology.url())).timeout(TIMEOUT);
     if (topology.tls()) {
       builder.ca(layout.certificates().certificateFile());
     }
-    QuorateClient client = builder.build();
+    return builder.build();
+  }
+
+  QuorateClient signIn(String tenant) throws IOException {
+    return signIn(tenant, USER);
+  }
+
+  /** The users of the example data have the password of {@code admin}. */
+  QuorateClient signIn(String tenant, String user) throws IOException {
+    QuorateClient client = connect();
     try {
-      var unused = client.auth().login(tenant, USER, password());
+      var unused = client.auth().login(tenant, user, password());
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.UNAUTHENTICATED && e.code() != ErrorCode.PASSWORD_CHANGE_NEEDED) {
         throw e;
       }
       throw new CliException(
           ExitCode.NOT_ALLOWED,
-          "can't sign in as admin of tenant %s (%s); write its current password to %s"
-              .formatted(tenant, e.detail(), layout.passwordFile()),
+          "can't sign in as %s of tenant %s (%s); write its current password to %s"
+              .formatted(user, tenant, e.detail(), layout.passwordFile()),
           e);
     }
     return client;

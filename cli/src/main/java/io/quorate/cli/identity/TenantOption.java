@@ -4,6 +4,7 @@ import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.Identities;
+import io.quorate.client.QuorateClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,5 +24,14 @@ public class TenantOption {
 
   Admin admin(GatewayOptions options) {
     return tenant == null ? options.client().admin() : options.admin();
+  }
+
+  public QuorateClient client(GatewayOptions options) {
+    return tenant == null ? options.client() : options.client(Audience.STAFF);
+  }
+
+  /** The named tenant, or else the caller's. */
+  public String name(QuorateClient client) {
+    return tenant == null ? client.auth().whoami().tenant() : tenant;
   }
 }

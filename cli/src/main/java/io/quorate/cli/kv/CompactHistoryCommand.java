@@ -5,9 +5,10 @@ import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.output.Units;
 import io.quorate.client.Kv;
+import io.quorate.client.PurgeResult;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,11 @@ import picocli.CommandLine.Option;
 /** {@code quorate kv compact}: compacts the history of the caller's tenant. */
 @Command(
     name = "compact",
-    header = "Make the tenant's earlier revisions unreadable.",
+    header = "Make the tenant's earlier revisions unreadable, and delete kept versions.",
     description = {
       "Reads, watches and reverts below the revision are then rejected. Other tenants keep their",
-      "history, and backups are not changed."
+      "history, and backups are not changed. Without --revision, it also deletes all versions that",
+      "rules have kept; `quorate kv purge` deletes only those of one key or prefix."
     },
     footer = {"  quorate kv compact", "  quorate kv compact --revision 1200 --yes"})
 public final class CompactHistoryCommand extends ResultCommand {
@@ -41,7 +43,8 @@ public final class CompactHistoryCommand extends ResultCommand {
           "First move the revision to at least 10^12, above those that clients have seen in etcd.")
   boolean raise;
 
-  private record Compacted(Map<String, Long> revisions) {}
+  /** The number of purged versions is null if it is not known. */
+  private record Compacted(Map<String, Long> revisions, @Nullable Long purged) {}
 
   @Override
   public Integer call() {
@@ -55,17 +58,33 @@ public final class CompactHistoryCommand extends ResultCommand {
     dryRun.confirm(
         shell,
         confirmation,
-        "Versions from before %s can't be read any more."
-            .formatted(revision == null ? "now" : "revision " + revision),
+        revision == null
+            ? "Versions from before now can't be read any more, and all kept versions are deleted."
+            : "Versions from before revision %s can't be read any more, except kept ones."
+                .formatted(revision),
         "compact");
-    Map<String, Long> oldest =
-        raise ? kv.raiseRevision() : kv.compact(Objects.requireNonNullElse(revision, 0L));
-    print(
-        new Compacted(new TreeMap<>(oldest)),
-        done ->
-            done.revisions().entrySet().stream()
-                .map(group -> group.getKey() + " is readable from revision " + group.getValue())
-                .collect(Collectors.joining("\n")));
+    print(compact(kv), this::text);
     return ExitCode.OK;
+  }
+
+  private Compacted compact(Kv kv) {
+    if (revision != null) {
+      return new Compacted(new TreeMap<>(kv.compact(revision)), 0L);
+    }
+    if (raise) {
+      return new Compacted(new TreeMap<>(kv.raiseRevision()), null);
+    }
+    PurgeResult all = kv.purgePrefix(new byte[0]);
+    return new Compacted(new TreeMap<>(all.revisions()), all.purged());
+  }
+
+  private String text(Compacted done) {
+    String groups =
+        done.revisions().entrySet().stream()
+            .map(group -> group.getKey() + " is readable from revision " + group.getValue())
+            .collect(Collectors.joining("\n"));
+    String purged =
+        done.purged() == null ? "all kept versions" : Units.count(done.purged(), "kept version");
+    return revision == null ? groups + "\ndeleted " + purged : groups;
   }
 }

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
     header = "Print a key's value.",
     description = {
       "Writes the bytes of the value to standard output, and nothing else. With -o the whole",
-      "record is shown. Exit code 3: the key does not exist."
+      "record is shown, with the time and the author of its last change.",
+      "Exit code 3: the key does not exist."
     },
     footer = {
       "  quorate kv get greeting",
@@ -52,7 +53,7 @@ final class GetCommand extends KeyCommand {
         shell.out().println();
       }
     } else if (format == Format.TABLE) {
-      print(ScanCommand.ROWS, List.of(record));
+      print(ScanCommand.table(/* isLong= */ true, /* hasValues= */ true), List.of(record));
     } else {
       print(RecordFormatter.json(record), String::valueOf);
     }

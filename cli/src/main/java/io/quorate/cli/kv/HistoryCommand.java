@@ -9,6 +9,7 @@ import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Browse;
+import io.quorate.proto.op.Modification;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -19,23 +20,24 @@ import picocli.CommandLine.Option;
 @Command(
     name = "history",
     header = "List the versions and deletions of a key, newest first.",
-    description = "The list reaches back as far as the history window. JSON has the whole values.",
+    description = {
+      "The list has the changes of the history window, and then the older ones that a rule has",
+      "kept. `kv diff` and `kv rollback` take the numbers of its rows. JSON has the whole values."
+    },
     footer = {
       "  quorate kv history config/checkout",
       "  quorate kv history greeting --limit 2 --json"
     })
 final class HistoryCommand extends KeyCommand {
-  private static final Table<Browse.HistoryEntry> VERSIONS =
-      Table.<Browse.HistoryEntry>of(HistoryCommand::json)
-          .number("REVISION", Browse.HistoryEntry::revision)
-          .text("TIME", entry -> Objects.toString(entry.time(), "-"))
-          .text("TYPE", HistoryCommand::type)
-          .text(
-              "VALUE",
-              entry ->
-                  entry.record() == null
-                      ? "-"
-                      : RecordFormatter.shortText(entry.record().requireValue()));
+  private static final Table<HistoryRow> VERSIONS =
+      Table.<HistoryRow>of(HistoryCommand::json)
+          .number("ROW", HistoryRow::number)
+          .number("REVISION", row -> row.entry().revision())
+          .text("KEPT", row -> row.entry().isKept() ? "yes" : "no")
+          .text("AUTHOR", row -> RecordFormatter.author(row.entry().author()))
+          .text("TIME", row -> Objects.toString(row.entry().time(), "-"))
+          .text("TYPE", row -> type(row.entry()))
+          .text("VALUE", row -> value(row.entry()));
 
   @Option(
       names = "--limit",
@@ -46,15 +48,15 @@ final class HistoryCommand extends KeyCommand {
   @Override
   public Integer call() {
     UsageChecks.check("--limit", limit, 1, Long.MAX_VALUE);
-    Stream<Browse.HistoryEntry> entries = client().browse().history(keys.bytes(key));
+    Stream<HistoryRow> history = HistoryRow.of(client().browse(), keys.bytes(key));
     LongAdder listed = new LongAdder();
-    try (RowWriter<Browse.HistoryEntry> rows = rows(VERSIONS)) {
-      entries
+    try (RowWriter<HistoryRow> rows = rows(VERSIONS)) {
+      history
           .limit(limit)
-          .takeWhile(entry -> !shell.out().checkError())
+          .takeWhile(row -> !shell.out().checkError())
           .forEach(
-              entry -> {
-                rows.write(entry);
+              row -> {
+                rows.write(row);
                 listed.increment();
               });
     }
@@ -68,14 +70,25 @@ final class HistoryCommand extends KeyCommand {
     return entry.record() == null ? "delete" : "put";
   }
 
-  private static JsonNode json(Browse.HistoryEntry entry) {
+  private static String value(Browse.HistoryEntry entry) {
+    return entry.record() == null ? "-" : RecordFormatter.shortText(entry.record().requireValue());
+  }
+
+  private static JsonNode json(HistoryRow row) {
+    Browse.HistoryEntry entry = row.entry();
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
+            .put("row", row.number())
             .put("type", type(entry))
             .put("revision", entry.revision());
     if (entry.time() != null) {
       json.put("time", entry.time().toString());
+      RecordFormatter.withModification(
+          json, new Modification(entry.time().toEpochMilli(), entry.author()));
+    }
+    if (entry.isKept()) {
+      json.put("kept", true);
     }
     if (entry.record() != null) {
       json.set("record", RecordFormatter.json(entry.record()));

@@ -12,6 +12,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.Scan;
 import io.quorate.client.ScanRequest;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,9 +40,6 @@ final class ScanCommand extends ResultCommand {
           .number("REVISION", KeyValue::modRevision)
           .number("VERSION", KeyValue::version);
 
-  static final Table<KeyValue> ROWS =
-      KEYS.text("VALUE", row -> RecordFormatter.shortText(row.requireValue()));
-
   @Mixin RangeOptions keys = new RangeOptions();
   @Mixin ConsistencyOption consistency = new ConsistencyOption();
 
@@ -60,6 +58,11 @@ final class ScanCommand extends ResultCommand {
 
   @Option(names = "--keys-only", description = "Omit the values.")
   boolean keysOnly;
+
+  @Option(
+      names = "--long",
+      description = "Add the time and the author of each key's last change to the table.")
+  boolean isLong;
 
   @Option(names = "--reverse", description = "In descending order.")
   boolean reverse;
@@ -82,7 +85,7 @@ final class ScanCommand extends ResultCommand {
                 .withAsOf(before == null || before.isNow() ? "" : before.forRequest())
                 .withSnapshot(consistency.isSnapshot()));
     scan.asOf().ifPresent(time -> shell.say("as of " + time));
-    try (RowWriter<KeyValue> rows = rows(keysOnly ? KEYS : ROWS)) {
+    try (RowWriter<KeyValue> rows = rows(table(isLong, !keysOnly))) {
       // Stop when stdout is closed, for example by `head`.
       while (scan.hasNext() && !shell.out().checkError()) {
         for (int i = 0; i < ScanRequest.DEFAULT_PAGE_SIZE && scan.hasNext(); i++) {
@@ -91,5 +94,16 @@ final class ScanCommand extends ResultCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  static Table<KeyValue> table(boolean isLong, boolean hasValues) {
+    Table<KeyValue> table =
+        isLong
+            ? KEYS.text("MODIFIED", row -> row.modifiedAt().map(Instant::toString).orElse(null))
+                .text("AUTHOR", row -> RecordFormatter.author(row.modifiedBy().orElse(null)))
+            : KEYS;
+    return hasValues
+        ? table.text("VALUE", row -> RecordFormatter.shortText(row.requireValue()))
+        : table;
   }
 }

@@ -68,6 +68,11 @@ final class WatchCommand extends GatewayCommand {
       description = "Start at this revision; the watched keys must be in one Raft group.")
   long startRevision;
 
+  @Option(
+      names = "--long",
+      description = "Show the time and the author of each change (default: on a terminal).")
+  boolean isLong;
+
   @Option(names = "--count", paramLabel = "N", description = "Exit after N events.")
   long count;
 
@@ -132,12 +137,18 @@ final class WatchCommand extends GatewayCommand {
     out.flush();
   }
 
-  private static String line(WatchEvent event, WatchEvent.Change change) {
+  private String line(WatchEvent event, WatchEvent.Change change) {
     KeyValue put = change.put();
     KeyValue before = change.previous();
     StringBuilder line = new StringBuilder();
     line.append(put == null ? "delete " : "put    ").append(RecordFormatter.text(change.key()));
     line.append("  ").append(event.group()).append(':').append(event.revision());
+    // Scripts parse the short form.
+    if (isLong || shell.outIsTerminal()) {
+      line.append(
+          RecordFormatter.modification(
+              change.modifiedAt().orElse(null), change.modifiedBy().orElse(null)));
+    }
     if (put != null) {
       line.append("  ").append(RecordFormatter.shortText(put.requireValue()));
     }
@@ -160,6 +171,7 @@ final class WatchCommand extends GatewayCommand {
       ObjectNode item = changes.addObject().put("type", put == null ? "delete" : "put");
       if (put == null) {
         item.set("key", JsonOutput.bytes(change.key()));
+        RecordFormatter.withModification(item, change.modified());
       } else {
         item.setAll((ObjectNode) RecordFormatter.json(put));
       }

@@ -13,13 +13,18 @@ import io.quorate.client.TransactionResult.Step;
 import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
 import io.quorate.client.admin.GrantInfo;
+import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.RangeDigest;
+import io.quorate.proto.time.Timestamps;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Formats records, keys and values as text and as JSON. */
 public final class RecordFormatter {
@@ -47,7 +52,50 @@ public final class RecordFormatter {
     if (record.end().leaseId() != 0) {
       json.put("lease", Long.toString(record.end().leaseId()));
     }
+    return withModification(json, record.modified());
+  }
+
+  /** Adds the time and the author of a change in the API's format, as far as they are known. */
+  public static ObjectNode withModification(ObjectNode json, @Nullable Modification modified) {
+    if (modified == null) {
+      return json;
+    }
+    json.put("modified_at", Timestamps.of(modified.timeMs()));
+    Author author = modified.author();
+    if (author == null) {
+      return json;
+    }
+    ObjectNode by = json.putObject("modified_by");
+    if (author.isExpiry()) {
+      by.put("expiry", true);
+    } else {
+      by.put("user", author.user());
+    }
+    if (!author.apiKeyId().isEmpty()) {
+      by.put("api_key", author.apiKeyId());
+    }
+    if (author.jobId() != 0) {
+      by.put("job", author.jobId());
+    }
     return json;
+  }
+
+  /** Formats an author, such as {@code ada (job 12)}; a dash if it is not known. */
+  public static String author(@Nullable Author author) {
+    if (author == null) {
+      return "-";
+    }
+    if (author.isExpiry()) {
+      return "(expiry)";
+    }
+    return text(author.user().getBytes(StandardCharsets.UTF_8))
+        + (author.apiKeyId().isEmpty() ? "" : " (API key " + author.apiKeyId() + ")")
+        + (author.jobId() == 0 ? "" : " (job " + author.jobId() + ")");
+  }
+
+  /** Formats what is known of a change as a phrase, with a space before it. */
+  public static String modification(@Nullable Instant time, @Nullable Author author) {
+    return (time == null ? "" : " at " + time) + (author == null ? "" : " by " + author(author));
   }
 
   /** Returns the result of one transaction operation in the API's JSON format. */

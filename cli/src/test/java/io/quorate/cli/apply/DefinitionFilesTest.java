@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.TenantDefinition;
 import io.quorate.proto.error.QuorateException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +55,8 @@ final class DefinitionFilesTest {
       textBlock =
           """
     qouta: {}                                                | unknown key 'qouta'
+    keep_versions: {versions: 2}                             | either 'prefix' or 'all_keys: true'
+    keep_versions: {prefix: a, versions: 101}                | from 0 to 100
     name: b                                                  | 'name' is repeated
     shards: many                                             | 'shards' must be an integer
     quota: {max_bytes: 1GB}                                  | 1000 or of 1024, so write 1GiB
@@ -224,5 +227,29 @@ final class DefinitionFilesTest {
             empty -> assertThat(empty).contains("line 5: ", "all_keys: true"),
             range -> assertThat(range).contains("line 6: ", "all_keys: true"));
     assertThat(tenant()).contains("{'name':'all','grants':[{'verbs':['read'],'all_keys':true}]}");
+  }
+
+  @Test
+  void versionRulesAreReadExportedAndPlanned() {
+    add(
+        "a.yaml",
+        """
+    tenants:
+    - {name: a, keep_versions: [{prefix: config/, versions: 10}, {all_keys: true, versions: 2}]}
+    - {name: b, keep_versions: [{prefix: config/, versions: 3}, {prefix: x/, versions: 0}]}
+    """);
+
+    assertThat(tenant())
+        .isEqualTo(
+            "{'name':'a','keep_versions':[{'prefix':'config/','versions':10},{'versions':2,'all_keys':true}]}");
+    assertThat(
+            PlanText.tenant(
+                files.tenants().get(0).definition(),
+                files.tenants().get(1).definition(),
+                List.of()))
+        .containsExactly(
+            "- keep_versions for all keys: 2",
+            "~ keep_versions for prefix config/: 10 -> 3",
+            "+ keep_versions for prefix x/: 0");
   }
 }

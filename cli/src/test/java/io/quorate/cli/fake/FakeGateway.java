@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -47,6 +48,7 @@ public final class FakeGateway implements AutoCloseable {
   private volatile IntPredicate losesResponse = number -> false;
   private volatile ErrorCode lostAs = ErrorCode.OUTCOME_UNKNOWN;
   private final Map<String, String> staffAnswers = new HashMap<>();
+  private final Map<String, String> dataResponses = new ConcurrentHashMap<>();
   private final Map<String, ErrorCode> staffRefusals = new HashMap<>();
   private final List<String> targets = new CopyOnWriteArrayList<>();
   private volatile String lastBody = "";
@@ -166,6 +168,11 @@ public final class FakeGateway implements AutoCloseable {
     return this;
   }
 
+  /** Scripts the response of a data route, whatever its method and query. */
+  public void respond(String path, String body) {
+    dataResponses.put(path, body);
+  }
+
   /** A staff route fails with that. */
   public void refuseStaff(String methodAndPath, ErrorCode code) {
     staffRefusals.put(methodAndPath, code);
@@ -209,6 +216,11 @@ public final class FakeGateway implements AutoCloseable {
           exchange,
           "{\"subject\":\"admin\",\"tenant\":\"%s\",\"roles\":[\"admin\"],\"expires_at\":\"2030-01-01T00:00:00Z\"%s}"
               .formatted(tenant, dataIdMember));
+      return;
+    }
+    String scripted = dataResponses.get(target.split("\\?", 2)[0]);
+    if (scripted != null) {
+      json(exchange, scripted);
       return;
     }
     boolean staff =

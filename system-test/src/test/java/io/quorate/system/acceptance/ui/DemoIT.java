@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.client.Browse;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.BackupRequests.ListBackups;
+import io.quorate.client.admin.VersionRuleInfo;
+import io.quorate.proto.op.Author;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
@@ -52,6 +55,25 @@ final class DemoIT {
     assertThat(cluster.client("search").kv().get("config/ranking")).isPresent();
     Session auditor = new Session(cluster.url(), "payments", "auditor", cluster.password());
     assertThat(auditor.authorization()).startsWith("Bearer ");
+  }
+
+  @Test
+  @Order(1)
+  void keepsTheVersionsOfAKeyWithTheirAuthors() throws Exception {
+    QuorateClient owner = cluster.client("default");
+    List<Author> authors =
+        owner
+            .browse()
+            .history("config/checkout".getBytes(UTF_8))
+            .map(Browse.HistoryEntry::author)
+            .toList();
+
+    assertThat(owner.admin().versionRules("default"))
+        .containsExactly(new VersionRuleInfo("config/".getBytes(UTF_8), 10));
+    assertThat(authors)
+        .extracting(Author::user)
+        .containsExactly("deployer", "admin", "developer", "admin");
+    assertThat(authors.get(0).apiKeyId()).isEqualTo(owner.identities().apiKeys().get(0).id());
   }
 
   @Test

@@ -1,0 +1,86 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.DryRun;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.UsageChecks;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.WriteResult;
+import io.quorate.proto.op.Condition;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate kv rollback}: writes an earlier value of a key again. */
+@Command(
+    name = "rollback",
+    header = "Put an earlier version of a key back.",
+    description = {
+      "Writes the value of a row of `quorate kv history` as a new version, without a TTL or a",
+      "lease. The key may be deleted. Each change shifts the rows, so use --if-revision if others",
+      "write the key. Exit code 6: the key has changed. Exit code 3: there is no such version."
+    },
+    footer = {
+      "  quorate kv rollback config/checkout",
+      "  quorate kv rollback config/checkout --to 3 --if-revision 41"
+    })
+final class RollbackCommand extends KeyCommand {
+  @Option(
+      names = "--to",
+      paramLabel = "ROW",
+      description = "The version to put back (default: the last earlier value).")
+  @Nullable Long to;
+
+  @Option(
+      names = "--if-revision",
+      paramLabel = "N",
+      description = "Only if row 1 still has this revision.")
+  @Nullable Long revision;
+
+  @Mixin DryRun dryRun = new DryRun();
+
+  @Override
+  public Integer call() {
+    UsageChecks.check(to == null || to > 0, "rows are numbered from 1");
+    QuorateClient client = client();
+    Iterator<HistoryRow> rows = HistoryRow.of(client.browse(), keys.bytes(key)).iterator();
+    HistoryRow newest = next(rows);
+    if (revision != null && revision != newest.entry().revision()) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "the key has changed, and now has " + newest.label() + "; list its history again");
+    }
+    HistoryRow row = newest;
+    while (to == null ? row.isCurrent() || row.entry().record() == null : row.number() < to) {
+      row = next(rows);
+    }
+    KeyValue version = row.entry().record();
+    if (version == null) {
+      throw CliException.error(
+          "row " + row.number() + " is a deletion; choose another row, or use `quorate kv delete`");
+    }
+    String label = row.label();
+    if (dryRun.isRequested()) {
+      throw new DryRun.End("This would put back " + label + ".");
+    }
+    Condition unchanged =
+        newest.isCurrent()
+            ? new Condition.Revisions(new long[] {newest.entry().revision()})
+            : Condition.ABSENT;
+    WriteResult result = client.kv().put(keys.bytes(key), version.requireValue(), unchanged);
+    print(result, written -> "put back " + label + ", as revision " + written.modRevision());
+    return ExitCode.OK;
+  }
+
+  private HistoryRow next(Iterator<HistoryRow> rows) {
+    if (!rows.hasNext()) {
+      throw to == null
+          ? CliException.notFound("the key's history has no earlier value")
+          : HistoryRow.missing(to);
+    }
+    return rows.next();
+  }
+}

@@ -1,0 +1,90 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.CommandGroup;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.identity.TenantOption;
+import io.quorate.cli.output.RecordFormatter;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Units;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.VersionRuleInfo;
+import io.quorate.proto.op.VersionRules;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate kv version-rule}: manages the rules that keep versions of keys. */
+@Command(
+    name = "version-rule",
+    header = "Keep versions beyond the history window, as owner or staff.",
+    footer = {"  quorate kv version-rule set config/ 10", "  quorate kv version-rule list"})
+final class VersionRuleCommand extends CommandGroup {
+  private static final Table<VersionRuleInfo> RULES =
+      Table.of(VersionRuleInfo.class)
+          .text("KEYS", rule -> RecordFormatter.prefix(rule.prefix()))
+          .number("VERSIONS", VersionRuleInfo::versions);
+
+  /** The rule that a command acts on. */
+  static final class PrefixArgument extends KeyOption {
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "The keys; empty for all.")
+    String prefix;
+  }
+
+  @Command(
+      name = "set",
+      header = "Set how many versions of the keys with a prefix are kept.",
+      description = {
+        "The rule with the longest prefix applies to a key. Kept versions count towards the quota's",
+        "bytes. Versions with a TTL or a lease are not kept. A lower number takes effect at a key's",
+        "next write."
+      },
+      footer = {
+        "  quorate kv version-rule set config/ 10",
+        "  quorate kv version-rule set config/cache/ 0"
+      })
+  void set(
+      @Mixin ResultOptions options,
+      @Mixin TenantOption scope,
+      @Mixin PrefixArgument rule,
+      @Parameters(
+              index = "1",
+              paramLabel = "VERSIONS",
+              description =
+                  "Up to 100, with the current version; 0 exempts the keys from a shorter prefix's rule.")
+          int versions) {
+    UsageChecks.check("VERSIONS", versions, 0, VersionRules.MAX_VERSIONS);
+    QuorateClient client = scope.client(options);
+    options.print(
+        client.admin().setVersionRule(scope.name(client), rule.bytes(rule.prefix), versions),
+        set ->
+            "keeping "
+                + Units.count(set.versions(), "version")
+                + " for "
+                + RecordFormatter.prefix(set.prefix()));
+  }
+
+  @Command(
+      name = "list",
+      header = "List the rules of a tenant.",
+      footer = {
+        "  quorate kv version-rule list",
+        "  quorate kv version-rule list --tenant default"
+      })
+  void list(@Mixin ResultOptions options, @Mixin TenantOption scope) {
+    QuorateClient client = scope.client(options);
+    options.print(RULES, client.admin().versionRules(scope.name(client)));
+  }
+
+  @Command(
+      name = "delete",
+      header = "Remove the rule of a prefix.",
+      description = "The versions that it has kept stay until `quorate kv purge` deletes them.",
+      footer = "  quorate kv version-rule delete config/")
+  void delete(
+      @Mixin GatewayOptions options, @Mixin TenantOption scope, @Mixin PrefixArgument rule) {
+    QuorateClient client = scope.client(options);
+    client.admin().deleteVersionRule(scope.name(client), rule.bytes(rule.prefix));
+  }
+}
