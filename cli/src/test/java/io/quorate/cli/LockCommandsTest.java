@@ -49,6 +49,18 @@ class LockCommandsTest {
   }
 
   @Test
+  void listTakesALockOnlyForACommand() {
+    assertThat(cli.run("lock", "list").code()).isZero();
+    assertThat(gateway.requests()).last().isEqualTo("GET /v1/locks?limit=1000");
+    assertThat(gateway.requests()).noneMatch(request -> request.contains("/v1/leases"));
+
+    assertThat(cli.run("lock", "list", "--", "sh", "-c", "exit 7").code()).isEqualTo(7);
+    assertThat(gateway.requests()).anyMatch(request -> request.startsWith("POST /v1/locks/list?"));
+    assertThat(cli.run("lock", "list", "--show").code()).isZero();
+    assertThat(gateway.requests()).last().isEqualTo("GET /v1/locks/list?queue=true");
+  }
+
+  @Test
   void whatItIsToRunMayNotExist() {
     Cli.Result result = cli.run("lock", "deploy", "--", "no-such-program-anywhere");
     assertThat(result.code()).isEqualTo(1);
@@ -71,7 +83,13 @@ class LockCommandsTest {
     awaitHolder();
     Cli.Result refused = cli.run("lock", "deploy", "--wait", "0s", "--", "true");
     assertThat(refused.code()).isEqualTo(6);
-    assertThat(refused.err()).contains("deploy");
+    assertThat(refused.err())
+        .contains("deploy", "held by ada from 10.0.0.7 since 2026-01-31T09:00:00Z");
+    assertThat(cli.run("lock", "list", "-o", "table").out())
+        .containsPattern("deploy +ada +10.0.0.7 +2026-01-31T09:00:00Z +1 +0");
+    assertThat(cli.run("lock", "deploy", "--show", "-o", "jsonl").out())
+        .isEqualTo(
+            "{\"lease\":\"1\",\"fencing_token\":1,\"user\":\"ada\",\"api_key\":null,\"address\":\"10.0.0.7\",\"since\":\"2026-01-31T09:00:00.123Z\"}\n");
     Files.createFile(gate);
     assertThat(holder.orTimeout(60, TimeUnit.SECONDS).join().code()).isZero();
     assertThat(cli.run("lock", "deploy", "--wait", "0s", "--", "true").code()).isZero();

@@ -3,13 +3,18 @@ package io.quorate.client;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.queue.QueueName;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Named distributed locks of the signed-in tenant. A lock is held under a lease, and waiters
@@ -86,17 +91,58 @@ public final class Locks {
     return queue;
   }
 
+  /** Lists all held locks that the caller may read. */
+  public List<LockInfo> list() {
+    List<LockInfo> locks = new ArrayList<>();
+    String token = "";
+    do {
+      JsonNode page =
+          calls.get("/v1/locks?limit=1000" + (token.isEmpty() ? "" : "&page_token=" + token));
+      locks.addAll(KvResponses.list(page, "items", Locks::held));
+      token = page.path("next_page_token").asText();
+    } while (!token.isEmpty());
+    return locks;
+  }
+
+  private static LockInfo held(JsonNode lock) {
+    return new LockInfo(
+        new String(KvResponses.bytes(lock.path("name")), StandardCharsets.UTF_8),
+        holder(lock.path("holder")),
+        (int) KvResponses.number(lock, "waiting"));
+  }
+
   private static LockHolder holder(JsonNode place) {
     return new LockHolder(
-        KvResponses.leaseId(place.path("lease")), KvResponses.number(place, "fencing_token"));
+        KvResponses.leaseId(place.path("lease")),
+        KvResponses.number(place, "fencing_token"),
+        place.path("user").textValue(),
+        place.path("api_key").textValue(),
+        place.path("address").textValue(),
+        place.has("since") ? KvResponses.time(place.path("since").asText()) : null);
   }
 
   /**
-   * A lease's place in a lock's queue; the first one holds the lock.
+   * A lease's place in a lock's queue; the first one holds the lock. A detail is null if it is not
+   * known, as for a lock that was taken with an earlier release.
    *
    * @param fencingToken higher than that of every earlier holder
+   * @param apiKey the id of the API key that the user acted with
+   * @param address that of the client, or of its proxy
+   * @param since since when the lease has held the lock, or has waited
    */
   public record LockHolder(
       @JsonProperty("lease") @JsonFormat(shape = JsonFormat.Shape.STRING) long leaseId,
-      long fencingToken) {}
+      long fencingToken,
+      @Nullable String user,
+      @Nullable String apiKey,
+      @Nullable String address,
+      @JsonSerialize(using = ToStringSerializer.class) @Nullable Instant since) {
+    /** Creates a place without details. */
+    public LockHolder(long leaseId, long fencingToken) {
+      this(leaseId, fencingToken, null, null, null, null);
+    }
+  }
+
+  /** A lock with its holder and the number of its waiters. */
+  public record LockInfo(String name, LockHolder holder, int waiting) {}
 }

@@ -8,6 +8,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -132,6 +133,22 @@ class LocksTest {
         .containsExactly(new Locks.LockHolder(1, 5), new Locks.LockHolder(2, 6));
     assertThat(client().locks().queue("d")).isEmpty();
     assertThat(asked()).containsOnly("GET /v1/locks/d?queue=true");
+  }
+
+  @Test
+  void aListContinuesAfterAnEmptyPage() {
+    server
+        .then(200, "{\"items\":[],\"next_page_token\":\"t\"}")
+        .then(
+            200,
+            """
+        {"items":[{"name":"d","waiting":2,"holder":{"lease":"1","fencing_token":5,"user":"ada",
+        "api_key":"k1","address":"::1","since":"2026-01-31T09:00:00.123Z"}}]}""");
+    Instant since = Instant.parse("2026-01-31T09:00:00.123Z");
+    assertThat(client().locks().list())
+        .containsExactly(
+            new Locks.LockInfo("d", new Locks.LockHolder(1, 5, "ada", "k1", "::1", since), 2));
+    assertThat(asked()).last().isEqualTo("GET /v1/locks?limit=1000&page_token=t");
   }
 
   @Test

@@ -7,17 +7,24 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Lock;
 import io.quorate.client.Locks;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** {@code quorate lock}: acquires a lock, and runs a command while it is held. */
 @Command(
     name = "lock",
-    header = "Acquire a lock, and run a command while holding it.",
+    header = "Run a command while holding a lock, or list the locks.",
     description = {
       "The command gets QUORATE_FENCING_TOKEN, QUORATE_KEY and QUORATE_LEASE in its",
       "environment, and its exit code is passed on. Before the lock is released, and when it",
@@ -25,15 +32,21 @@ import picocli.CommandLine.Parameters;
       "session of their own (setsid).",
       "",
       "Without a command, prints the fencing token and holds the lock until Ctrl-C. Exit code",
-      "6: the lock was not acquired in time. Exit code 5: the lock was lost."
+      "6: the lock was not acquired in time. Exit code 5: the lock was lost.",
+      "",
+      "\"quorate lock list\" lists the held locks. With a command, --ttl, --wait or --show,",
+      "\"list\" is the name of a lock."
     },
     footer = {
       "  quorate lock deploy -- ./deploy.sh",
       "  quorate lock deploy --wait 0s -- ./deploy.sh || echo 'the lock is held'",
       "  quorate lock deploy --ttl 1m",
-      "  quorate lock deploy --show"
+      "  quorate lock deploy --show",
+      "  quorate lock list"
     })
 public final class LockCommand extends ResultCommand {
+  @Spec CommandSpec spec;
+
   @Mixin LockOptions time = new LockOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
@@ -55,10 +68,22 @@ public final class LockCommand extends ResultCommand {
     Locks locks = client().locks();
     if (show) {
       UsageChecks.check(command.isEmpty(), "--show can't be combined with a command");
-      print(TABLE, locks.queue(name));
+      print(QUEUE, locks.queue(name));
+      return ExitCode.OK;
+    } else if (isList()) {
+      print(LOCKS, locks.list());
       return ExitCode.OK;
     }
     return GuardedCommand.run(shell, () -> take(locks), command);
+  }
+
+  /** Whether the command line is {@code lock list}, with nothing that only a lock would need. */
+  private boolean isList() {
+    ParseResult given = spec.commandLine().getParseResult();
+    return name.equals("list")
+        && command.isEmpty()
+        && !given.hasMatchedOption("--ttl")
+        && !given.hasMatchedOption("--wait");
   }
 
   private Lock take(Locks locks) {
@@ -67,12 +92,48 @@ public final class LockCommand extends ResultCommand {
         .orElseThrow(
             () ->
                 CliException.conflict(
-                    "the lock \"%s\" is held by another client; see: quorate lock %1$s --show"
-                        .formatted(name)));
+                    "the lock \"%s\" is held by %s; see: quorate lock %1$s --show"
+                        .formatted(name, holder(locks))));
   }
 
-  private static final Table<Locks.LockHolder> TABLE =
+  /** Describes the holder of a lock that could not be acquired. */
+  private String holder(Locks locks) {
+    try {
+      return locks.queue(name).stream()
+          .limit(1)
+          .filter(holder -> holder.user() != null)
+          .map(
+              holder ->
+                  holder.user()
+                      + (holder.address() == null ? "" : " from " + holder.address())
+                      + (holder.since() == null ? "" : " since " + since(holder)))
+          .findAny()
+          .orElse("another client");
+    } catch (QuorateException e) {
+      // The exit code must still say that the lock is held.
+      return "a client that could not be looked up (" + e.getMessage() + ")";
+    }
+  }
+
+  private static @Nullable String since(Locks.LockHolder holder) {
+    Instant since = holder.since();
+    return since == null ? null : since.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private static final Table<Locks.LockHolder> QUEUE =
       Table.of(Locks.LockHolder.class)
           .text("LEASE", holder -> Long.toString(holder.leaseId()))
-          .text("FENCING TOKEN", holder -> Long.toString(holder.fencingToken()));
+          .text("FENCING TOKEN", holder -> Long.toString(holder.fencingToken()))
+          .text("USER", Locks.LockHolder::user)
+          .text("ADDRESS", Locks.LockHolder::address)
+          .text("SINCE", LockCommand::since);
+
+  private static final Table<Locks.LockInfo> LOCKS =
+      Table.of(Locks.LockInfo.class)
+          .text("NAME", Locks.LockInfo::name)
+          .text("USER", lock -> lock.holder().user())
+          .text("ADDRESS", lock -> lock.holder().address())
+          .text("SINCE", lock -> since(lock.holder()))
+          .text("LEASE", lock -> Long.toString(lock.holder().leaseId()))
+          .number("WAITING", Locks.LockInfo::waiting);
 }

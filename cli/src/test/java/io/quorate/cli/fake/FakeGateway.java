@@ -255,7 +255,7 @@ public final class FakeGateway implements AutoCloseable {
       exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
       exchange.sendResponseHeaders(200, events.length);
       exchange.getResponseBody().write(events);
-    } else if (target.startsWith("/v1/locks/") || target.startsWith("/v1/elections/")) {
+    } else if (target.startsWith("/v1/locks") || target.startsWith("/v1/elections/")) {
       queues.handle(exchange, target, body);
     } else if (target.startsWith("/v1/leases")) {
       leases.handle(exchange, target, body);

@@ -31,6 +31,10 @@ final class FakeQueues {
 
   synchronized void handle(HttpExchange exchange, String target, byte[] body) throws IOException {
     String name = target.split("\\?", 2)[0];
+    if (name.equals("/v1/locks")) {
+      FakeGateway.json(exchange, listed().toString());
+      return;
+    }
     boolean isLock = name.startsWith("/v1/locks/");
     List<Candidate> queue = queues.computeIfAbsent(name, ignored -> new ArrayList<>());
     queue.removeIf(place -> !leases.has(place.lease()));
@@ -42,6 +46,22 @@ final class FakeQueues {
       }
       default -> FakeGateway.json(exchange, shown(queue, isLock).toString());
     }
+  }
+
+  private ObjectNode listed() {
+    ObjectNode list = FakeGateway.JSON.createObjectNode();
+    var items = list.putArray("items");
+    queues.forEach(
+        (path, queue) -> {
+          queue.removeIf(place -> !leases.has(place.lease()));
+          if (path.startsWith("/v1/locks/") && !queue.isEmpty()) {
+            items.add(
+                shown(queue, true)
+                    .put("name", path.substring("/v1/locks/".length()))
+                    .put("waiting", queue.size() - 1));
+          }
+        });
+    return list;
   }
 
   private ObjectNode take(List<Candidate> queue, String target, byte[] body, boolean isLock) {
@@ -77,7 +97,10 @@ final class FakeQueues {
     return FakeGateway.JSON
         .createObjectNode()
         .put("lease", Long.toString(place.lease()))
-        .put("fencing_token", place.token());
+        .put("fencing_token", place.token())
+        .put("user", "ada")
+        .put("address", "10.0.0.7")
+        .put("since", "2026-01-31T09:00:00.123Z");
   }
 
   private static long lease(String target) {

@@ -2,7 +2,9 @@ package io.quorate.gateway.lock;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.queue.QueueName;
 
@@ -10,7 +12,8 @@ import io.quorate.proto.queue.QueueName;
  * How a lock is acquired: under which lease, with which value, and for how long to wait.
  *
  * @param requestKey idempotency key, so that a retry gets the same implicitly granted lease
- * @param value value of the queue entry, which a candidate proclaims
+ * @param address the caller's, which a lock shows
+ * @param value what a candidate proclaims; empty for a lock
  * @param leaseId the caller's lease; 0 to grant one implicitly for this call
  * @param ttlMs TTL of the implicitly granted lease
  * @param waitMs 0 to acquire at once or fail (try-lock)
@@ -20,6 +23,7 @@ import io.quorate.proto.queue.QueueName;
 record AcquireOptions(
     RequestKey requestKey,
     QueueName name,
+    String address,
     byte[] value,
     long leaseId,
     long ttlMs,
@@ -41,7 +45,16 @@ record AcquireOptions(
   }
 
   AcquireOptions withValue(byte[] proclaimed) {
-    return new AcquireOptions(requestKey, name, proclaimed, leaseId, ttlMs, waitMs, keep);
+    return new AcquireOptions(requestKey, name, address, proclaimed, leaseId, ttlMs, waitMs, keep);
+  }
+
+  /** The address of a request's client, or of its proxy; empty if it has none. */
+  static String addressOf(Exchange exchange) {
+    return RequestOrigin.of(exchange.request(), "").address();
+  }
+
+  boolean isLock() {
+    return name.kind() == QueueName.Kind.LOCK;
   }
 
   int tenantId() {

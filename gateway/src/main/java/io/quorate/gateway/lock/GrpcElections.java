@@ -36,7 +36,7 @@ public record GrpcElections(Queues queues) {
               request.getKeep(),
               request.getRequestId());
         },
-        place -> CampaignResponse.newBuilder().setLeader(GrpcQueueCalls.message(place)).build());
+        place -> CampaignResponse.newBuilder().setLeader(ShownPlace.own(place).message()).build());
     methods.unary(
         PublicMethods.PROCLAIM,
         Permission.DATA_WRITE,
@@ -84,7 +84,7 @@ public record GrpcElections(Queues queues) {
     LeaderResponse.Builder response = LeaderResponse.newBuilder();
     if (leader != null) {
       response
-          .setLeader(GrpcQueueCalls.message(leader))
+          .setLeader(ShownPlace.first(QueueName.Kind.ELECTION, leader).message())
           .setValue(UnsafeByteOperations.unsafeWrap(leader.entry().value()))
           .setModRevision(leader.entry().modRevision());
     }

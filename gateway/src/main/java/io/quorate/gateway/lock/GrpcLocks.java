@@ -27,7 +27,7 @@ public record GrpcLocks(Queues queues) {
                 request.getWaitMs(),
                 request.getKeep(),
                 request.getRequestId()),
-        place -> LockResponse.newBuilder().setHolder(GrpcQueueCalls.message(place)).build());
+        place -> LockResponse.newBuilder().setHolder(ShownPlace.own(place).message()).build());
     methods.unary(
         PublicMethods.UNLOCK,
         Permission.DATA_WRITE,
@@ -45,8 +45,9 @@ public record GrpcLocks(Queues queues) {
   private static LockGetResponse message(List<Candidate> places) {
     LockGetResponse.Builder response = LockGetResponse.newBuilder();
     if (!places.isEmpty()) {
-      response.setHolder(GrpcQueueCalls.message(places.get(0)));
-      Queues.waiters(places).forEach(place -> response.addQueue(GrpcQueueCalls.message(place)));
+      response.setHolder(ShownPlace.first(QueueName.Kind.LOCK, places.get(0)).message());
+      Queues.waiters(places)
+          .forEach(place -> response.addQueue(ShownPlace.waiter(place).message()));
       response.setWaiting(places.size() - 1);
     }
     return response.build();

@@ -4,7 +4,6 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.GrpcReply;
@@ -16,7 +15,6 @@ import io.quorate.proto.grpc.Method;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
-import io.quorate.v1.QueuePlace;
 import io.vertx.core.Future;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -74,6 +72,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
     return new AcquireOptions(
         RequestKey.of(call.caller(), requestId),
         name(name),
+        AcquireOptions.addressOf(call.exchange()),
         value.toByteArray(),
         leaseId,
         ttlMs == 0 ? 0 : Lifetime.checkTtl(ttlMs),
@@ -97,13 +96,5 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
       throw invalid("the lease is missing");
     }
     return leaseId;
-  }
-
-  static QueuePlace message(Candidate place) {
-    return QueuePlace.newBuilder()
-        .setKey(UnsafeByteOperations.unsafeWrap(place.key()))
-        .setLease(place.leaseId())
-        .setFencingToken(place.fencingToken())
-        .build();
   }
 }

@@ -15,14 +15,14 @@ final class HeldException extends ProblemException {
    * @param ahead the number of queue entries ahead of the caller's
    */
   HeldException(QueueName.Kind kind, Candidate holder, int ahead) {
+    this(kind, ShownPlace.first(kind, holder), ahead);
+  }
+
+  private HeldException(QueueName.Kind kind, ShownPlace holder, int ahead) {
     super(
         kind == QueueName.Kind.LOCK ? ErrorCode.LOCK_HELD : ErrorCode.NOT_ELECTED,
-        (kind == QueueName.Kind.LOCK ? "held" : "led")
-            + " by lease "
-            + holder.leaseId()
-            + " since revision "
-            + holder.fencingToken(),
-        new JsonObject().put("holder", QueueRoutes.json(holder)).put("ahead", ahead));
+        (kind == QueueName.Kind.LOCK ? "held" : "led") + " by " + holder.text(),
+        new JsonObject().put("holder", holder.json()).put("ahead", ahead));
   }
 
   /** Returns the error for a lease that has no entry in the queue. */

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * connection died unnoticed. So each call rewrites the key, which keeps its queue position, and
  * deletes it only if no later call has written it.
  *
+ * <p>A call that had to wait for a lock writes its {@link PlaceNote} again when it is first, to
+ * record since when it holds the lock. The response does not wait for that write.
+ *
  * <p>On its event loop only.
  */
 final class LockAcquisition {
@@ -44,6 +47,12 @@ final class LockAcquisition {
   private final Runnable access;
   private final long waitUntilNanos;
   private final Promise<Candidate> promise = Promise.promise();
+
+  /** The value of its key, if the queue is that of a lock. */
+  private PlaceNote note;
+
+  /** The write that records the end of its wait. */
+  private Future<?> noting = Future.succeededFuture();
 
   /** 0 until one is granted. */
   private long leaseId;
@@ -81,6 +90,7 @@ final class LockAcquisition {
     this.dispatcher = queues.dispatcher();
     this.tenantId = options.tenantId();
     this.access = access;
+    this.note = new PlaceNote(options.address(), false, 0);
     this.leaseId = options.leaseId();
     this.mayHold = !options.isOwnLease() || isNamed();
     this.accessCheckedAtNanos = plane.nanoTime();
@@ -102,7 +112,8 @@ final class LockAcquisition {
   }
 
   void start() {
-    if (options.keep() || (options.isOwnLease() && (isNamed() || options.waitMs() > 0))) {
+    if ((options.keep() && !options.isLock())
+        || (options.isOwnLease() && (isNamed() || options.waitMs() > 0))) {
       takeLease();
     } else {
       lookFirst();
@@ -121,7 +132,9 @@ final class LockAcquisition {
               Candidate holder = snapshot.queue().holder();
               Standing standing = snapshot.queue().standing(leaseId);
               mayHold = standing instanceof Standing.Holds;
+              note = PlaceNote.next(options.address(), snapshot.queue(), leaseId);
               if (options.waitMs() > 0
+                  || options.keep()
                   || holder == null
                   || !(standing instanceof Standing.Absent)) {
                 takeLease();
@@ -165,7 +178,7 @@ final class LockAcquisition {
             queues.once(options.requestKey()),
             new KeyOperation.Put(
                 options.name().key(leaseId),
-                options.value(),
+                options.isLock() ? note.bytes() : options.value(),
                 Condition.ALWAYS,
                 Lifetime.ofLease(leaseId)),
             plane.deadline())
@@ -338,7 +351,7 @@ final class LockAcquisition {
     boolean isUnanswered = !over || promise.future().succeeded();
     finish();
     if (isUnanswered) {
-      abandon();
+      noting.onComplete(noted -> abandon());
     }
   }
 
@@ -392,8 +405,32 @@ final class LockAcquisition {
   private void complete(Candidate own) {
     if (!over) {
       finish();
+      if (options.isLock() && (hasWaited || note.isWaiting())) {
+        noting = noteHolding();
+      }
       promise.complete(own);
     }
+  }
+
+  /** Rewrites its key, unless the lock was released or a later call has taken the place over. */
+  private Future<?> noteHolding() {
+    return dispatcher
+        .write(
+            queues.once(options.requestKey()),
+            new KeyOperation.Put(
+                options.name().key(leaseId),
+                new PlaceNote(options.address(), false, 0).bytes(),
+                new Condition.Revisions(new long[] {claimedRevision}),
+                Lifetime.ofLease(leaseId)),
+            plane.deadline())
+        .onComplete(
+            outcome -> {
+              if (outcome instanceof Outcome.Written written) {
+                claimedRevision = written.modRevision();
+              }
+            },
+            failure ->
+                log.debug("recording the time of a lock failed error={}", failure.getMessage()));
   }
 
   private void finish() {

@@ -24,13 +24,14 @@ record QueueReader(Dispatcher dispatcher) {
   /**
    * A queue as of a revision of its group.
    *
-   * @param queue without values
+   * @param queue with the notes of a lock, but without the values of an election
    */
   record Snapshot(long revision, Queue queue) {}
 
   /** Reads a queue, retrying across leader changes and shard moves until the deadline. */
   Future<Snapshot> read(int tenantId, QueueName name, long deadlineNanos) {
-    ScanRange range = ScanRange.ofPrefix(name.prefix(), true, false);
+    ScanRange range =
+        ScanRange.ofPrefix(name.prefix(), name.kind() == QueueName.Kind.ELECTION, false);
     return dispatcher.retryStale(
         deadlineNanos,
         () -> {
@@ -59,7 +60,7 @@ record QueueReader(Dispatcher dispatcher) {
         .next(new Scanner.Budget(Limits.MAX_SCAN_ROWS, BYTES, deadlineNanos, left))
         .compose(
             chunk -> {
-              rows.addAll(chunk.rows());
+              chunk.rows().forEach(row -> rows.add(withNoteOnly(row)));
               if (!chunk.more()) {
                 return Future.succeededFuture(rows);
               } else if (rows.size() > 2 * MAX_PLACES) {
@@ -67,6 +68,20 @@ record QueueReader(Dispatcher dispatcher) {
               }
               return rest(scanner, rows, deadlineNanos);
             });
+  }
+
+  /** Drops a large value that a user has written, which would only take memory. */
+  private static Entry withNoteOnly(Entry row) {
+    return row.value().length <= PlaceNote.MAX_BYTES
+        ? row
+        : new Entry(
+            row.key(),
+            new byte[0],
+            row.modRevision(),
+            row.createRevision(),
+            row.version(),
+            row.end(),
+            row.modified());
   }
 
   static QuorateException full() {

@@ -12,23 +12,26 @@ import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.bytes.PercentDecoder;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
 /**
- * {@code /v1/locks/{name}} and {@code /v1/elections/{name}}: the routes of one kind of queue. A
- * POST that waits for its turn is a long poll.
+ * {@code /v1/locks} and {@code /v1/elections}: the routes of one kind of queue. A POST that waits
+ * for its turn is a long poll.
  *
  * @param root the path prefix before the name
  */
 public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, String root) {
   private static final Set<String> CLAIM_PARAMETERS = Set.of("ttl", "lease", "wait", "keep");
   private static final byte[] NO_VALUE = {};
+  private static final int DEFAULT_LIMIT = 100;
 
   public void acquire(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
@@ -88,6 +91,49 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
         .onComplete(led -> exchange.json(election(name, led)), exchange::fail);
   }
 
+  /** Lists the held locks, or the elections with a leader, that the caller may read. */
+  public void list(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_READ);
+    RawQuery query = exchange.query(Set.of("limit", "page_token"));
+    int limit = (int) query.number("limit", 1, QueueListing.MAX_LIMIT, DEFAULT_LIMIT);
+    String token = query.text("page_token");
+    new QueueListing(plane, caller, kind, limit)
+        .read(token == null ? kind.keys().start() : startOf(token))
+        .map(this::json)
+        .onComplete(exchange::json, exchange::fail);
+  }
+
+  /** Decodes a page token, which is the key at which its page starts. */
+  private byte[] startOf(String token) {
+    String invalid = "invalid page token; start the list again without page_token";
+    byte[] start;
+    try {
+      start = Base64.getUrlDecoder().decode(token);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.PAGE_TOKEN_INVALID.error(invalid, e);
+    }
+    if (start.length > Limits.MAX_KEY_BYTES || !kind.keys().contains(start)) {
+      throw ErrorCode.PAGE_TOKEN_INVALID.error(invalid);
+    }
+    return start;
+  }
+
+  private JsonObject json(QueueListing.Page page) {
+    JsonObject list =
+        new JsonObject()
+            .put("items", new JsonArray(page.items().stream().map(this::json).toList()));
+    byte[] next = page.next();
+    return next == null
+        ? list
+        : list.put("next_page_token", Base64.getUrlEncoder().withoutPadding().encodeToString(next));
+  }
+
+  private JsonObject json(QueueListing.Item item) {
+    return kind == QueueName.Kind.LOCK
+        ? lock(item.name(), List.of(item.first()), false).put("waiting", item.waiting())
+        : election(item.name(), new Queues.Led(item.first(), item.waiting() + 1));
+  }
+
   /** Decodes the name at the end of the raw path, in the same way as a key. */
   private QueueName name(Exchange exchange) {
     String path = exchange.request().path();
@@ -113,6 +159,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
     return new AcquireOptions(
         RequestKey.of(caller, exchange),
         name,
+        AcquireOptions.addressOf(exchange),
         NO_VALUE,
         lease == null ? 0 : Lifetimes.leaseId(lease),
         ttl == null ? 0 : Lifetimes.ttlMs(ttl),
@@ -160,10 +207,13 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
             .put("name", JsonWriter.value(name.name()))
             .put("waiting", Math.max(0, places.size() - 1));
     if (!places.isEmpty()) {
-      lock.put("holder", json(places.get(0)));
+      lock.put("holder", ShownPlace.first(name.kind(), places.get(0)).json());
     }
     if (withQueue) {
-      lock.put("queue", new JsonArray(Queues.waiters(places).map(QueueRoutes::json).toList()));
+      lock.put(
+          "queue",
+          new JsonArray(
+              Queues.waiters(places).map(ShownPlace::waiter).map(ShownPlace::json).toList()));
     }
     return lock;
   }
@@ -177,7 +227,8 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
     if (leader != null) {
       election.put(
           "leader",
-          json(leader)
+          ShownPlace.first(name.kind(), leader)
+              .json()
               .put("value", JsonWriter.value(leader.entry().value()))
               .put("mod_revision", leader.entry().modRevision()));
     }
@@ -185,13 +236,6 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
   }
 
   private static JsonObject json(QueueName name, Candidate place) {
-    return json(place).put("name", JsonWriter.value(name.name()));
-  }
-
-  static JsonObject json(Candidate place) {
-    return new JsonObject()
-        .put("key", JsonWriter.value(place.key()))
-        .put("lease", Long.toString(place.leaseId()))
-        .put("fencing_token", place.fencingToken());
+    return ShownPlace.own(place).json().put("name", JsonWriter.value(name.name()));
   }
 }

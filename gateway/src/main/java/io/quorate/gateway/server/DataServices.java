@@ -148,6 +148,8 @@ final class DataServices {
             .on(POST, elections::campaign)
             .on(PUT, elections::proclaim)
             .on(DELETE, elections::leave),
+        DataRoute.of("/v1/locks", SCAN).on(GET, locks::list),
+        DataRoute.of("/v1/elections", SCAN).on(GET, elections::list),
         DataRoute.of("/livez", OTHER).on(GET, probe),
         DataRoute.of("/readyz", OTHER).on(GET, probe));
   }

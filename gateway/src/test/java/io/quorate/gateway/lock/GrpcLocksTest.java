@@ -131,6 +131,8 @@ final class GrpcLocksTest {
         .isEqualTo("ABORTED lock_held");
     var waits = call(PublicMethods.LOCK, lock("both").setTtlMs(60_000).setWaitMs(20_000).build());
     until(() -> queue("both").getWaiting() == 1);
+    assertThat(queue("both").getHolder().getAddress()).isEqualTo("127.0.0.1");
+    assertThat(queue("both").getQueue(0).getAddress()).isEqualTo("127.0.0.1");
     long waiting = queue("both").getQueue(0).getFencingToken();
     UnlockRequest unlock =
         UnlockRequest.newBuilder()

@@ -85,7 +85,8 @@ final class LockRoutesTest {
             new JsonObject()
                 .put("key", taken.getString("key"))
                 .put("lease", taken.getString("lease"))
-                .put("fencing_token", taken.getLong("fencing_token")));
+                .put("fencing_token", taken.getLong("fencing_token"))
+                .put("address", "127.0.0.1"));
     Answer key =
         send("GET", "/v1/kv/" + taken.getString("key").replace("{", "%7B").replace("}", "%7D"));
     assertThat(key.header("Quorate-Lease")).isEqualTo(taken.getString("lease"));

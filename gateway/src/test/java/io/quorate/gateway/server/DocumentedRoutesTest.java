@@ -47,7 +47,9 @@ final class DocumentedRoutesTest {
           "/v1/watch",
           "/v1/leases",
           "/v1/leases/{id}",
+          "/v1/locks",
           "/v1/locks/{name}",
+          "/v1/elections",
           "/v1/elections/{name}",
           "/livez",
           "/readyz");

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record Candidate(long leaseId, Entry entry) {
   /** Create revisions tie only if a user puts two queue keys by hand in one transaction. */
-  static final Comparator<Candidate> BY_AGE =
+  public static final Comparator<Candidate> BY_AGE =
       Comparator.comparingLong(Candidate::fencingToken)
           .thenComparing(place -> place.entry().key(), Arrays::compareUnsigned);
 

@@ -2,9 +2,11 @@ package io.quorate.proto.queue;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
@@ -44,6 +46,11 @@ public record QueueName(Kind kind, byte[] name) {
     public byte[] root() {
       return root.getBytes(StandardCharsets.US_ASCII);
     }
+
+    /** The range that has the keys of all queues of this kind. */
+    public KeyRange keys() {
+      return KeyRange.ofPrefix((root + '{').getBytes(StandardCharsets.US_ASCII));
+    }
   }
 
   /**
@@ -62,6 +69,24 @@ public record QueueName(Kind kind, byte[] name) {
               + MAX_NAME_BYTES
               + " bytes without '}'");
     }
+  }
+
+  /** The queue of this kind whose {@link #prefix} a key has, if there is one. */
+  public static Optional<QueueName> ofKey(Kind kind, byte[] key) {
+    int from = kind.root().length + 1;
+    int to = from;
+    while (to < key.length && key[to] != '}') {
+      to++;
+    }
+    boolean isInQueue =
+        kind.keys().contains(key)
+            && to > from
+            && to - from <= MAX_NAME_BYTES
+            && to + 1 < key.length
+            && key[to + 1] == '/';
+    return isInQueue
+        ? Optional.of(new QueueName(kind, Arrays.copyOfRange(key, from, to)))
+        : Optional.empty();
   }
 
   /** The key prefix of this queue, which no other queue shares. */

@@ -30,6 +30,7 @@ final class Twin implements AutoCloseable {
           "create_revision",
           "current_revision",
           "fencing_token",
+          "since",
           "position",
           "undo_position",
           "next_page_token",

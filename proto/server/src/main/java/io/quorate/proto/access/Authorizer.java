@@ -3,12 +3,14 @@ package io.quorate.proto.access;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.queue.QueueName;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -105,6 +107,26 @@ public final class Authorizer {
   public static void requireRead(Principal caller, QueueName queue) {
     byte[] prefix = queue.prefix();
     requireRead(caller, prefix, KeyPrefix.end(prefix));
+  }
+
+  /** Whether a list of locks or elections may include a queue. */
+  public static boolean mayRead(Principal caller, QueueName queue) {
+    byte[] prefix = queue.prefix();
+    return caller.data().read().covers(prefix, KeyPrefix.end(prefix));
+  }
+
+  /** The parts of a range that a list of locks or elections may scan, in order. */
+  public static List<KeyRange> readable(Principal caller, KeyRange range) {
+    return caller.data().read().ranges().stream()
+        .map(
+            granted ->
+                new KeyRange(
+                    Arrays.compareUnsigned(granted.start(), range.start()) > 0
+                        ? granted.start()
+                        : range.start(),
+                    granted.endsBefore(range) ? granted.end() : range.end()))
+        .filter(part -> !part.isEmpty())
+        .toList();
   }
 
   /**
