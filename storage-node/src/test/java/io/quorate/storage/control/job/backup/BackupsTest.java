@@ -24,6 +24,7 @@ import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.VersionRule;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -561,6 +562,28 @@ class BackupsTest {
     request.getCutBuilder().setAtMs(2);
     assertThatThrownBy(() -> change(CatalogChange.newBuilder().setRestoreCatalog(request)))
         .hasMessageContaining("another time");
+  }
+
+  @Test
+  void aClusterRestoreKeepsTheVersionRulesOfItsTenants() {
+    catalog.put(
+        CatalogKeys.tenant("system"),
+        TenantRecord.newBuilder().setTenantId(1).setName("system").build());
+    JobRecord job =
+        change(
+            CatalogChange.newBuilder()
+                .setRestoreBackup(RestoreBackupRequest.newBuilder().setBackupId("b")));
+    VersionRule rule = VersionRule.newBuilder().setVersions(10).build();
+    RestoreCatalogRequest.Builder request =
+        RestoreCatalogRequest.newBuilder().setJobId(job.getJobId());
+    request
+        .addRowsBuilder()
+        .setName(CatalogKeys.tenant("acme"))
+        .setRecord(tenant("acme").toBuilder().addVersionRules(rule).build().toByteString());
+
+    var unused = change(CatalogChange.newBuilder().setRestoreCatalog(request));
+
+    assertThat(tenant("acme").getVersionRulesList()).containsExactly(rule);
   }
 
   private TenantRecord schedule(@Nullable BackupSchedule schedule) {

@@ -1,0 +1,104 @@
+package io.quorate.system.acceptance.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.cli.main.QuorateCli;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An owner keeps, compares, puts back and purges versions with the CLI. */
+final class VersionRulesTest {
+  @TempDir static Path directory;
+  @AutoClose private static TwoTenants cluster;
+
+  private TwoTenants.Tenant tenant = TwoTenants.DEFAULT;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = new TwoTenants(directory);
+  }
+
+  private String run(String command) {
+    return run(command, "");
+  }
+
+  /** Returns all output of a command, which must succeed. */
+  private String run(String command, String input) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(bytes, true, UTF_8);
+    Map<String, String> env =
+        Map.of(
+            "HOME",
+            directory.toString(),
+            "QUORATE_URL",
+            "http://" + cluster.calls().gateway(),
+            "QUORATE_TOKEN",
+            cluster.tokens().good(tenant, "owner").replace("Bearer ", ""));
+    int code =
+        QuorateCli.run(
+            new Shell(env, new ByteArrayInputStream(input.getBytes(UTF_8)), out, out, ""),
+            command.split(" "));
+    assertThat(code).as("%s: %s", command, bytes.toString(UTF_8)).isEqualTo(ExitCode.OK);
+    return bytes.toString(UTF_8);
+  }
+
+  @Test
+  void versionsOutlastTheHistoryWindowUntilTheyArePurged() {
+    run("kv put config/timeout 30s");
+    run("kv version-rule set config/ 10");
+    run("kv put config/timeout 3s");
+    // This ends the history window of all keys.
+    assertThat(run("kv purge other --yes")).contains("deleted 0 kept versions");
+
+    assertThat(run("kv history config/timeout -o table"))
+        .containsPattern("2 +\\d+ +yes +\\w.*Z +put +30s");
+    assertThat(run("kv diff config/timeout")).contains("\n-30s\n", "\n+3s\n");
+    assertThat(run("kv rollback config/timeout")).contains("put back row 2");
+    assertThat(run("kv get config/timeout --json")).contains("30s", "modified_at", "modified_by");
+
+    run("kv delete config/timeout");
+    run("kv purge other --yes");
+    run("kv rollback config/timeout");
+    assertThat(run("kv get config/timeout")).isEqualTo("30s");
+
+    run("kv version-rule delete config/");
+    assertThat(run("kv history config/timeout -o table")).contains(" 3s");
+    assertThat(run("kv purge config/timeout --yes")).containsPattern("deleted [1-9] kept versions");
+    assertThat(run("kv history config/timeout -o table")).contains("30s").doesNotContain(" 3s");
+  }
+
+  @Test
+  void anOwnerAppliesAndExportsRules() {
+    tenant = TwoTenants.OTHER;
+    String rules = "tenants: {name: other, keep_versions: [%s]}";
+    String withoutRules = run("export");
+
+    assertThat(
+            run(
+                "apply -f - --yes",
+                rules.formatted("{prefix: a/, versions: 5}, {all_keys: true, versions: 2}")))
+        .contains("+ keep_versions for prefix a/: 5", "+ keep_versions for all keys: 2");
+    assertThat(run("kv version-rule list -o jsonl").lines())
+        .containsExactly("{\"prefix\":\"\",\"versions\":2}", "{\"prefix\":\"a/\",\"versions\":5}");
+    assertThat(run("export")).contains("keep_versions");
+    assertThat(run("apply -f - --prune --yes", run("export"))).contains("No changes");
+
+    run("kv version-rule delete --hex-key 612f");
+    assertThat(run("apply -f - --yes", rules.formatted("")))
+        .contains("kept without --prune: version rules of tenant other: all keys");
+    assertThat(run("apply -f - --prune --yes", rules.formatted("")))
+        .contains("- keep_versions for all keys: 2");
+    assertThat(run("export")).isEqualTo(withoutRules);
+  }
+}
