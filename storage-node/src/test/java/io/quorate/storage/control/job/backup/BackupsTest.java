@@ -565,7 +565,7 @@ class BackupsTest {
   }
 
   @Test
-  void aClusterRestoreKeepsTheVersionRulesOfItsTenants() {
+  void aClusterRestoreKeepsTheVersionRulesOfItsTenants() throws InvalidProtocolBufferException {
     catalog.put(
         CatalogKeys.tenant("system"),
         TenantRecord.newBuilder().setTenantId(1).setName("system").build());
