@@ -31,6 +31,7 @@ export const ACTIONS = {
   'kv.compact': 'Compact the history',
   'kv.delete_prefix': 'Delete the keys with the prefix "%"',
   'kv.delete_range': 'Delete the range of keys "%"',
+  'kv.purge': 'Purge the kept versions of "%"',
   'kv.revert': 'Revert the keys "%"',
   'member.add': 'Add a replica to %',
   'member.demote': 'Demote a voter of %',
@@ -74,6 +75,8 @@ export const ACTIONS = {
   'user.delete': 'Delete the user %',
   'user.reset_password': 'Reset the password of %',
   'user.update': 'Change the user %',
+  'version_rule.delete': 'Remove a rule for keeping versions in %',
+  'version_rule.set': 'Set a rule for keeping versions in %',
 };
 
 /** @param {string} action @param {string} [target] */

@@ -8,10 +8,11 @@ import { argument, bytesOf, encodedText, escaped, label, textOf } from '../api/b
 import { curl } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { download } from '../components/download.js';
-import { bytes, count, duration } from '../components/format.js';
+import { bytes, count, dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { asCommands, skeleton } from '../components/parts.js';
+import { byAuthor } from './author.js';
 import { single, ttlOf } from './kv.js';
 import { difference, indented, syntaxError, syntaxOf, valueView } from './values.js';
 import './value-editor.js';
@@ -205,7 +206,7 @@ class Key extends Page {
     this.open(
       plainAction(
         `Delete ${label(this.key)}`,
-        'Its value stays in the history until the history window has passed.',
+        'Its value stays in the history until the history window has passed, or longer if a rule keeps its versions.',
         'DELETE',
         `/v1/kv/${escaped(this.key)}`,
         `kv delete --if-revision ${revision} ${argument(this.key)}`,
@@ -244,6 +245,7 @@ class Key extends Page {
       ${
         !isNew && draft === null && (stored === null || (stored && this.showsHistory))
           ? html`<q-versions
+              .session=${this.session}
               .key=${this.key}
               .exchange=${this.exchange}
               .current=${stored}
@@ -412,6 +414,7 @@ function summary(stored) {
     ${
       stored.expires_in_ms === undefined ? '' : ` · expires in ${duration(stored.expires_in_ms)}`
     }${stored.lease ? ` · lease ${stored.lease}` : ''}
+    ${stored.modified_at ? html`<br />Last changed ${dateTime(stored.modified_at)}${byAuthor(stored.modified_by)}` : nothing}
   </p>`;
 }
 

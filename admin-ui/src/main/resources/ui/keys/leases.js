@@ -3,43 +3,59 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { exchange, request } from '../api/api.js';
-import { bytesOf, differs, escaped, label, textOf } from '../api/bytes.js';
+import { request } from '../api/api.js';
+import { bytesOf, escaped, label } from '../api/bytes.js';
 import { plainAction } from '../components/actions.js';
-import { count, duration } from '../components/format.js';
+import { count, dateTime, duration } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
-import { scanPage } from './kv.js';
+import { authorText } from './author.js';
 
 /**
- * @typedef {import('./kv.js').Row} Row
  * @typedef {Reply<'GET', '/v1/leases'>['items'][number]} Lease
- * @typedef {{kind: string, name: Uint8Array, places: Row[]}} Queue the first place holds it
+ * @typedef {Api['QueuePlace'] & Partial<Pick<Api['ElectionLeader'], 'value'>>} Holder
+ * @typedef {{kind: string, name: Api['QueueName'], holder: Holder, waiting: number}} Queue
  */
 
 const REFRESH_MS = 5_000;
-const MAX_PLACES = 2_000;
+const SHOWN_QUEUES = 1_000;
 const PAGE_ROWS = 100;
 const SHOWN_KEYS = 20;
-/** The bytes of `}/` and a lease's 16 digits, with which the key of a place ends. */
-const PLACE_END = 18;
 
-/** @param {string} kind @param {string} prefix @returns {Promise<{queues: Queue[], isPartial: boolean}>} */
-async function readQueues(kind, prefix) {
-  const page = await scanPage(exchange, `prefix=${escaped(bytesOf(prefix))}&limit=${MAX_PLACES}`);
-  /** @type {Queue[]} */
-  const queues = [];
-  for (const row of page.items) {
-    const key = bytesOf(row.key);
-    if (!/^\}\/[0-9a-f]{16}$/.test(textOf(key.slice(-PLACE_END)) ?? '')) continue;
-    const name = key.slice(prefix.length, -PLACE_END);
-    if (differs(name, queues.at(-1)?.name)) queues.push({ kind, name, places: [] });
-    queues.at(-1)?.places.push(row);
-  }
-  // The holder of the last queue may be on the next page.
-  if (page.next_page_token) queues.pop();
-  queues.forEach(({ places }) => places.sort((a, b) => a.create_revision - b.create_revision));
-  return { queues, isPartial: !!page.next_page_token };
+/** @returns {Promise<{queues: Queue[], isPartial: boolean}>} */
+async function readQueues() {
+  const [locks, elections] = await Promise.all([
+    request('GET', `/v1/locks?limit=${SHOWN_QUEUES}`),
+    request('GET', `/v1/elections?limit=${SHOWN_QUEUES}`),
+  ]);
+  return {
+    queues: [
+      ...locks.items.map((lock) => ({ kind: 'Lock', ...lock })),
+      ...elections.items.map(({ name, leader, candidates }) => ({
+        kind: 'Election',
+        name,
+        holder: leader,
+        waiting: candidates - 1,
+      })),
+    ],
+    isPartial: !!(locks.next_page_token || elections.next_page_token),
+  };
+}
+
+/** @param {Holder} holder */
+function holderCell({ user, api_key: apiKey, address, value, lease }) {
+  const words = [
+    user && authorText({ user, api_key: apiKey }),
+    address && `from ${address}`,
+    value && `as ${label(bytesOf(value)).slice(0, 100)}`,
+  ];
+  return html`${words.filter((word) => word).join(' ')} <small class="sub">lease ${lease}</small>`;
+}
+
+/** @param {Holder} holder */
+function sinceCell({ since }) {
+  if (!since) return '–';
+  return html`${duration(Math.max(0, Date.now() - Date.parse(since)))}<small class="sub">${dateTime(since)}</small>`;
 }
 
 class Leases extends Page {
@@ -62,24 +78,18 @@ class Leases extends Page {
   async load(token = this.token) {
     this.token = token;
     const read = await this.attempt(async () => {
-      const [locks, elections, page] = await Promise.all([
-        readQueues('Lock', 'locks/{'),
-        readQueues('Election', 'elections/{'),
+      const [queues, page] = await Promise.all([
+        readQueues(),
         request('GET', `/v1/leases?limit=${PAGE_ROWS}${token && `&page_token=${token}`}`),
       ]);
-      return {
-        queues: [...locks.queues, ...elections.queues],
-        isPartial: locks.isPartial || elections.isPartial,
-        leases: page.items,
-        next: page.next_page_token,
-      };
+      return { ...queues, leases: page.items, next: page.next_page_token };
     });
     if (token === this.token) this.read = read;
   }
 
-  /** @param {string | undefined} id */
+  /** @param {string} id */
   revokeButton(id) {
-    if (!id || !this.session.mayChange(['owner', 'writer'])) return nothing;
+    if (!this.session.mayChange(['owner', 'writer'])) return nothing;
     const effect =
       "All its keys are deleted, and its locks pass to the next waiter. The program that holds it may not notice at once. You can't undo this.";
     return html`<button
@@ -122,17 +132,16 @@ class Leases extends Page {
 
   /** @param {{queues: Queue[], isPartial: boolean}} read */
   locks({ queues, isPartial }) {
-    const holder = (/** @type {Row} */ { lease, value }) =>
-      html`${label(bytesOf(value)).slice(0, 100)} <small>lease ${lease ?? '–'}</small>`;
     const list = table(
       'locks',
       [
-        ['Name', ({ name }) => label(name)],
+        ['Name', ({ name }) => label(bytesOf(name))],
         ['Kind', ({ kind }) => kind],
-        ['Holder', ({ places }) => holder(places[0]), 'whole'],
-        ['Fencing token', ({ places }) => places[0].create_revision, 'num'],
-        ['Waiting', ({ places }) => count(places.length - 1), 'num'],
-        ['Actions', ({ places }) => this.revokeButton(places[0].lease), 'actions'],
+        ['Holder', ({ holder }) => holderCell(holder), 'whole'],
+        ['Held for', ({ holder }) => sinceCell(holder)],
+        ['Fencing token', ({ holder }) => holder.fencing_token, 'num'],
+        ['Waiting', ({ waiting }) => count(waiting), 'num'],
+        ['Actions', ({ holder }) => this.revokeButton(holder.lease), 'actions'],
       ],
       queues,
     );

@@ -1,14 +1,17 @@
 // @ts-check
-// The history of one key. A version is compared with the current value before it is restored.
+// The history of one key. A version is compared with the current value, or with the version before it, and restored.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { jsonOf } from '../api/api.js';
-import { bytesOf, escaped, label, textOf } from '../api/bytes.js';
-import { dateTime } from '../components/format.js';
+import { argument, bytesOf, encodedText, escaped, label, textOf } from '../api/bytes.js';
+import { plainAction } from '../components/actions.js';
+import { dateTime, plural } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { skeleton } from '../components/parts.js';
+import { byAuthor } from './author.js';
 import { ttlOf } from './kv.js';
 import { difference, syntaxOf, valueView } from './values.js';
+import { keysText, readRules, ruleFor, setRuleAction } from './version-rules.js';
 
 /** @typedef {import('./kv.js').Row} Row */
 /** @typedef {Reply<'GET', '/v1/history'>} History */
@@ -25,6 +28,8 @@ class Versions extends Page {
     mayRestore: { attribute: false },
     versions: { state: true },
     opened: { state: true },
+    comparesBefore: { state: true },
+    rules: { state: true },
   };
 
   constructor() {
@@ -39,13 +44,26 @@ class Versions extends Page {
     /** @type {Version[] | null} */
     this.versions = null;
     this.next = '';
-    /** The revision that is shown in full. */
-    this.opened = 0;
+    /** The index of the version that is shown in full. Revisions can repeat in a restored tenant. */
+    this.opened = -1;
+    /** Whether that version is compared with the one before it, instead of the current value. */
+    this.comparesBefore = false;
+    /** Only owners can read them. @type {import('./version-rules.js').Rule[] | undefined} */
+    this.rules = undefined;
   }
 
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
-    if (changed.has('current')) this.more('');
+    if (changed.has('current')) this.load();
+  }
+
+  tenant() {
+    return this.session.user?.tenant ?? '';
+  }
+
+  async load() {
+    await this.more('');
+    if (this.session.isOwner() && !this.problem) this.rules = await this.attempt(() => readRules(this.tenant()));
   }
 
   /** @param {string} token */
@@ -58,66 +76,145 @@ class Versions extends Page {
     if (!page || current !== this.current || (token && token !== this.next)) return;
     this.versions = [...((token && this.versions) || []), .../** @type {Version[]} */ (page.items)];
     this.next = page.next_page_token ?? '';
-    if (!token) this.opened = current ? 0 : (this.versions.find((version) => version.record)?.revision ?? 0);
+    if (!token) this.show(current ? -1 : this.versions.findIndex((version) => version.record));
+  }
+
+  /** @param {number} index */
+  show(index) {
+    this.opened = index;
+    this.comparesBefore = false;
+    // The version before the last one is on the next page.
+    if (this.next && index + 1 === this.versions?.length) this.more(this.next);
+  }
+
+  askToPurge() {
+    this.open(
+      plainAction(
+        `Purge the earlier versions of ${label(this.key)}`,
+        "They are deleted for good; a current value stays. This also ends the history window of the whole tenant: no earlier change of any key can then be undone or reverted, and only kept versions of other keys remain. Backups still have the key's earlier values.",
+        'POST',
+        '/v1/compact',
+        `kv purge ${argument(this.key)}`,
+        { act: 'Purge the versions', word: 'purge', body: { key: encodedText(this.key) }, fields: [] },
+      ),
+    );
   }
 
   render() {
     const { versions } = this;
     if (!versions) return this.problem ? this.notices() : skeleton('Loading the history', 1);
-    if (versions.length === 0) return html`<p>The history has no version of this key. A backup may have one.</p>`;
-    return html`<h3>History</h3>
+    const current = versions.findIndex(({ revision, kept }) => !kept && revision === this.current?.mod_revision);
+    const mayPurge = this.session.mayOwn() && versions.some(({ record }, index) => record && index !== current);
+    return html`<div class="section-head">
+        <h3>History</h3>
+        ${
+          mayPurge
+            ? html`<button class="small" @click=${() => this.askToPurge()}>Purge earlier versions…</button>`
+            : nothing
+        }
+      </div>
       ${this.notices()}
-      <ol class="versions">
-        ${versions.map((version) => this.entry(version))}
-      </ol>
+      ${
+        versions.length === 0
+          ? html`<p>The history has no version of this key. A backup may have one.</p>`
+          : html`<ol class="versions">
+              ${versions.map((version, index) => this.entry(version, index, index === current))}
+            </ol>`
+      }
       ${
         this.next
           ? html`<button class="small" @click=${() => this.more(this.next)}>Show older versions</button>`
-          : nothing
-      }`;
+          : this.retention()
+      }
+      ${this.dialog()}`;
   }
 
-  /** @param {Version} version */
-  entry({ revision, time, record }) {
-    const isCurrent = revision === this.current?.mod_revision;
-    const isOpen = revision === this.opened;
+  /** Says why the history ends, and offers a rule for the key's folder if none covers the key. */
+  retention() {
+    if (!this.rules) return nothing;
+    const rule = ruleFor(this.rules, this.key);
+    if (rule) {
+      return html`<p class="facts-line">
+        A rule keeps ${plural(rule.versions, 'version')} of ${keysText(rule.prefix)}.
+      </p>`;
+    }
+    const prefix = this.key.slice(0, this.key.lastIndexOf('/'.charCodeAt(0)) + 1 || undefined);
+    const offer = () => this.open(setRuleAction(this.tenant(), prefix));
+    return html`<p class="facts-line">
+      Earlier values are gone after the history window.
+      ${
+        this.session.mayOwn()
+          ? html`<button class="link" @click=${offer}>Keep versions of ${label(prefix)}…</button>`
+          : nothing
+      }
+    </p>`;
+  }
+
+  /** @param {Version} version @param {number} index @param {boolean} isCurrent */
+  entry({ revision, time, modified_at: at = time, modified_by: author, kept, record }, index, isCurrent) {
+    const isOpen = index === this.opened;
     return html`<li>
       <div class="version">
         <strong>${!record ? 'Deleted' : record.version === 1 ? 'Created' : 'Changed'}</strong>
-        <span>${time ? dateTime(time) : 'before the history window'} <small>revision ${revision}</small></span>
+        <span
+          >${at ? dateTime(at) : 'before the history window'}${byAuthor(author)}
+          <small>revision ${revision}${kept ? ', kept' : ''}</small></span
+        >
+        ${isCurrent ? html`<span class="badge off">Current</span>` : nothing}
         ${
-          isCurrent
-            ? html`<span class="badge off">Current</span>`
-            : record &&
-              html`<button
-                class="small"
-                aria-expanded=${isOpen}
-                aria-label="Show revision ${revision}"
-                @click=${() => (this.opened = isOpen ? 0 : revision)}
-              >
-                Show
-              </button>`
+          record &&
+          html`<button
+            class="small"
+            aria-expanded=${isOpen}
+            aria-label="Show revision ${revision}"
+            @click=${() => this.show(isOpen ? -1 : index)}
+          >
+            Show
+          </button>`
         }
       </div>
-      ${isOpen && record ? this.details(record) : nothing}
+      ${isOpen && record ? this.details(record, this.versions?.[index + 1]?.record, isCurrent) : nothing}
     </li>`;
   }
 
-  /** @param {Row} record */
-  details(record) {
+  /** @param {Row} record @param {Row | undefined} before @param {boolean} isCurrent */
+  details(record, before, isCurrent) {
     const value = bytesOf(record.value);
     const whole = valueView(value, syntaxOf(label(this.key), textOf(value)));
-    return html`${
-      this.current
-        ? html`<p><small>Changes from the current value to this version:</small></p>
-            ${difference(bytesOf(this.current.value), value)}
+    const current = isCurrent ? null : this.current;
+    const base = current && !(before && this.comparesBefore) ? current : before;
+    const restored = isCurrent ? before : record;
+    return html`${current && before ? this.comparisons() : nothing}
+    ${
+      base
+        ? html`<p>
+              <small
+                >Changes from ${base === current ? 'the current value' : `revision ${base.mod_revision}`} to this
+                version:</small
+              >
+            </p>
+            ${difference(bytesOf(base.value), value)}
             <details class="commands">
               <summary>Show the whole value</summary>
               ${whole}
             </details>`
         : whole
     }
-    ${this.mayRestore ? this.restoreButton(record) : nothing}`;
+    ${this.mayRestore && restored ? this.restoreButton(restored) : nothing}`;
+  }
+
+  comparisons() {
+    const button = (/** @type {string} */ words, /** @type {boolean} */ isBefore) =>
+      html`<button
+        class="small"
+        aria-pressed=${this.comparesBefore === isBefore}
+        @click=${() => (this.comparesBefore = isBefore)}
+      >
+        ${words}
+      </button>`;
+    return html`<div class="segments" role="group" aria-label="Compare">
+      ${button('With the current value', false)}${button('With the version before', true)}
+    </div>`;
   }
 
   /** @param {Row} record */

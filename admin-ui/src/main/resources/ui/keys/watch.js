@@ -6,6 +6,7 @@ import { ApiError } from '../api/api.js';
 import { bytesOf, escaped, label } from '../api/bytes.js';
 import { clock, count } from '../components/format.js';
 import { refusal } from '../components/parts.js';
+import { byAuthor } from './author.js';
 
 /** @typedef {Api['Change'] & {at: Date}} Change */
 
@@ -104,7 +105,7 @@ class Watch extends LitElement {
       const fresh = events
         .filter((event) => /^event: change$/m.test(event))
         .flatMap((event) => changesOf(event))
-        .map((change) => ({ at: new Date(), ...change }));
+        .map((change) => ({ at: new Date(change.modified_at ?? Date.now()), ...change }));
       if (fresh.length > 0) this.changes = [...fresh.reverse(), ...this.changes].slice(0, SHOWN);
     }
   }
@@ -121,7 +122,8 @@ class Watch extends LitElement {
                 (change) =>
                   html`<li>
                     <time>${clock(change.at)}</time><span>${change.type === 'put' ? 'written' : 'deleted'}</span>
-                    <code>${label(bytesOf(change.key))}</code><small>revision ${count(change.mod_revision)}</small>
+                    <code>${label(bytesOf(change.key))}</code
+                    ><small>revision ${count(change.mod_revision)}${byAuthor(change.modified_by)}</small>
                   </li>`,
               )}
             </ol>`

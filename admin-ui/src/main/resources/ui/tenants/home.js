@@ -1,5 +1,5 @@
 // @ts-check
-// The first page of a tenant's users: usage against the limits, and for owners the state of the backups.
+// The first page of a tenant's users: usage against the limits, and for owners the backups and kept versions.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
@@ -10,6 +10,7 @@ import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { tiles } from '../components/parts.js';
 import { readReport, tenantState, usageSections } from './usage.js';
+import '../keys/version-rules.js';
 
 const REFRESH_MS = 5_000;
 
@@ -52,7 +53,12 @@ class Home extends Page {
           : nothing
       }
       ${report ? usageSections(report) : this.loading('Loading the usage')}
-      ${this.session.isOwner() ? html`<q-last-backup></q-last-backup>` : nothing}`;
+      ${
+        this.session.isOwner()
+          ? html`<q-last-backup></q-last-backup>
+              <q-version-rules .session=${this.session} .tenant=${this.session.user?.tenant}></q-version-rules>`
+          : nothing
+      }`;
   }
 }
 

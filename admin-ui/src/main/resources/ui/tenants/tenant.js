@@ -11,6 +11,7 @@ import { crumbs, face, tiles } from '../components/parts.js';
 import { readReport, tenantState, usageSections } from './usage.js';
 import '../access/access.js';
 import '../cluster/moves.js';
+import '../keys/version-rules.js';
 
 /** @typedef {Api['Tenant']} Tenant */
 
@@ -232,6 +233,11 @@ class TenantPage extends Page {
               ${usageSections(report)}${this.figures(tenant)}
               <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>`
           : html`<p>The tenant of the cluster's staff. It has no keys.</p>`
+      }
+      ${
+        this.session.has(['admin']) && tenant.shards > 0 && tenant.state !== 'deleted'
+          ? html`<q-version-rules .session=${this.session} .tenant=${tenant.name}></q-version-rules>`
+          : nothing
       }
       ${
         this.session.has(['admin'])

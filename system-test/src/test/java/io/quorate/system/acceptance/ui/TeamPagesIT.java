@@ -242,7 +242,9 @@ final class TeamPagesIT {
     screen.button("Show keys of " + lease).click();
     screen.waitForText("locks/{deploy}/");
     assertThat(screen.shoot("team-locks").page.locator("[aria-labelledby=locks]").innerText())
-        .contains("deploy", lease);
+        .contains("deploy", "admin from 127.0.0.1", lease)
+        .containsPattern("\\d\\d:\\d\\d:\\d\\d UTC");
+    assertThat(screen.axe()).isEmpty();
   }
 
   @Test

@@ -1,0 +1,13 @@
+// @ts-check
+// Who made a change, in words.
+
+/** @param {NonNullable<Api['Record']['modified_by']>} author */
+export function authorText({ user, api_key: apiKey, job, expiry }) {
+  if (expiry) return 'expiry';
+  return `${user}${apiKey ? ` with API key ${apiKey}` : ''}${job ? ` in job ${job}` : ''}`;
+}
+
+/** Words that follow a verb or a time; empty if the author is not known. @param {Api['Record']['modified_by']} author */
+export function byAuthor(author) {
+  return author ? ` by ${authorText(author)}` : '';
+}
