@@ -26,11 +26,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** As many long polls as a gateway accepts fit into its smallest default heap. */
+/**
+ * The 10,000 long polls that an event loop accepts of a tenant fit into its part of the default
+ * heap.
+ */
 @SlowTest(seconds = 40)
 final class KeyPollHeapTest {
-  private static final int EVENT_LOOPS = 2;
-  private static final int ACCEPTED = EVENT_LOOPS * KeyPolls.MAX_TENANT_POLLS;
+
+  private static final int ACCEPTED = KeyPolls.MAX_TENANT_POLLS;
   private static final int POLLS_PER_CONNECTION = 250;
 
   @AutoClose private final Vertx vertx = Vertx.vertx();
@@ -49,7 +52,7 @@ final class KeyPollHeapTest {
                   75_000,
                   1_000,
                   64 << 20,
-                  EVENT_LOOPS,
+                  1,
                   1,
                   BatchLimits.DEFAULTS,
                   RateLimits.NONE))) {
@@ -74,8 +77,8 @@ final class KeyPollHeapTest {
     Process server =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-Xmn64m",
+                "-Xmx128m",
+                "-Xmn32m",
                 "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
@@ -95,14 +98,17 @@ final class KeyPollHeapTest {
         }
         assertThat(get(connection, "/v1/kv/other").await()).startsWith("404");
       }
-      Eventually.until(() -> liveWatches(server, replies) == ACCEPTED);
+      Eventually.until(
+          () ->
+              liveWatches(server, replies) + polls.stream().filter(Future::isComplete).count()
+                  == polls.size());
       assertThat(polls.stream().filter(Future::isComplete).map(Future::result))
-          .hasSize(polls.size() - ACCEPTED)
           .allSatisfy(
               refusal ->
                   assertThat(refusal)
                       .startsWith("429")
-                      .contains("too_many_requests", "too many long polls"));
+                      .contains("too_many_requests", "too many long polls"))
+          .hasSize(polls.size() - ACCEPTED);
 
       RawHttp.once(port, "PUT", "/v1/kv/flag-0", EdgeFixture.OWNER, "on".getBytes(UTF_8));
       assertThat(polls.get(0).await()).isEqualTo("200 on");

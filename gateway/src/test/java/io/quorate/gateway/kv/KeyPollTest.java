@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.Eventually;
+import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
 import io.quorate.proto.key.Shards;
@@ -109,6 +110,20 @@ final class KeyPollTest {
     String leader = edge.cluster().leaderOf(group);
     edge.cluster().lead(group, leader.equals("n1") ? "n2" : "n1");
     edge.cluster().node(leader).kill();
+    put("2");
+    assertThat(poll.join().text()).isEqualTo("2");
+  }
+
+  @Test
+  void aPollFollowsAMove() throws Exception {
+    CompletableFuture<Answer> poll = waiting(EdgeFixture.READER, "If-None-Match: " + put("1"));
+    edge.cluster()
+        .move(
+            FakeCluster.TENANT,
+            shard(),
+            "g" + (1 + shard() % 3),
+            "g" + (1 + (shard() + 1) % 3),
+            true);
     put("2");
     assertThat(poll.join().text()).isEqualTo("2");
   }

@@ -136,7 +136,10 @@ final class KeyRoutesTest {
     Answer absent = put("/v1/kv/nobody", "4", "If-Match: \"7\"");
     assertThat(new JsonObject(absent.text()).getLong("current_revision")).isZero();
     assertProblem(put("/v1/kv/cond", "5", "If-None-Match: \"41\""), 400, "invalid_argument");
-    assertProblem(put("/v1/kv/cond", "5", "If-Match: 41"), 400, "invalid_argument");
+    assertProblem(put("/v1/kv/cond", "5", "If-Match: x41"), 400, "invalid_argument");
+    assertProblem(put("/v1/kv/cond", "5", "If-Match: 999999"), 412, "precondition_failed");
+    long unquoted = put("/v1/kv/unquoted", "1").etag();
+    assertThat(put("/v1/kv/unquoted", "2", "If-Match: " + unquoted).status()).isEqualTo(200);
     assertProblem(
         send("DELETE", "/v1/kv/cond", null, "If-Match: \"1\""), 412, "precondition_failed");
     assertThat(send("DELETE", "/v1/kv/cond", null, "If-Match: *").status()).isEqualTo(204);
