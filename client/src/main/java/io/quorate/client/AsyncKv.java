@@ -231,7 +231,7 @@ public final class AsyncKv {
 
   /** Sends a batch of idempotent operations, as {@link Kv#batchRepeatable} does. */
   public CompletableFuture<List<BatchResult>> batchRepeatable(Batch batch) {
-    return send(batch, HttpCall.Effect.REPEATABLE);
+    return batch.hasUpdates() ? batch(batch) : send(batch, HttpCall.Effect.REPEATABLE);
   }
 
   /** Sends a bulk write, as {@link Kv#bulk(BulkWrite)} does. */

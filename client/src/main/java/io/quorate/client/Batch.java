@@ -86,6 +86,56 @@ public final class Batch {
         delete == null ? null : BatchOperation.newBuilder().setDelete(delete));
   }
 
+  public Batch increment(byte[] key, long by) {
+    return increment(key, by, Condition.ALWAYS);
+  }
+
+  /**
+   * Adds an increment, whose result has the {@link BatchResult#count}. Its condition can have one
+   * revision.
+   */
+  public Batch increment(byte[] key, long by, Condition condition) {
+    BatchOperation.Builder message = BatchOperation.newBuilder();
+    message
+        .getIncrementBuilder()
+        .setKey(ByteString.copyFrom(key))
+        .setBy(by)
+        .setCondition(ofOneRevision(condition));
+    return add(start("increment", key), condition, ",\"by\":" + by, message);
+  }
+
+  public Batch append(byte[] key, byte[] suffix) {
+    return append(key, suffix, Condition.ALWAYS);
+  }
+
+  /** Adds an append. Its condition can have one revision. */
+  public Batch append(byte[] key, byte[] suffix, Condition condition) {
+    BatchOperation.Builder message = BatchOperation.newBuilder();
+    message
+        .getAppendBuilder()
+        .setKey(ByteString.copyFrom(key))
+        .setValue(ByteString.copyFrom(suffix))
+        .setCondition(ofOneRevision(condition));
+    ByteSink json = start("append", key);
+    json.write(ascii(",\"value\":"));
+    JsonBytes.write(json, suffix);
+    return add(json, condition, "", message);
+  }
+
+  private static io.quorate.v1.Condition.Builder ofOneRevision(Condition condition) {
+    if (!NodeMessages.isSupported(condition)) {
+      throw new IllegalArgumentException("an increment or append can require only one revision");
+    }
+    return NodeMessages.condition(condition);
+  }
+
+  /** Whether it has increments or appends, which must never be applied twice. */
+  boolean hasUpdates() {
+    return operations.stream()
+        .map(Encoded::message)
+        .anyMatch(message -> message != null && (message.hasIncrement() || message.hasAppend()));
+  }
+
   /** Whether another put of that key and value would keep the batch within the server's limits. */
   public boolean hasRoomFor(byte[] key, byte[] value) {
     // JSON escapes a byte to at most six. Only if that bound fails is the exact size computed.

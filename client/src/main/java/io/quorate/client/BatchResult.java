@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param error null on success
  * @param detail the error message
  * @param item the record that a get found
+ * @param count the new value of an incremented counter
  */
 public record BatchResult(
     int status,
@@ -19,7 +20,21 @@ public record BatchResult(
     long createRevision,
     long version,
     long currentRevision,
-    @Nullable KeyValue item) {
+    @Nullable KeyValue item,
+    long count) {
+
+  /** Creates the result of any operation but an increment. */
+  public BatchResult(
+      int status,
+      @Nullable ErrorCode error,
+      @Nullable String detail,
+      long modRevision,
+      long createRevision,
+      long version,
+      long currentRevision,
+      @Nullable KeyValue item) {
+    this(status, error, detail, modRevision, createRevision, version, currentRevision, item, 0);
+  }
 
   public boolean ok() {
     return error == null;

@@ -7,6 +7,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare.Relation;
+import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RangeDigest;
@@ -155,7 +156,38 @@ public final class Comparisons {
 
   /** Starts the success branch: the operations that run if all comparisons hold. */
   public Operations then() {
-    return new Operations(json.toByteArray(), message.clone());
+    return new Operations(copy());
+  }
+
+  /** Returns a copy that also requires a condition of a key. */
+  Comparisons with(byte[] key, Condition condition) {
+    if (!NodeMessages.isSupported(condition)) {
+      throw new IllegalArgumentException("a transaction's write can require only one revision");
+    }
+    return switch (condition.kind()) {
+      case ALWAYS -> this;
+      case ABSENT -> copy().absent(key);
+      case EXISTS -> copy().exists(key);
+      case REVISIONS ->
+          copy().modRevision(key, Relation.EQUAL, ((Condition.Revisions) condition).revisions()[0]);
+    };
+  }
+
+  private Comparisons copy() {
+    Comparisons copy = new Comparisons();
+    copy.json.write(json());
+    copy.message.mergeFrom(message.build());
+    return copy;
+  }
+
+  /** The elements of a JSON list. */
+  byte[] json() {
+    return json.toByteArray();
+  }
+
+  /** Starts a request for storage nodes with these comparisons. */
+  TxnRequest.Builder request() {
+    return message.clone();
   }
 
   private Comparisons field(

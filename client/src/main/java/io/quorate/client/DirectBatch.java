@@ -47,6 +47,8 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
       case GET -> operation.getGet().getKey().toByteArray();
       case PUT -> operation.getPut().getKey().toByteArray();
       case DELETE -> operation.getDelete().getKey().toByteArray();
+      case INCREMENT -> operation.getIncrement().getKey().toByteArray();
+      case APPEND -> operation.getAppend().getKey().toByteArray();
       case OPERATION_NOT_SET -> throw new IllegalStateException("an empty operation");
     };
   }

@@ -245,7 +245,8 @@ public final class Kv {
   /**
    * Sends a batch of idempotent operations, such as puts of fixed values, without an idempotency
    * key. The request is retried even after an unknown outcome, so operations may be applied more
-   * than once. The caller retries operations that failed individually ({@link Batch#subset}).
+   * than once. The caller retries operations that failed individually ({@link Batch#subset}). A
+   * batch with increments or appends still gets an idempotency key.
    */
   public List<BatchResult> batchRepeatable(Batch batch) {
     return Blocking.write(async.batchRepeatable(batch));

@@ -61,7 +61,8 @@ final class KvResponses {
         numberOrZero(json, "create_revision"),
         numberOrZero(json, "version"),
         numberOrZero(json, "current_revision"),
-        json.has("key") ? keyValue(json) : null);
+        json.has("key") ? keyValue(json) : null,
+        json.has("key") ? 0 : numberOrZero(json, "value"));
   }
 
   static KeyValue keyValue(JsonNode json) {

@@ -60,7 +60,7 @@ final class NodeMessages {
     return !(condition instanceof Condition.Revisions wanted && wanted.revisions().length != 1);
   }
 
-  private static io.quorate.v1.Condition.Builder condition(Condition condition) {
+  static io.quorate.v1.Condition.Builder condition(Condition condition) {
     io.quorate.v1.Condition.Builder message = io.quorate.v1.Condition.newBuilder();
     return switch (condition.kind()) {
       case ALWAYS -> message;
@@ -141,6 +141,7 @@ final class NodeMessages {
               result.hasRange()
                   ? rows(result.getRange(), !operation.getRange().getKeysOnly())
                   : null;
+          case CONDITIONAL -> step(result, operation.getConditional().getWrite());
           case OPERATION_NOT_SET -> null;
         };
     if (step == null) {
@@ -176,12 +177,9 @@ final class NodeMessages {
         yield new BatchResult(
             200, null, null, item.modRevision(), item.createRevision(), item.version(), 0, item);
       }
-      case PUT -> {
-        WriteResult put = written(result.getPut());
-        int status = put.created() ? 201 : 200;
-        yield new BatchResult(
-            status, null, null, put.modRevision(), put.createRevision(), put.version(), 0, null);
-      }
+      case PUT -> batchResult(written(result.getPut()), 0);
+      case INCREMENT ->
+          batchResult(written(result.getIncrement().getRecord()), result.getIncrement().getValue());
       case DELETE ->
           result.getDelete().getDeleted()
               ? new BatchResult(204, null, null, result.getDelete().getRevision(), 0, 0, 0, null)
@@ -193,6 +191,19 @@ final class NodeMessages {
               result.getError().getCurrentRevision());
       case RESULT_NOT_SET -> throw unreadable("an empty result");
     };
+  }
+
+  private static BatchResult batchResult(WriteResult write, long count) {
+    return new BatchResult(
+        write.created() ? 201 : 200,
+        null,
+        null,
+        write.modRevision(),
+        write.createRevision(),
+        write.version(),
+        0,
+        null,
+        count);
   }
 
   static BatchResult refused(ErrorCode code, String detail, long currentRevision) {

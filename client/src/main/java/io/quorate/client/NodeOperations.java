@@ -135,6 +135,7 @@ final class NodeOperations {
       case APPEND -> only(operation.getAppend().getKey());
       case RANGE -> range(read.getPrefix(), read.getStart(), read.getEnd());
       case DELETE_RANGE -> range(deleted.getPrefix(), deleted.getStart(), deleted.getEnd());
+      case CONDITIONAL -> keysOf(operation.getConditional().getWrite());
       case OPERATION_NOT_SET -> throw new IllegalArgumentException("an empty operation");
     };
   }

@@ -9,7 +9,6 @@ import io.quorate.proto.queue.QueueName;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,11 +80,8 @@ public final class Observation implements AutoCloseable {
 
       token = page.nextPageToken();
     } while (token != null);
-    String from =
-        page.revisions().entrySet().stream()
-            .map(group -> group.getKey() + ":" + group.getValue())
-            .collect(Collectors.joining(","));
-    Watch opened = kv.watch(WatchRequest.prefix(name.prefix()).after(from));
+
+    Watch opened = kv.watch(WatchRequest.prefix(name.prefix()).after(page.position()));
     watch = opened;
     if (closed) {
       opened.close();

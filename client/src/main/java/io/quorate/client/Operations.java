@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An empty key, an oversized key or value, or an operation over the limit throws {@link
  * QuorateException} and adds nothing.
+ *
+ * <p>A write of the success branch can have a {@link Condition} with at most one revision. The
+ * condition is one more comparison: if it does not hold before the transaction, the failure branch
+ * runs.
  */
 public final class Operations {
   /** The operation types, named as in the API. */
@@ -68,21 +73,13 @@ public final class Operations {
 
   static final String EACH_BRANCH = "operations in each branch";
 
-  private final byte[] comparisons;
-  private final TxnRequest.Builder message;
+  private Comparisons comparisons;
   private final Branch success = new Branch();
   private final Branch failure = new Branch();
   private Branch branch = success;
 
-  /**
-   * Starts the operations that follow the given comparisons.
-   *
-   * @param comparisons the elements of a JSON list
-   * @param message the comparisons as protobuf, for storage nodes
-   */
-  Operations(byte[] comparisons, TxnRequest.Builder message) {
+  Operations(Comparisons comparisons) {
     this.comparisons = comparisons;
-    this.message = message;
   }
 
   public Operations get(String key) {
@@ -134,6 +131,18 @@ public final class Operations {
                     .setLease(lifetime.leaseId()));
   }
 
+  public Operations put(byte[] key, byte[] value, Condition condition) {
+    return put(key, value, PutOptions.DEFAULT.when(condition));
+  }
+
+  public Operations put(byte[] key, byte[] value, PutOptions options) {
+    return conditional(key, options.condition(), () -> put(key, value, options.lifetime()));
+  }
+
+  public Operations append(byte[] key, byte[] suffix, Condition condition) {
+    return conditional(key, condition, () -> append(key, suffix));
+  }
+
   public Operations append(String key, byte[] suffix) {
     return append(key.getBytes(UTF_8), suffix);
   }
@@ -146,6 +155,10 @@ public final class Operations {
         .end(operation -> operation.getAppendBuilder().setKey(bytes(key)).setValue(bytes(suffix)));
   }
 
+  public Operations increment(byte[] key, long by, Condition condition) {
+    return conditional(key, condition, () -> increment(key, by));
+  }
+
   public Operations increment(String key, long by) {
     return increment(key.getBytes(UTF_8), by);
   }
@@ -155,6 +168,10 @@ public final class Operations {
     return start(Kind.INCREMENT, "key", Keys.check(key))
         .text(",\"by\":" + by)
         .end(operation -> operation.getIncrementBuilder().setKey(bytes(key)).setBy(by));
+  }
+
+  public Operations delete(byte[] key, Condition condition) {
+    return conditional(key, condition, () -> delete(key));
   }
 
   public Operations delete(String key) {
@@ -230,20 +247,35 @@ public final class Operations {
   public Transaction build() {
     ByteSink body = new ByteSink(1 << 10);
     body.write("{\"compare\":[".getBytes(UTF_8));
-    body.write(comparisons);
+    body.write(comparisons.json());
     body.write("],\"success\":[".getBytes(UTF_8));
     body.write(success.json.toByteArray());
     body.write("],\"failure\":[".getBytes(UTF_8));
     body.write(failure.json.toByteArray());
     body.write("]}".getBytes(UTF_8));
     TxnRequest request =
-        message.clone().addAllSuccess(success.messages).addAllFailure(failure.messages).build();
+        comparisons
+            .request()
+            .addAllSuccess(success.messages)
+            .addAllFailure(failure.messages)
+            .build();
     return new Transaction(body.toByteArray(), success.kinds, failure.kinds, request);
   }
 
   static QuorateException tooMany(String what) {
     return ErrorCode.TOO_MANY_OPERATIONS.error(
         "a transaction has at most " + Limits.MAX_TXN_OPERATIONS + " " + what);
+  }
+
+  /** Adds a write and its comparison, or neither. Servers of all releases understand that form. */
+  private Operations conditional(byte[] key, Condition condition, Runnable write) {
+    if (branch == failure && !(condition instanceof Condition.Always)) {
+      throw new IllegalStateException("a write after otherwise() can't have a condition");
+    }
+    Comparisons more = comparisons.with(key, condition);
+    write.run();
+    comparisons = more;
+    return this;
   }
 
   private Operations start(Kind kind, String member, byte[] value) {

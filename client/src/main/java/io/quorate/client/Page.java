@@ -3,6 +3,7 @@ package io.quorate.client;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,16 @@ public record Page(
   public Page {
     items = List.copyOf(items);
     revisions = Map.copyOf(revisions);
+  }
+
+  /**
+   * Returns the revisions as the token with which {@link WatchRequest#after} continues the scan.
+   */
+  public String position() {
+    return revisions.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .map(group -> group.getKey() + ":" + group.getValue())
+        .collect(Collectors.joining(","));
   }
 
   /** Creates a page without a time. */

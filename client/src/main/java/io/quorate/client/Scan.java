@@ -21,6 +21,7 @@ public final class Scan implements Iterator<KeyValue> {
   private List<KeyValue> rows = List.of();
   private int next;
   private @Nullable Instant asOf;
+  private String watchPosition = "";
 
   Scan(Kv kv, ScanRequest request) {
     this.kv = kv;
@@ -35,6 +36,7 @@ public final class Scan implements Iterator<KeyValue> {
       }
       Page page = kv.page(position.request(), position.rows(), position.pageToken());
       asOf = position.pageToken() == null ? page.asOf() : asOf;
+      watchPosition = page.position();
       position = position.after(page);
       rows = page.items();
       next = 0;
@@ -59,6 +61,17 @@ public final class Scan implements Iterator<KeyValue> {
       var unused = hasNext();
     }
     return Optional.ofNullable(asOf);
+  }
+
+  /**
+   * Returns the token with which {@link WatchRequest#after} delivers every change that this scan
+   * does not show. Fetches the first page if that has not happened yet.
+   */
+  public String position() {
+    if (position.pageToken() == null) {
+      var unused = hasNext();
+    }
+    return watchPosition;
   }
 
   /**

@@ -127,7 +127,7 @@ public final class BatchExecution {
       }
       getsInFlight++;
       dispatcher
-          .get(requestKey.tenantId(), get.key(), 0, false, false, deadlineNanos)
+          .get(requestKey.tenantId(), get.key(), 0, get.withoutValue(), false, deadlineNanos)
           .onComplete(ended -> got(index, ended));
     }
   }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the body of {@code POST /v1/batch}. */
 final class BatchReader {
-  private static final String KINDS = "put, get, delete";
 
   private BatchReader() {}
 
@@ -39,7 +38,8 @@ final class BatchReader {
                   "operation",
                   Limits.MAX_BATCH_OPERATIONS,
                   invalid("a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations"),
-                  element -> element.choice(KINDS, kind -> operation(kind, element))));
+                  element ->
+                      element.choice(OperationMembers.ON_KEY, kind -> operation(kind, element))));
         });
     List<KeyOperation> read = operations.get();
     if (read == null) {
@@ -49,18 +49,10 @@ final class BatchReader {
   }
 
   private static KeyOperation operation(String kind, StrictJson json) throws IOException {
-    return switch (kind) {
-      case "put" -> {
-        OperationMembers put =
-            OperationMembers.read(json, "key, value, if_match, if_absent, ttl, lease");
-        yield new KeyOperation.Put(put.key(), put.value(), put.condition(), put.lifetime());
-      }
-      case "get" -> new KeyOperation.Get(OperationMembers.read(json, "key").key());
-      case "delete" -> {
-        OperationMembers delete = OperationMembers.read(json, "key, if_match");
-        yield new KeyOperation.Delete(delete.key(), delete.condition());
-      }
-      default -> throw StrictJson.unknown(kind, KINDS);
-    };
+    KeyOperation operation = OperationMembers.onKey(kind, json);
+    if (operation == null) {
+      throw StrictJson.unknown(kind, OperationMembers.ON_KEY);
+    }
+    return operation;
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.gateway.json.JsonWriter;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
@@ -28,20 +29,22 @@ public record BatchRoute(DataPlane plane) {
         Permission.DATA_USE,
         "a batch",
         Limits.MAX_REQUEST_BYTES,
-        (caller, requestKey, body) ->
-            BatchExecution.run(plane, caller, requestKey, BatchReader.read(body), plane.deadline())
-                .onComplete(results -> respond(exchange, results), exchange::fail));
+        (caller, requestKey, body) -> {
+          List<KeyOperation> operations = BatchReader.read(body);
+          BatchExecution.run(plane, caller, requestKey, operations, plane.deadline())
+              .onComplete(results -> respond(exchange, operations, results), exchange::fail);
+        });
   }
 
-  private void respond(Exchange exchange, List<Object> results) {
+  private void respond(Exchange exchange, List<KeyOperation> operations, List<Object> results) {
     plane.object(
         exchange,
         bytes(results),
         (out, json) -> {
           json.writeArrayFieldStart("results");
-          for (Object result : results) {
+          for (int i = 0; i < results.size(); i++) {
             json.writeStartObject();
-            result(out, json, result);
+            result(out, json, operations.get(i), KeyOperation.Update.resultOf(results.get(i)));
             json.writeEndObject();
           }
           json.writeEndArray();
@@ -58,8 +61,13 @@ public record BatchRoute(DataPlane plane) {
     return bytes;
   }
 
-  private static void result(JsonWriter out, JsonGenerator json, Object result) throws IOException {
-    if (result instanceof Outcome.Written written) {
+  private static void result(
+      JsonWriter out, JsonGenerator json, KeyOperation operation, Object result)
+      throws IOException {
+    if (result instanceof KeyOperation.Update.Incremented counter) {
+      result(out, json, operation, counter.written());
+      json.writeNumberField("value", counter.value());
+    } else if (result instanceof Outcome.Written written) {
       json.writeNumberField("status", written.created() ? 201 : 200);
       JsonWriter.version(json, written.modRevision(), written.createRevision(), written.version());
     } else if (result instanceof Outcome.Deleted deleted && deleted.count() > 0) {
@@ -74,7 +82,7 @@ public record BatchRoute(DataPlane plane) {
       }
     } else if (result instanceof ReadResult.Found found) {
       json.writeNumberField("status", 200);
-      out.record(found.entry(), true);
+      out.record(found.entry(), !((KeyOperation.Get) operation).withoutValue());
     } else if (result instanceof ReadResult read) {
       error(json, Refusals.of(read));
     } else if (result instanceof QuorateException error) {

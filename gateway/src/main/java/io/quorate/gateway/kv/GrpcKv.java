@@ -93,8 +93,8 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
 
   private static KeyOperation operation(BatchOperation message) {
     GetRequest get = message.getGet();
-    if (get.getRevision() != 0 || get.getStale() || get.getKeysOnly()) {
-      throw invalid("a get in a batch can't set revision, stale or keys_only");
+    if (get.getRevision() != 0 || get.getStale()) {
+      throw invalid("a get in a batch can't set revision or stale");
     }
     return KeyMessages.operation(message);
   }

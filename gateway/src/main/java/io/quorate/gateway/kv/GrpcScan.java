@@ -77,7 +77,7 @@ public final class GrpcScan {
     ScanResponse.Builder message = ScanMessages.response(chunk.rows());
     if (!begun) {
       begun = true;
-      message.putAllRevisions(scanner.revisions());
+      ScanMessages.putRevisions(message, scanner.revisions());
       scanner.asOf().ifPresent(asOf -> message.setAsOfMs(asOf.toEpochMilli()));
     }
     left -= chunk.rows().size();

@@ -5,6 +5,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import io.quorate.gateway.json.StrictJson;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Lifetime;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * comparison.
  */
 final class OperationMembers {
+  /** The operations that batches and transactions share. */
+  static final String ON_KEY = "get, put, delete, increment, append";
+
   private byte @Nullable [] key;
   private byte @Nullable [] value;
   private byte @Nullable [] prefix;
@@ -32,6 +36,36 @@ final class OperationMembers {
   private boolean keysOnly;
   private boolean reverse;
   private int limit = RangeQuery.NO_LIMIT;
+
+  /** Reads an operation on one key; null if the kind is not one of {@link #ON_KEY}. */
+  static @Nullable KeyOperation onKey(String kind, StrictJson json) throws IOException {
+    return switch (kind) {
+      case "get" -> {
+        OperationMembers get = read(json, "key, keys_only");
+        yield new KeyOperation.Get(get.key(), get.keysOnly);
+      }
+      case "put" -> {
+        OperationMembers put = read(json, "key, value, if_match, if_absent, ttl, lease");
+        yield new KeyOperation.Put(
+            put.key(), put.value(), put.condition(), new Lifetime(put.ttlMs, put.leaseId));
+      }
+      case "delete" -> {
+        OperationMembers delete = read(json, "key, if_match");
+        yield new KeyOperation.Delete(delete.key(), delete.condition());
+      }
+      case "increment" -> {
+        OperationMembers increment = read(json, "key, by, if_match, if_absent");
+        yield new KeyOperation.Update(
+            new TxnStep.Increment(increment.key(), increment.by), increment.condition());
+      }
+      case "append" -> {
+        OperationMembers append = read(json, "key, value, if_match, if_absent");
+        yield new KeyOperation.Update(
+            new TxnStep.Append(append.key(), append.value()), append.condition());
+      }
+      default -> null;
+    };
+  }
 
   /**
    * Reads an operation's object.
@@ -110,7 +144,7 @@ final class OperationMembers {
     return Keys.check(key);
   }
 
-  byte[] value() {
+  private byte[] value() {
     if (value == null) {
       throw QuorateException.invalidField("value", "is missing");
     }
@@ -118,20 +152,8 @@ final class OperationMembers {
     return value;
   }
 
-  Condition condition() {
+  private Condition condition() {
     return condition == null ? Condition.ALWAYS : condition;
-  }
-
-  Lifetime lifetime() {
-    return new Lifetime(ttlMs, leaseId);
-  }
-
-  long by() {
-    return by;
-  }
-
-  boolean keysOnly() {
-    return keysOnly;
   }
 
   TxnStep deletedRange() {

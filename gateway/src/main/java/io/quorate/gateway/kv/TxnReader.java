@@ -3,21 +3,27 @@ package io.quorate.gateway.kv;
 import io.quorate.gateway.json.StrictJson;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads the body of {@code POST /v1/txn}. */
 final class TxnReader {
-  private static final String OPERATIONS =
-      "get, put, delete, delete_range, increment, append, range";
+  private static final String OPERATIONS = OperationMembers.ON_KEY + ", range, delete_range";
 
   private List<Compare> compares = List.of();
   private List<TxnStep> success = List.of();
   private List<TxnStep> failure = List.of();
+
+  /** The comparisons that stand for the conditions of operations. */
+  private final List<Compare> conditions = new ArrayList<>();
 
   private TxnReader() {}
 
@@ -40,11 +46,12 @@ final class TxnReader {
             default -> throw StrictJson.unknown(name, "compare, success, failure");
           }
         });
-    return new Txn(compares, success, failure);
+    return new Txn(
+        Stream.concat(compares.stream(), conditions.stream()).toList(), success, failure);
   }
 
-  private static List<TxnStep> steps(StrictJson json, String name) throws IOException {
-    return list(json, name, step -> step.choice(OPERATIONS, kind -> step(kind, step)));
+  private List<TxnStep> steps(StrictJson json, String name) throws IOException {
+    return list(json, name, step -> step.choice(OPERATIONS, kind -> step(name, kind, step)));
   }
 
   private static <T> List<T> list(StrictJson json, String name, StrictJson.Value<T> value)
@@ -57,28 +64,24 @@ final class TxnReader {
         value);
   }
 
-  private static TxnStep step(String kind, StrictJson json) throws IOException {
+  private TxnStep step(String branch, String kind, StrictJson json) throws IOException {
+    KeyOperation operation = OperationMembers.onKey(kind, json);
+    if (operation == null) {
+      return rangeStep(kind, json);
+    }
+    if (branch.equals("failure") && !(operation.condition() instanceof Condition.Always)) {
+      throw QuorateException.invalid(
+          "'if_match' and 'if_absent' are comparisons, so only operations in 'success' can have them");
+    }
+    conditions.addAll(KeyOperation.compares(operation.key(), operation.condition()));
+    return operation.step();
+  }
+
+  private static TxnStep rangeStep(String kind, StrictJson json) throws IOException {
     return switch (kind) {
-      case "get" -> {
-        OperationMembers get = OperationMembers.read(json, "key, keys_only");
-        yield new TxnStep.Get(get.key(), get.keysOnly());
-      }
-      case "put" -> {
-        OperationMembers put = OperationMembers.read(json, "key, value, ttl, lease");
-        yield new TxnStep.Put(put.key(), put.value(), put.lifetime());
-      }
-      case "append" -> {
-        OperationMembers append = OperationMembers.read(json, "key, value");
-        yield new TxnStep.Append(append.key(), append.value());
-      }
-      case "delete" -> new TxnStep.Delete(OperationMembers.read(json, "key").key());
       case "delete_range" -> OperationMembers.read(json, "prefix, start, end").deletedRange();
       case "range" ->
           OperationMembers.read(json, "prefix, start, end, limit, keys_only, reverse").readRange();
-      case "increment" -> {
-        OperationMembers increment = OperationMembers.read(json, "key, by");
-        yield new TxnStep.Increment(increment.key(), increment.by());
-      }
       default ->
           throw ErrorCode.OPERATION_UNKNOWN.error(
               "unknown operation '" + kind + "'; known are " + OPERATIONS);

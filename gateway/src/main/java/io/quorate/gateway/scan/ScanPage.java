@@ -3,6 +3,7 @@ package io.quorate.gateway.scan;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.json.JsonWriter;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.watch.Positions;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Instant;
@@ -51,6 +52,7 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
           if (warning != null) {
             json.writeStringField("warning", warning);
           }
+          json.writeStringField("position", Positions.of(scanner.revisions()).text());
           json.writeObjectFieldStart("revisions");
           for (Map.Entry<String, Long> revision : scanner.revisions().entrySet()) {
             json.writeNumberField(revision.getKey(), revision.getValue());

@@ -16,6 +16,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.scan.ScanRange;
+import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class ScanRoute {
           "count");
 
   private static final String AS_OF = "Quorate-As-Of";
+  private static final String POSITION = "Quorate-Position";
   private static final byte[] NO_BOUND = {};
 
   /**
@@ -122,7 +124,7 @@ public final class ScanRoute {
                       .next()
                       .map(
                           piece -> {
-                            stateTime(exchange, scanner);
+                            statePoint(exchange, scanner);
                             return piece;
                           }))
           .send();
@@ -222,13 +224,14 @@ public final class ScanRoute {
       return Future.succeededFuture();
     }
     exchange.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
-    stateTime(exchange, scanner);
+    statePoint(exchange, scanner);
     String warning = exchange.response().headers().get(RawQuery.WARNING_HEADER);
     return exchange.json(read.json(scanner, page.listing(), warning)).otherwiseEmpty();
   }
 
-  private static void stateTime(Exchange exchange, Scanner scanner) {
+  private static void statePoint(Exchange exchange, Scanner scanner) {
     if (exchange.open() && !exchange.response().headWritten()) {
+      exchange.response().putHeader(POSITION, Positions.of(scanner.revisions()).text());
       scanner.asOf().ifPresent(asOf -> exchange.response().putHeader(AS_OF, asOf.toString()));
     }
   }

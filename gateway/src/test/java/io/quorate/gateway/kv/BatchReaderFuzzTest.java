@@ -9,6 +9,7 @@ import io.quorate.gateway.http.RequestReader;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.TxnStep;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -50,6 +51,16 @@ class BatchReaderFuzzTest {
       JsonObject fields = json.getJsonObject("put");
       assertThat(put.value()).isEqualTo(bytes(fields.getValue("value")));
       assertCondition(fields, put.key(), put.condition());
+    } else if (operation instanceof KeyOperation.Update update) {
+      if (update.step() instanceof TxnStep.Append append) {
+        assertThat(append.suffix())
+            .isEqualTo(bytes(json.getJsonObject("append").getValue("value")));
+      } else {
+        assertThat(((TxnStep.Increment) update.step()).by())
+            .isEqualTo(json.getJsonObject("increment").getLong("by", 1L));
+      }
+      assertCondition(
+          (JsonObject) json.iterator().next().getValue(), update.key(), update.condition());
     } else if (operation instanceof KeyOperation.Delete delete) {
       assertCondition(json.getJsonObject("delete"), delete.key(), delete.condition());
     } else {

@@ -3,6 +3,7 @@ package io.quorate.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.EdgeFixture;
+import io.quorate.gateway.fake.EventStream;
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.RawHttp;
@@ -54,6 +55,23 @@ final class CollectionRoutesTest {
       all.addAll(keys(page));
     }
     assertThat(all).isEqualTo(names("order/", 0, 250));
+  }
+
+  @Test
+  void aWatchContinuesFromThePositionOfAnyPage() {
+    fill("resume/", 5);
+    JsonObject first = json(get("/v1/kv?prefix=resume/&limit=3"));
+    String position = first.getString("position");
+    put("/v1/kv/resume/new", "1");
+    String next = "/v1/kv?prefix=resume/&limit=3&page_token=" + first.getString("next_page_token");
+    assertThat(json(get(next)).getString("position")).isEqualTo(position);
+    assertThat(send("GET", next, null, "Accept: application/x-ndjson").header("Quorate-Position"))
+        .isEqualTo(position);
+    try (EventStream watch =
+        EventStream.open(
+            edge.port(), "/v1/watch?prefix=resume/&after=" + position, EdgeFixture.OWNER)) {
+      assertThat(watch.changes(1)).containsExactly("resume/new=1");
+    }
   }
 
   @Test

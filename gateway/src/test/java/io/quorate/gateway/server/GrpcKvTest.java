@@ -9,6 +9,7 @@ import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.proto.watch.Positions;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
@@ -88,6 +89,36 @@ final class GrpcKvTest {
                     line ->
                         line.getTarget().equals("prefix/{audited}/")
                             && line.getActor().getAddress().equals("127.0.0.1")));
+  }
+
+  @Test
+  void theFirstChunkOfAScanHasItsPosition() {
+    ScanRequest scan = ScanRequest.newBuilder().setPrefix(bytes("position/")).build();
+    ScanResponse first = call(PublicMethods.KV_SCAN, scan).messages().get(0);
+    assertThat(Positions.parse(first.getPosition())).hasSize(3).isEqualTo(first.getRevisionsMap());
+  }
+
+  @Test
+  void onlyAWriteInSuccessCanHaveACondition() {
+    TxnOperation.Builder create = TxnOperation.newBuilder();
+    create.getConditionalBuilder().getConditionBuilder().setAbsent(true);
+    create.getConditionalBuilder().getWriteBuilder().getPutBuilder().setKey(bytes("conditional"));
+
+    assertThat(
+            call(PublicMethods.KV_TXN, TxnRequest.newBuilder().addFailure(create).build()).code())
+        .isEqualTo("invalid_argument");
+    create.getConditionalBuilder().getWriteBuilder().getGetBuilder().setKey(bytes("conditional"));
+    assertThat(
+            call(PublicMethods.KV_TXN, TxnRequest.newBuilder().addSuccess(create).build()).code())
+        .isEqualTo("invalid_argument");
+  }
+
+  @Test
+  void aReaderCanNotIncrementInABatch() {
+    BatchRequest.Builder batch = BatchRequest.newBuilder();
+    batch.addOperationsBuilder().getIncrementBuilder().setKey(bytes("updated")).setBy(4);
+    assertThat(call(PublicMethods.KV_BATCH, batch.build(), EdgeFixture.READER).code())
+        .isEqualTo("permission_denied");
   }
 
   @Test

@@ -9,6 +9,9 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.op.TxnStep;
+import io.quorate.v1.BatchAppend;
+import io.quorate.v1.BatchIncrement;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
@@ -33,16 +36,32 @@ public final class KeyMessages {
     return request.getOperationsList();
   }
 
-  /** Validates an operation of a batch. The options of a get are left to the caller. */
+  /** Validates an operation of a batch. A get's revision and staleness are left to the caller. */
   public static KeyOperation operation(BatchOperation message) {
     if (!message.getPut().getRequestId().isEmpty()
         || !message.getDelete().getRequestId().isEmpty()) {
       throw QuorateException.invalid("set request_id on the batch, not on its operations");
     }
     return switch (message.getOperationCase()) {
-      case GET -> new KeyOperation.Get(Keys.check(message.getGet().getKey().toByteArray()));
+      case GET ->
+          new KeyOperation.Get(
+              Keys.check(message.getGet().getKey().toByteArray()), message.getGet().getKeysOnly());
       case PUT -> operation(message.getPut());
       case DELETE -> operation(message.getDelete());
+      case INCREMENT -> {
+        BatchIncrement increment = message.getIncrement();
+        yield new KeyOperation.Update(
+            new TxnStep.Increment(Keys.check(increment.getKey().toByteArray()), increment.getBy()),
+            condition(increment.getCondition()));
+      }
+      case APPEND -> {
+        BatchAppend append = message.getAppend();
+        Keys.checkValue(append.getValue().size());
+        yield new KeyOperation.Update(
+            new TxnStep.Append(
+                Keys.check(append.getKey().toByteArray()), append.getValue().toByteArray()),
+            condition(append.getCondition()));
+      }
       case OPERATION_NOT_SET -> throw QuorateException.invalid("an operation is empty");
     };
   }
@@ -66,7 +85,7 @@ public final class KeyMessages {
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
-  private static Condition condition(io.quorate.v1.Condition condition) {
+  static Condition condition(io.quorate.v1.Condition condition) {
     return switch (condition.getKindCase()) {
       case ABSENT -> requireTrue("absent", condition.getAbsent(), Condition.ABSENT);
       case EXISTS -> requireTrue("exists", condition.getExists(), Condition.EXISTS);
@@ -125,7 +144,8 @@ public final class KeyMessages {
   public static BatchResponse batch(List<?> results) {
     BatchResponse.Builder response = BatchResponse.newBuilder();
     long bytes = 0;
-    for (Object result : results) {
+    for (Object each : results) {
+      Object result = KeyOperation.Update.resultOf(each);
       BatchResult.Builder one = BatchResult.newBuilder();
       try {
         if (result instanceof QuorateException error) {
@@ -137,6 +157,8 @@ public final class KeyMessages {
           }
           bytes += get.getSerializedSize();
           one.setGet(get);
+        } else if (result instanceof KeyOperation.Update.Incremented counter) {
+          one.getIncrementBuilder().setValue(counter.value()).setRecord(put(counter.written()));
         } else if (result instanceof Outcome.Deleted deleted) {
           one.setDelete(delete(deleted));
         } else if (result instanceof Outcome outcome) {

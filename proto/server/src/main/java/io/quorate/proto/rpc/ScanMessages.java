@@ -3,9 +3,11 @@ package io.quorate.proto.rpc;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.scan.ScanRange;
+import io.quorate.proto.watch.Positions;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import java.util.List;
+import java.util.Map;
 
 /** Converts scan requests and rows from and to the messages of kv.proto. */
 public final class ScanMessages {
@@ -36,6 +38,11 @@ public final class ScanMessages {
   /** The maximum number of rows in the whole stream. */
   public static long limit(ScanRequest request) {
     return request.getLimit() == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(request.getLimit());
+  }
+
+  /** Adds what the first response of a stream says about the revisions that it reads. */
+  public static void putRevisions(ScanResponse.Builder first, Map<String, Long> revisions) {
+    first.putAllRevisions(revisions).setPosition(Positions.of(revisions).text());
   }
 
   /** Starts a response; the first one of a stream also needs the revisions. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyRange;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
@@ -40,10 +41,30 @@ public final class TxnMessages {
    * @throws QuorateException with the problem and its position in the request
    */
   public static Txn read(TxnRequest request) {
-    return new Txn(
-        each("compares", request.getComparesList(), TxnMessages::compare),
-        each("success", request.getSuccessList(), TxnMessages::step),
-        each("failure", request.getFailureList(), TxnMessages::step));
+    List<Compare> compares = each("compares", request.getComparesList(), TxnMessages::compare);
+    List<TxnStep> success =
+        each("success", request.getSuccessList(), step -> successStep(step, compares));
+    return new Txn(compares, success, each("failure", request.getFailureList(), TxnMessages::step));
+  }
+
+  /** Converts an operation, and adds its condition to the comparisons. */
+  private static TxnStep successStep(TxnOperation message, List<Compare> compares) {
+    if (!message.hasConditional()) {
+      return step(message);
+    }
+    TxnStep step = step(message.getConditional().getWrite());
+    if (!(step instanceof TxnStep.OnKey write) || !step.writes()) {
+      throw misplacedCondition();
+    }
+    compares.addAll(
+        KeyOperation.compares(
+            write.key(), KeyMessages.condition(message.getConditional().getCondition())));
+    return step;
+  }
+
+  private static QuorateException misplacedCondition() {
+    return QuorateException.invalid(
+        "only a put, delete, increment or append in success can have a condition");
   }
 
   private static <Q, T> List<T> each(String name, List<Q> messages, Function<Q, T> reader) {
@@ -119,6 +140,7 @@ public final class TxnMessages {
       case DELETE -> new TxnStep.Delete(key(message.getDelete().getKey()));
       case DELETE_RANGE -> range(message.getDeleteRange());
       case RANGE -> range(message.getRange());
+      case CONDITIONAL -> throw misplacedCondition();
       case INCREMENT ->
           new TxnStep.Increment(
               key(message.getIncrement().getKey()), message.getIncrement().getBy());

@@ -98,10 +98,17 @@ final class KvBatch {
   }
 
   private void assign(int index, BatchOperation message) {
-    if (message.hasPut() || message.hasDelete()) {
+    ByteString written =
+        switch (message.getOperationCase()) {
+          case PUT -> message.getPut().getKey();
+          case DELETE -> message.getDelete().getKey();
+          case INCREMENT -> message.getIncrement().getKey();
+          case APPEND -> message.getAppend().getKey();
+          case GET, OPERATION_NOT_SET -> null;
+        };
+    if (written != null) {
       // A forbidden write fails the whole batch, even if it is also invalid.
-      ByteString key = message.hasPut() ? message.getPut().getKey() : message.getDelete().getKey();
-      Authorizer.requireWrite(session.caller(), Keys.check(key.toByteArray()));
+      Authorizer.requireWrite(session.caller(), Keys.check(written.toByteArray()));
     }
     KeyOperation operation = KeyMessages.operation(message);
     if (operation instanceof KeyOperation.Write write) {

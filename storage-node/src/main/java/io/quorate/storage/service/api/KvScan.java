@@ -160,7 +160,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
       rowsLeft -= rows.size();
       ScanResponse.Builder chunk = ScanMessages.response(rows);
       if (!revisionsSent) {
-        chunk.putAllRevisions(merge.revisions()).setAsOfMs(asOfMs);
+        ScanMessages.putRevisions(chunk.setAsOfMs(asOfMs), merge.revisions());
       }
       if (!rows.isEmpty() || !revisionsSent) {
         revisionsSent = true;

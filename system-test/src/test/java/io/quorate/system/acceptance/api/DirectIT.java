@@ -12,8 +12,12 @@ import io.quorate.client.Kv;
 import io.quorate.client.ProblemDetails;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Scan;
+import io.quorate.client.ScanRequest;
 import io.quorate.client.Transaction;
 import io.quorate.client.TransactionResult;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
@@ -81,7 +85,38 @@ final class DirectIT {
     }
   }
 
+  private static void sharedOperations(Kv kv, String prefix) {
+    byte[] counter = bytes(prefix + "counter");
+    Scan before = kv.scan(ScanRequest.prefix(counter));
+    String position = before.position();
+    List<BatchResult> results =
+        kv.batch(
+            new Batch()
+                .increment(counter, 4)
+                .increment(counter, 1, Condition.ABSENT)
+                .append(counter, bytes("x"))
+                .increment(counter, 1));
+    assertThat(results)
+        .extracting(BatchResult::error)
+        .containsExactly(null, ErrorCode.PRECONDITION_FAILED, null, ErrorCode.NOT_A_COUNTER);
+    assertThat(results.get(0).count()).isEqualTo(4);
+    assertThat(results.get(1).currentRevision()).isEqualTo(results.get(0).modRevision());
+    try (Watch watch = kv.watch(WatchRequest.key(counter).after(position))) {
+      assertThat(watch.next().revision()).isEqualTo(results.get(0).modRevision());
+    }
+
+    assertThat(
+            kv.commit(Transaction.always().put(counter, bytes("0"), Condition.ABSENT).build())
+                .succeeded())
+        .isFalse();
+    Condition unchanged = new Condition.Revisions(new long[] {results.get(2).modRevision()});
+    assertThat(kv.commit(Transaction.always().delete(counter, unchanged).build()).succeeded())
+        .isTrue();
+    assertThat(kv.get(counter)).isEmpty();
+  }
+
   private static void everything(Kv kv, String prefix) {
+    sharedOperations(kv, prefix);
     byte[] key = bytes(prefix + "k");
     assertThat(kv.get(key)).isEmpty();
     assertThat(kv.put(key, bytes("v"), Condition.ABSENT).created()).isTrue();

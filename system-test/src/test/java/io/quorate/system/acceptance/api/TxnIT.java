@@ -4,21 +4,30 @@ import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RetryPolicy;
 import io.quorate.client.TransactionContext;
+import io.quorate.proto.grpc.PublicMethods;
+import io.quorate.storage.node.NodeCalls;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Response;
+import io.quorate.v1.BatchRequest;
+import io.quorate.v1.BatchResponse;
+import io.quorate.v1.TxnConditional;
+import io.quorate.v1.TxnRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -74,6 +83,78 @@ final class TxnIT {
       throws IOException {
     String target = "/v1/kv/" + tag.replace("{", "%7B").replace("}", "%7D") + name + query;
     return http.send(method, target, body.getBytes(StandardCharsets.UTF_8), headers);
+  }
+
+  @Test
+  void theSameOperationsWorkInABatchAndInATransaction() throws IOException {
+    String operations =
+        """
+        [{'put':{'key':'@#/a','value':'x','if_absent':true}},
+         {'increment':{'key':'@#/n','by':5,'if_absent':true}},
+         {'append':{'key':'@#/log','value':'made;'}}]""";
+    String batch = "{'operations':" + operations.replace('#', 'b') + "}";
+    JsonNode first = post("/v1/batch", batch).expect(200).json().required("results");
+    assertThat(first.findValuesAsText("status")).containsExactly("201", "201", "201");
+    assertThat(first.get(1).required("value").asLong()).isEqualTo(5);
+    JsonNode second = post("/v1/batch", batch).expect(200).json().required("results");
+    assertThat(second.findValuesAsText("status")).containsExactly("412", "412", "200");
+    assertThat(second.get(1).required("current_revision"))
+        .isEqualTo(first.get(1).required("mod_revision"));
+    JsonNode read =
+        post("/v1/batch", "{'operations':[{'get':{'key':'@b/a','keys_only':true}}]}")
+            .expect(200)
+            .json();
+    assertThat(read.findValuesAsText("version")).containsExactly("1");
+    assertThat(read.findValues("value")).isEmpty();
+
+    String txn = "{'success':" + operations.replace('#', 't') + "}";
+    assertThat(committed(txn).required("succeeded").asBoolean()).isTrue();
+    assertThat(committed(txn).required("succeeded").asBoolean()).isFalse();
+    assertThat(committed("{'success':[{'get':{'key':'@t/log'}}]}").findValuesAsText("value"))
+        .containsExactly("made;");
+  }
+
+  @Test
+  void grpcHasTheSameOperations() throws IOException {
+    ByteString key = ByteString.copyFromUtf8(tag + "n");
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    TxnConditional.Builder create = txn.addSuccessBuilder().getConditionalBuilder();
+    create.getConditionBuilder().setAbsent(true);
+    create.getWriteBuilder().getIncrementBuilder().setKey(key).setBy(4);
+    BatchRequest.Builder batch = BatchRequest.newBuilder();
+    batch
+        .addOperationsBuilder()
+        .getAppendBuilder()
+        .setKey(key)
+        .setValue(ByteString.copyFromUtf8("0"));
+    batch.addOperationsBuilder().getIncrementBuilder().setKey(key).setBy(2);
+
+    String gateway = cluster.url().getAuthority();
+    Map<String, String> token = Map.of("authorization", cluster.session().authorization());
+    try (NodeCalls grpc = new NodeCalls("", Optional.empty())) {
+      assertThat(grpc.call(gateway, PublicMethods.KV_TXN, txn.build(), token).getSucceeded())
+          .isTrue();
+      assertThat(grpc.call(gateway, PublicMethods.KV_TXN, txn.build(), token).getSucceeded())
+          .isFalse();
+      BatchResponse response = grpc.call(gateway, PublicMethods.KV_BATCH, batch.build(), token);
+      assertThat(response.getResults(0).getPut().getVersion()).isEqualTo(2);
+      assertThat(response.getResults(1).getIncrement().getValue()).isEqualTo(42);
+    }
+  }
+
+  @Test
+  void aConditionInATransactionHasOneRevisionAndBelongsToSuccess() throws IOException {
+    long revision = key("PUT", "k", "", "v").etagRevision();
+    String delete = "[{'delete':{'key':'@k','if_match':[%s]}}]}";
+    assertThat(txn("{'failure':" + delete.formatted(revision)).status()).isEqualTo(400);
+    assertThat(txn("{'success':" + delete.formatted(revision + ",1")).status()).isEqualTo(400);
+    assertThat(
+            committed("{'success':" + delete.formatted(revision + 1))
+                .required("succeeded")
+                .asBoolean())
+        .isFalse();
+    assertThat(committed("{'success':" + delete.formatted(revision)).findValuesAsText("deleted"))
+        .containsExactly("1");
   }
 
   @Test
