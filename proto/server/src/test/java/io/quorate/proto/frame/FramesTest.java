@@ -9,17 +9,20 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.LeaseState;
+import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.StepResult;
 import io.quorate.testreport.Vectors;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -373,5 +376,34 @@ class FramesTest {
                 }
               }
             });
+  }
+
+  @Test
+  void timesAndAuthorsReachOnlyCallersThatAskForThem() {
+    Modification modified = new Modification(5, new Author("ada", "", 0));
+    Entry plain = new Entry(new byte[] {1}, new byte[] {2}, 9, 8, 7);
+    Entry stamped = new Entry(plain.key(), plain.value(), 9, 8, 7, Entry.End.NEVER, modified);
+    Reply<ReadResult> reply =
+        Reply.of(
+            new ReadResult.Changed(
+                10, List.of(new Change(plain.key(), 10, null, stamped, true, modified))));
+
+    ByteWriter asked = new ByteWriter(64);
+    ReadFrames.writeReplyWithAuthors(reply, asked);
+    ByteWriter released = new ByteWriter(64);
+    ReadFrames.writeReply(reply, released);
+
+    assertThat(HexFormat.of().formatHex(asked.toByteArray()))
+        .isEqualTo(
+            "010001040a0101010a0e"
+                + "0102"
+                + "000501036164610000"
+                + "09080700"
+                + "0501036164610000");
+    assertThat(ReadFrames.readReply(new ByteReader(asked.toByteArray())))
+        .usingRecursiveComparison()
+        .isEqualTo(reply);
+    assertThat(HexFormat.of().formatHex(released.toByteArray()))
+        .isEqualTo("010001040a0101010a06" + "0102" + "09080700");
   }
 }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The state follows from the log alone. The seed of a failure is its parameter. */
 class DeterminismTest {
   private static final int COMMANDS = 400;
+  private static final long WALL_MS = 1_700_000_000_000L;
 
   @TempDir Path directory;
 
@@ -38,8 +39,8 @@ class DeterminismTest {
         new RandomCommands(seed).withoutRequestIds().withoutEnds().log(COMMANDS);
     MachineFixture oneByOne = new MachineFixture(directory.resolve("a"));
     MachineFixture batched = new MachineFixture(directory.resolve("b"));
-    feed(oneByOne, entries(commands, new Random(seed), 1), new Random(seed), false);
-    feed(batched, entries(commands, new Random(seed), 30), new Random(seed), false);
+    feed(oneByOne, entries(commands, new Random(seed), 1, 0), new Random(seed), false);
+    feed(batched, entries(commands, new Random(seed), 30, 0), new Random(seed), false);
 
     assertThat(withoutIndex(batched)).isEqualTo(withoutIndex(oneByOne));
     assertThat(content(batched)).isEqualTo(content(oneByOne));
@@ -48,8 +49,9 @@ class DeterminismTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void restartsChangeNothing(long seed) {
-    List<Command> commands = new RandomCommands(seed).withSmallRemovals().log(COMMANDS);
-    List<LogEntry> entries = entries(commands, new Random(seed), 10);
+    List<Command> commands =
+        new RandomCommands(seed).withSmallRemovals().withAuthors().log(COMMANDS);
+    List<LogEntry> entries = entries(commands, new Random(seed), 10, WALL_MS);
     MachineFixture steady = new MachineFixture(directory.resolve("a"));
     MachineFixture restarted = new MachineFixture(directory.resolve("b"));
     feed(steady, entries, new Random(seed), false);
@@ -66,8 +68,9 @@ class DeterminismTest {
   @MethodSource("seeds")
   void theChecksumIsThatOfTheContent(long seed) {
     MachineFixture machine = new MachineFixture(directory);
-    List<Command> commands = new RandomCommands(seed).withSmallRemovals().log(COMMANDS);
-    feed(machine, entries(commands, new Random(seed), 10), new Random(seed), false);
+    List<Command> commands =
+        new RandomCommands(seed).withSmallRemovals().withAuthors().log(COMMANDS);
+    feed(machine, entries(commands, new Random(seed), 10, WALL_MS), new Random(seed), false);
 
     StateChecksum hash = new StateChecksum();
     long checksum = 0;
@@ -75,7 +78,7 @@ class DeterminismTest {
     for (Row row : machine.content().rows()) {
       Version newest = row.versions().get(0);
       if (!newest.isDeleted()) {
-        keys += StoreKeys.isOwn(row.key()) ? 0 : 1;
+        keys += StoreKeys.isUserKey(row.key()) ? 1 : 0;
         checksum += hash.ofKey(row.key(), newest);
       }
     }
@@ -84,11 +87,12 @@ class DeterminismTest {
   }
 
   /** The commands in entries of up to {@code most}, stamped by their last command's number. */
-  private static List<LogEntry> entries(List<Command> commands, Random random, int most) {
+  private static List<LogEntry> entries(
+      List<Command> commands, Random random, int most, long wallMs) {
     List<LogEntry> entries = new ArrayList<>();
     for (int from = 0; from < commands.size(); ) {
       int to = Math.min(commands.size(), from + 1 + random.nextInt(most));
-      entries.add(new LogEntry(1_000 + 100L * to, 0, commands.subList(from, to)));
+      entries.add(new LogEntry(1_000 + 100L * to, wallMs, commands.subList(from, to)));
       from = to;
     }
     return entries;
@@ -142,12 +146,13 @@ class DeterminismTest {
       for (Version version : row.versions()) {
         line.append(
             String.format(
-                " %s/%s/%s %s %s=%s",
+                " %s/%s/%s %s %s %s=%s",
                 version.modRevision(),
                 version.createRevision(),
                 version.version(),
                 version.expiresAtMs(),
                 version.leaseId(),
+                version.stamp(),
                 HexFormat.of().formatHex(version.value())));
       }
       lines.add(line.toString());

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.apply;
 
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
@@ -12,6 +13,8 @@ import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.command.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,6 +40,7 @@ public final class RandomCommands {
   private long count;
   private boolean requestIds = true;
   private boolean ends = true;
+  private boolean authors;
   private int removalStep = 1_000;
 
   public RandomCommands(long seed) {
@@ -55,6 +59,30 @@ public final class RandomCommands {
     return this;
   }
 
+  /** Gives most writes an author, and rules that keep versions of some keys. */
+  RandomCommands withAuthors() {
+    authors = true;
+    return this;
+  }
+
+  private Command authored(Command command) {
+    if (!authors || random.nextInt(8) == 0) {
+      return command;
+    }
+    if (command instanceof Command.Expire expire) {
+      return new Command.Expire(expire.upToMs(), expire.limit(), true);
+    }
+    VersionRules rules =
+        new VersionRules(
+            List.of(
+                new VersionRules.Rule(key(1), random.nextInt(4)),
+                new VersionRules.Rule(key(2), 3)));
+    Author author = new Author("u" + random.nextInt(40), "", 0);
+    return command instanceof Command.Data data
+        ? new Command.Data(data.operation(), WriteContext.change(author, rules))
+        : command;
+  }
+
   /** Removes a tenant in many steps instead of one. */
   public RandomCommands withSmallRemovals() {
     removalStep = 5;
@@ -70,7 +98,7 @@ public final class RandomCommands {
     while (log.size() < size) {
       // One tenant does not stay until the end.
       boolean removes = log.size() > size * 4 / 5 && random.nextInt(10) == 0;
-      log.add(removes ? new Command.RemoveTenant(TENANTS, removalStep) : next());
+      log.add(removes ? new Command.RemoveTenant(TENANTS, removalStep) : authored(next()));
     }
     return log;
   }

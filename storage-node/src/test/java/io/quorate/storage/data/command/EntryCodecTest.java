@@ -10,10 +10,15 @@ import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.SortedBlock;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.mvcc.Keyspaces;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,6 +101,33 @@ class EntryCodecTest {
         .setWriters(2)
         .setReadBytes(5);
     samples.put("commit-resolve", List.of(Command.CommitStep.of(resolve.build())));
+    Author ada = new Author("ada", "k", 2);
+    VersionRules rules = new VersionRules(List.of(new VersionRules.Rule(key, 10)));
+    samples.put(
+        "put-by-author",
+        List.of(
+            new Command.Data(
+                new Operation.Put(7, 3, 2, Condition.ALWAYS, key, value),
+                WriteContext.change(ada, rules))));
+    SortedBlock copied =
+        new SortedBlock.Builder(0, true)
+            .add(new byte[] {1}, nothing, 0, new Modification(5, ada))
+            .add(new byte[] {2}, nothing, 0, null)
+            .add(new byte[] {3}, nothing, 0, new Modification(6, ada))
+            .add(new byte[] {4}, nothing, 0, new Modification(7, null))
+            .build();
+    samples.put(
+        "ingest-copy",
+        List.of(
+            new Command.Data(
+                new Operation.Ingest(7, 3, 2, Operation.Ingest.Mode.IF_ABSENT, copied),
+                WriteContext.COPY)));
+    samples.put(
+        "purge",
+        List.of(
+            new Command.Data(
+                new Operation.DeleteRange(7, 3, 2, key, nothing, 1_000), WriteContext.KEPT)));
+    samples.put("expire-stamped", List.of(new Command.Expire(STAMP_MS, 200, true)));
     return samples;
   }
 

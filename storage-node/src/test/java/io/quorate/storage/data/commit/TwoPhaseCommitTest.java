@@ -14,13 +14,18 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.Await;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.command.Command;
@@ -32,6 +37,7 @@ import io.quorate.storage.data.group.WaitingCalls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -367,5 +373,47 @@ class TwoPhaseCommitTest {
 
     assertThat(cluster.group("g1").leaderTerm()).isZero();
     assertThat(await(transfer)).isEqualTo(new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));
+  }
+
+  @Test
+  void eachGroupRecordsTheAuthorAndKeepsVersions() {
+    TxnCluster.GROUPS.forEach(groupId -> cluster.group(groupId).markTime());
+    VersionRules all = new VersionRules(List.of(new VersionRules.Rule(new byte[0], 5)));
+    Txn both =
+        TxnCluster.txn(
+            TxnCluster.add(TxnCluster.KEYS.get(0), 1), TxnCluster.add(TxnCluster.KEYS.get(3), 1));
+    for (String user : List.of("ada", "bob")) {
+      cluster.context = WriteContext.change(new Author(user, "", 0), all);
+      // The group g3 passes it on to the home group.
+      await(cluster.write("g3", cluster.operation(TxnCluster.SPREAD, both), WAIT_MS));
+    }
+
+    Map.of(0, "g1", 3, "g3")
+        .forEach(
+            (shard, groupId) -> {
+              byte[] key = TxnCluster.bytes(TxnCluster.KEYS.get(shard));
+              ReadResult current =
+                  await(
+                      cluster.read(
+                          groupId,
+                          new ReadOperation.Get(TxnCluster.SPREAD, shard, 1, 0, false, key),
+                          false,
+                          WAIT_MS));
+              ReadResult kept =
+                  await(
+                      cluster.read(
+                          groupId,
+                          new ReadOperation.KeptVersions(
+                              TxnCluster.SPREAD, shard, 1, Long.MAX_VALUE, 0, 1, key),
+                          false,
+                          WAIT_MS));
+
+              assertThat(((ReadResult.Found) current).entry())
+                  .extracting("modified.author.user")
+                  .isEqualTo("bob");
+              assertThat(((ReadResult.VersionPage) kept).versions())
+                  .extracting("entry.modified.author.user")
+                  .containsExactly("ada");
+            });
   }
 }

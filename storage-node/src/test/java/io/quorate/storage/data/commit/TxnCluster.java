@@ -18,6 +18,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.storage.Await;
 import io.quorate.storage.data.apply.GroupStateMachine;
@@ -68,6 +69,9 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
 
   /** The calls whose replies are lost. */
   volatile Predicate<TxnCall> losesReply = call -> false;
+
+  /** That of the next writes. */
+  volatile WriteContext context = WriteContext.NONE;
 
   final List<TxnCall> calls = new CopyOnWriteArrayList<>();
 
@@ -193,7 +197,7 @@ public final class TxnCluster implements TxnPeers, Groups, AutoCloseable {
   CompletableFuture<Outcome> write(String groupId, Operation operation, int waitMs) {
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
     new WaitingCalls(group(groupId), waitMs)
-        .write(List.of(new Command.Data(operation).encode()), reply::complete);
+        .write(List.of(new Command.Data(operation, context).encode()), reply::complete);
     return reply.thenApply(
         done ->
             done instanceof Reply.Failed<Outcome> failed

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -675,5 +676,39 @@ public abstract class MvccStoreContract {
     view.close();
     store.close();
     use(stores.openTrusted(directory).orElseThrow());
+  }
+
+  @Test
+  void stampsOfVersionsAndDeletionsOutlastASnapshot() {
+    Stamp written = new Stamp(1_700_000_000_000L, 3, null);
+    Stamp deleted = new Stamp(1_700_000_000_500L, 300, null);
+    Version first = new Version(1, 1, 1, 0, 0, bytes("v")).withStamp(written);
+    store.put(bytes("k"), null, first);
+    store.put(bytes("k"), first, Version.tombstone(2, deleted));
+    store.put(bytes("k"), null, new Version(3, 3, 1, 0, 0, new byte[5_000]).withStamp(written));
+    Position at = new Position(1, 1, 3, 0, 0, 1, 0);
+    store.publish(at);
+    List<MvccStores.Row> saved = new ArrayList<>();
+    try (MvccStore.PinnedView view = store.pin()) {
+      view.forEach((key, versions) -> saved.add(new MvccStores.Row(key, List.copyOf(versions))));
+    }
+    assertThat(saved.get(0).versions())
+        .extracting(Version::stamp)
+        .containsExactly(written, deleted, written);
+
+    try (MvccStore loaded = stores.load(temporary.resolve("loaded"), at, saved.iterator())) {
+      List<MvccStore.Change> changes =
+          loaded
+              .changes(
+                  List.of(new MvccStore.KeyRange(bytes("k"), NO_END)),
+                  0,
+                  new MvccStore.ChangeBudget(10, 1 << 20, 0))
+              .changes();
+      assertThat(changes)
+          .extracting(MvccStore.Change::deletion)
+          .containsExactly(Stamp.NONE, deleted, Stamp.NONE);
+      assertThat(Objects.requireNonNull(loaded.get(bytes("k"), 1)).stamp()).isEqualTo(written);
+      assertThat(Objects.requireNonNull(loaded.latest(bytes("k"))).stamp()).isEqualTo(written);
+    }
   }
 }

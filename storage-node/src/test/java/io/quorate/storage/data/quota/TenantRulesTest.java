@@ -5,6 +5,7 @@ import static io.quorate.proto.op.Operation.Ingest.Mode.OVERWRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RateQuota;
 import io.quorate.internal.v1.StorageQuota;
@@ -185,5 +186,17 @@ class TenantRulesTest {
     }
     learn(TenantRecord.newBuilder());
     assertThat(rules.refusalOfRead(TENANT)).isNull();
+  }
+
+  @Test
+  void aVersionThatIsKeptFreesNoBytes() {
+    TenantRecord.Builder tenant =
+        TenantRecord.newBuilder().setStorageQuota(StorageQuota.newBuilder().setMaxBytes(10));
+    tenant.addVersionRulesBuilder().setPrefix(ByteString.copyFromUtf8("a")).setVersions(2);
+    learn(tenant);
+
+    assertThat(refusal(put("a", "4321"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(block(OVERWRITE, "4321", "a"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(put("b", "4321"))).isNull();
   }
 }

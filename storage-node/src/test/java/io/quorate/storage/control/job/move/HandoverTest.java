@@ -9,14 +9,20 @@ import io.quorate.internal.v1.MoveEvent;
 import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.MoveWork;
+import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.MachineFixture;
 import io.quorate.storage.data.apply.state.Ownership;
+import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -239,5 +245,49 @@ final class HandoverTest {
     return cluster.rows(groupId, new byte[] {0, 0, 0, 0, 0, (byte) kind}).stream()
         .map(row -> HexFormat.of().formatHex(row.version().value()))
         .collect(Collectors.joining());
+  }
+
+  private void putAs(String user, int key, String value) {
+    MachineFixture source = cluster.groups.get("g1");
+    source.wallMs = 1_700_000_000_000L + source.machine().appliedIndex();
+    VersionRules all = new VersionRules(List.of(new VersionRules.Rule(new byte[0], 3)));
+    Operation put =
+        new Operation.Put(
+            TENANT,
+            key % 4,
+            cluster.catalog.view().getEpoch(),
+            Condition.ALWAYS,
+            new byte[] {(byte) key},
+            value.getBytes(StandardCharsets.UTF_8));
+    source.apply(new Command.Data(put, WriteContext.change(new Author(user, "", 0), all)));
+  }
+
+  private List<String> rowsWithAuthors(String groupId) {
+    try (StateView view = cluster.groups.get(groupId).machine().view()) {
+      return cluster.keys(groupId).stream()
+          .map(
+              row ->
+                  HexFormat.of().formatHex(row.key())
+                      + HexFormat.of().formatHex(row.version().value())
+                      + view.modified(TENANT, row.version().stamp()))
+          .toList();
+    }
+  }
+
+  @Test
+  void authorsAndKeptVersionsMoveWithTheirKeys() {
+    IntStream.range(0, 12).forEach(i -> putAs("before-" + i, 1 + i % 4, "v" + i));
+    cluster.runUntil(() -> cluster.isIn("g1", MovePhase.MOVE_PHASE_EXPORTING));
+    IntStream.range(0, 6).forEach(i -> putAs("during-" + i, 3 + i % 3, "w" + i));
+    List<String> before = rowsWithAuthors("g1");
+    Usage usage = cluster.groups.get("g1").machine().usage(TENANT);
+
+    cluster.finish();
+
+    assertThat(before).hasSize(6 + 9).anyMatch(row -> row.contains("before-0"));
+    assertThat(rowsWithAuthors("g2")).isEqualTo(before);
+    assertThat(cluster.groups.get("g2").machine().usage(TENANT)).isEqualTo(usage);
+    assertThat(cluster.keys("g1")).isEmpty();
+    assertThat(cluster.groups.get("g1").machine().usage(TENANT)).isEqualTo(Usage.NONE);
   }
 }

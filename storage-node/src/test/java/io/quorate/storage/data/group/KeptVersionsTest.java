@@ -1,0 +1,273 @@
+package io.quorate.storage.data.group;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.key.KeptNames;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Modification;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.SortedBlock;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
+import io.quorate.storage.data.apply.MachineFixture;
+import io.quorate.storage.data.apply.state.KeptRow;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.Usage;
+import io.quorate.storage.data.command.Command;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a group records about changes, and which versions it keeps beyond the history. */
+class KeptVersionsTest {
+  private static final int TENANT = 7;
+
+  @TempDir Path directory;
+  private MachineFixture group;
+  private VersionRules rules = rules("config/", 3);
+
+  @BeforeEach
+  void assign() {
+    group = new MachineFixture(directory);
+    group.wallMs = 1_700_000_000_000L;
+    group.apply(new Command.AssignShards(TENANT, 0, 0, 1, true));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  private static VersionRules rules(String prefix, int versions) {
+    return new VersionRules(List.of(new VersionRules.Rule(bytes(prefix), versions)));
+  }
+
+  /** Applies a write as the bytes that a replica gets. */
+  private void write(WriteContext context, Operation operation) {
+    group.wallMs++;
+    group.apply(Command.Data.read(new ByteReader(OperationCodec.encode(context, operation))));
+  }
+
+  private void as(String user, Operation operation) {
+    write(WriteContext.change(new Author(user, "", 0), rules).narrowedTo(operation), operation);
+  }
+
+  private static Operation put(String key, String value) {
+    return new Operation.Put(TENANT, 0, 1, Condition.ALWAYS, bytes(key), bytes(value));
+  }
+
+  private static Operation delete(String key) {
+    return new Operation.Delete(TENANT, 0, 1, Condition.ALWAYS, bytes(key));
+  }
+
+  private static Operation block(String key, String value) {
+    return new Operation.Ingest(
+        TENANT,
+        0,
+        1,
+        Operation.Ingest.Mode.OVERWRITE,
+        new SortedBlock.Builder(0).add(bytes(key), bytes(value), 0).build());
+  }
+
+  private static List<String> shown(ReadResult page) {
+    return ((ReadResult.VersionPage) page)
+        .versions().stream()
+            .map(
+                version -> {
+                  Entry entry = version.entry();
+                  Author author = entry.modified() == null ? null : entry.modified().author();
+                  return (version.isDeletion() ? "deleted" : new String(entry.value(), UTF_8))
+                      + (author == null
+                          ? ""
+                          : " by " + (author.isExpiry() ? "expiry" : author.user()));
+                })
+            .toList();
+  }
+
+  private List<String> kept(String key) {
+    try (StateView view = group.machine().view()) {
+      return shown(
+          KeptVersionReader.page(
+              view,
+              new ReadOperation.KeptVersions(TENANT, 0, 1, Long.MAX_VALUE, 0, 100, bytes(key))));
+    }
+  }
+
+  private List<String> recent(String key) {
+    try (StateView view = group.machine().view()) {
+      GroupClock clock = new GroupClock(0, () -> group.wallMs, () -> 0);
+      ReadOperation.Versions read = new ReadOperation.Versions(TENANT, 0, 1, 0, 100, bytes(key));
+      return shown(
+          new VersionReader(view, read, view.compactRevision(TENANT), clock)
+              .page(view.position().revision(), 1_000));
+    }
+  }
+
+  @Test
+  void eachKindOfWriteHasItsAuthor() {
+    write(WriteContext.NONE, put("k", "released"));
+    as("ada", put("k", "put"));
+    as("bob", delete("k"));
+    as("cy", block("k", "block"));
+    as("di", new Operation.DeleteRange(TENANT, 0, 1, bytes("k"), bytes("l"), 10));
+    as(
+        "ed",
+        new Operation.Transact(
+            TENANT,
+            0,
+            1,
+            new Txn(
+                List.of(),
+                List.of(new TxnStep.Put(bytes("k"), bytes("txn"), Lifetime.ofTtl(1_000))),
+                List.of())));
+    group.stampMs += 2_000;
+    group.apply(new Command.Expire(Long.MAX_VALUE, 10, true));
+
+    assertThat(recent("k"))
+        .containsExactly(
+            "deleted by expiry",
+            "txn by ed",
+            "deleted by di",
+            "block by cy",
+            "deleted by bob",
+            "put by ada",
+            "released");
+    assertThat(kept("k")).isEmpty();
+  }
+
+  @Test
+  void theLastVersionsOutlastTheHistoryAndASnapshot() {
+    for (String user : List.of("a", "b", "c", "d")) {
+      as(user, put("config/x", user.toUpperCase(Locale.ROOT)));
+    }
+    as("e", block("config/x", "E"));
+    group.apply(new Command.Compact(Long.MAX_VALUE));
+    Path snapshot = group.saveSnapshot("s");
+    group.restartEmpty();
+    assertThat(group.machine().loadSnapshot(snapshot)).isTrue();
+
+    assertThat(recent("config/x")).containsExactly("E by e");
+    assertThat(kept("config/x")).containsExactly("D by d", "C by c");
+    assertThat(group.machine().position().keys()).isEqualTo(1);
+  }
+
+  @Test
+  void aDeletedKeyKeepsItsVersionsAndDeletionsDoNotCount() {
+    as("a", put("config/x", "1"));
+    as("a", put("config/x", "2"));
+    as("b", delete("config/x"));
+    as("a", put("config/x", "3"));
+    as("c", delete("config/x"));
+    assertThat(kept("config/x"))
+        .containsExactly("deleted by c", "3 by a", "deleted by b", "2 by a", "1 by a");
+
+    as("a", put("config/x", "4"));
+    as("a", put("config/x", "5"));
+    assertThat(kept("config/x")).containsExactly("4 by a", "deleted by c", "3 by a");
+  }
+
+  @Test
+  void keptVersionsCountAsBytesUntilTheyArePurged() {
+    as("a", put("config/x", "a secret"));
+    as("a", put("config/x\0", "another key"));
+    as("a", delete("config/x"));
+    as("a", delete("config/x\0"));
+    Usage both = group.machine().usage(TENANT);
+    assertThat(both.keys()).isZero();
+
+    purge(KeptNames.ofKey(bytes("config/x")));
+    assertThat(kept("config/x")).isEmpty();
+    assertThat(kept("config/x\0")).containsExactly("deleted by a", "another key by a");
+    assertThat(group.machine().usageByTenant().get(TENANT).bytes()).isBetween(1L, both.bytes() - 8);
+
+    purge(KeptNames.ofPrefix(bytes("config/")));
+    assertThat(group.machine().usage(TENANT)).isEqualTo(Usage.NONE);
+  }
+
+  private void purge(byte[] names) {
+    write(
+        WriteContext.KEPT,
+        new Operation.DeleteRange(TENANT, 0, 1, names, KeyPrefix.end(names), 1_000));
+  }
+
+  @Test
+  void aLowerNumberAppliesAtTheNextWriteAndNoRuleDeletesNothing() {
+    for (String value : List.of("1", "2", "3")) {
+      as("a", put("config/x", value));
+    }
+    rules = VersionRules.NONE;
+    as("a", put("config/x", "4"));
+    assertThat(kept("config/x")).containsExactly("2 by a", "1 by a");
+
+    rules = rules("", 2);
+    as("a", put("config/x", "5"));
+    assertThat(kept("config/x")).containsExactly("4 by a");
+  }
+
+  @Test
+  void theLongestPrefixDecidesAndVersionsThatExpireAreNotKept() {
+    rules =
+        new VersionRules(
+            List.of(new VersionRules.Rule(bytes(""), 3), new VersionRules.Rule(bytes("tmp/"), 0)));
+    as("a", put("tmp/x", "1"));
+    as("a", put("tmp/x", "2"));
+    as(
+        "a",
+        new Operation.Put(
+            TENANT, 0, 1, Condition.ALWAYS, bytes("session"), bytes("1"), Lifetime.ofTtl(60_000)));
+    as("a", delete("session"));
+
+    assertThat(kept("tmp/x")).isEmpty();
+    assertThat(kept("session")).isEmpty();
+  }
+
+  @Test
+  void theLargestKeptVersionCanBeRestoredAndPurged() {
+    byte[] key = new byte[Limits.MAX_KEY_BYTES];
+    byte[] name = new KeptRow(key, 1, 1L << 53, 1L << 53, 1L << 53, true).name();
+    Modification modified =
+        new Modification(5, new Author("ü".repeat(Limits.MAX_USERNAME_LENGTH), "", 0));
+    SortedBlock block =
+        new SortedBlock.Builder(0, true)
+            .add(name, new byte[Limits.MAX_VALUE_BYTES], 0, modified)
+            .build();
+
+    write(
+        WriteContext.KEPT,
+        new Operation.Ingest(TENANT, 0, 1, Operation.Ingest.Mode.IF_ABSENT, block));
+    assertThat(kept(new String(key, UTF_8))).singleElement().asString().endsWith("ü");
+
+    write(
+        WriteContext.KEPT, new Operation.DeleteRange(TENANT, 0, 1, name, Keys.successor(name), 1));
+    assertThat(kept(new String(key, UTF_8))).isEmpty();
+  }
+
+  @Test
+  void aRemovedTenantLeavesNoAuthorsAndNoVersions() {
+    as("a", put("config/x", "1"));
+    as("b", put("config/x", "2"));
+    group.apply(new Command.RemoveTenant(TENANT, 1_000));
+
+    assertThat(group.content().rows())
+        .filteredOn(row -> !row.versions().get(0).isDeleted())
+        .extracting(row -> StoreKeys.shardOf(row.key()))
+        .as("the removal's record and the time mark")
+        .containsExactly(StoreKeys.OWNERSHIP, 6);
+  }
+}
