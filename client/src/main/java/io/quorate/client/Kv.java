@@ -185,8 +185,7 @@ public final class Kv {
   /**
    * Makes the tenant's revisions below one unreadable, for reads and for new watches.
    *
-   * @param revision 0 for the current one, which also deletes all kept versions; any other needs a
-   *     tenant in one group
+   * @param revision 0 for the current one; any other needs a tenant in one group
    * @return the oldest readable revision in each group
    */
   public Map<String, Long> compact(long revision) {
@@ -195,7 +194,7 @@ public final class Kv {
 
   /**
    * Moves the tenant's revision to at least 10^12, above those that etcd has given its clients, and
-   * compacts the history before it. That also deletes all kept versions.
+   * compacts the history before it.
    *
    * @return the new revision in each group
    */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     header = "Make the tenant's earlier revisions unreadable, and delete kept versions.",
     description = {
       "Reads, watches and reverts below the revision are then rejected. Other tenants keep their",
-      "history, and backups are not changed. Without --revision, it also deletes all versions that",
+      "history, and backups are not changed. Without options, it also deletes all versions that",
       "rules have kept; `quorate kv purge` deletes only those of one key or prefix."
     },
     footer = {"  quorate kv compact", "  quorate kv compact --revision 1200 --yes"})
@@ -43,8 +43,7 @@ public final class CompactHistoryCommand extends ResultCommand {
           "First move the revision to at least 10^12, above those that clients have seen in etcd.")
   boolean raise;
 
-  /** The number of purged versions is null if it is not known. */
-  private record Compacted(Map<String, Long> revisions, @Nullable Long purged) {}
+  private record Compacted(Map<String, Long> revisions, long purged) {}
 
   @Override
   public Integer call() {
@@ -58,21 +57,25 @@ public final class CompactHistoryCommand extends ResultCommand {
     dryRun.confirm(
         shell,
         confirmation,
-        revision == null
+        deletesKept()
             ? "Versions from before now can't be read any more, and all kept versions are deleted."
-            : "Versions from before revision %s can't be read any more, except kept ones."
-                .formatted(revision),
+            : "Versions from before %s can't be read any more, except kept ones."
+                .formatted(revision == null ? "now" : "revision " + revision),
         "compact");
     print(compact(kv), this::text);
     return ExitCode.OK;
   }
 
+  private boolean deletesKept() {
+    return revision == null && !raise;
+  }
+
   private Compacted compact(Kv kv) {
     if (revision != null) {
-      return new Compacted(new TreeMap<>(kv.compact(revision)), 0L);
+      return new Compacted(new TreeMap<>(kv.compact(revision)), 0);
     }
     if (raise) {
-      return new Compacted(new TreeMap<>(kv.raiseRevision()), null);
+      return new Compacted(new TreeMap<>(kv.raiseRevision()), 0);
     }
     PurgeResult all = kv.purgePrefix(new byte[0]);
     return new Compacted(new TreeMap<>(all.revisions()), all.purged());
@@ -83,8 +86,8 @@ public final class CompactHistoryCommand extends ResultCommand {
         done.revisions().entrySet().stream()
             .map(group -> group.getKey() + " is readable from revision " + group.getValue())
             .collect(Collectors.joining("\n"));
-    String purged =
-        done.purged() == null ? "all kept versions" : Units.count(done.purged(), "kept version");
-    return revision == null ? groups + "\ndeleted " + purged : groups;
+    return deletesKept()
+        ? groups + "\ndeleted " + Units.count(done.purged(), "kept version")
+        : groups;
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeptNames;
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
@@ -35,15 +36,27 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
   /** The members of the body. */
   private static final class Request {
     long revision;
+    boolean hasRevision;
     boolean raise;
     byte @Nullable [] key;
     byte @Nullable [] prefix;
+
+    /**
+     * Imports and the clients of earlier releases send these members, and must not delete versions
+     * unasked.
+     */
+    boolean keepsVersions() {
+      return hasRevision || raise;
+    }
 
     Request read(StrictJson json) throws IOException {
       json.object(
           name -> {
             switch (name) {
-              case "revision" -> revision = json.number("a revision");
+              case "revision" -> {
+                revision = json.number("a revision");
+                hasRevision = true;
+              }
               case "raise" -> raise = json.flag(name);
               case "key" -> key = Keys.check(json.bytes());
               case "prefix" -> prefix = Keys.checkBound(json.bytes());
@@ -54,8 +67,9 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
         throw QuorateException.invalidField(
             "revision", "must not be negative, and excludes 'raise'");
       }
-      if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (revision == 0 ? 0 : 1) > 1) {
-        throw QuorateException.invalid("give at most one of 'key', 'prefix' and 'revision'");
+      if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (keepsVersions() ? 1 : 0) > 1) {
+        throw QuorateException.invalid(
+            "'key' and 'prefix' exclude each other, 'revision' and 'raise'");
       }
       return this;
     }
@@ -75,6 +89,12 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
         (caller, requestKey, body) -> {
           Authorizer.requireWrite(caller, new byte[0], new byte[0]);
           Request request = StrictJson.read(body, "a compaction", new Request()::read);
+          // The response tells how many versions these keys had.
+          if (request.key != null) {
+            Authorizer.requireRead(caller, request.key);
+          } else if (request.prefix != null) {
+            Authorizer.requireRead(caller, request.prefix, KeyPrefix.end(request.prefix));
+          }
           Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
           purge(exchange, requestKey, request, actor)
               .compose(
@@ -89,11 +109,11 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
         });
   }
 
-  /** Deletes kept versions, and returns their number. A compaction up to a revision leaves them. */
+  /** Deletes kept versions, and returns their number. */
   private Future<Long> purge(
       Exchange exchange, RequestKey requestKey, Request request, Actor actor) {
     RoutingTable table = plane.dispatcher().routing().table();
-    if (request.revision != 0 || !table.hasAuthors()) {
+    if (request.keepsVersions() || !table.hasAuthors()) {
       return Future.succeededFuture(0L);
     }
     TenantRoute tenant = table.tenant(requestKey.tenantId());

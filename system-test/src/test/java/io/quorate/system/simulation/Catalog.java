@@ -107,7 +107,7 @@ final class Catalog {
   private RoutingTable table() {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(epoch).setEpoch(epoch);
     if (hasTransactions) {
-      view.getClusterBuilder().setFormatLevel(FormatLevel.TRANSACTIONS.number());
+      view.getClusterBuilder().setFormatLevel(FormatLevel.SUPPORTED.number());
     }
     for (String node : Cluster.NODES) {
       view.addNodes(NodeRecord.newBuilder().setNodeId(node).setAddress("host:1"));

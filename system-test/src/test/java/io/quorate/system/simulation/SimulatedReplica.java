@@ -83,7 +83,7 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
   }
 
   private static CatalogView upgraded(SimulatedNode node) {
-    FormatLevel level = node.hasTransactions() ? FormatLevel.TRANSACTIONS : FormatLevel.LARGE_DATA;
+    FormatLevel level = node.hasTransactions() ? FormatLevel.SUPPORTED : FormatLevel.LARGE_DATA;
     return CatalogView.newBuilder()
         .setCluster(ClusterRecord.newBuilder().setFormatLevel(level.number()))
         .build();

@@ -18,14 +18,15 @@ import io.quorate.system.workload.transaction.TransferLoad;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A rolling upgrade under load from a release without transactions over several shards. {@code
- * -Dupgrade.from} names another commit, or a directory with its jars.
+ * A rolling upgrade under load from a release without transactions over several shards, and without
+ * authors. {@code -Dupgrade.from} names another commit, or a directory with its jars.
  */
 @LongTest(seconds = 500)
 final class TransactionUpgradeIT {
@@ -51,6 +52,9 @@ final class TransactionUpgradeIT {
     SignedInGateway upgraded = endpoints.get(0);
     SignedInGateway released = endpoints.get(1);
 
+    try (KvApi kv = kv(released)) {
+      kv.put("earlier", "before the upgrade");
+    }
     TransactionLoad ofOneShard = new TransactionLoad(endpoints, TransactionCalls.keys("one"), SEED);
     try (ofOneShard) {
       for (String process : List.of("gw1", "n1", "n2")) {
@@ -66,6 +70,12 @@ final class TransactionUpgradeIT {
           response -> response.status() == 200);
       try (KvApi kv = kv(released)) {
         assertThat(kv.send("GET", "/v1/kv/" + PROBES + 0, new byte[0]).text()).isEqualTo("written");
+        kv.put("unsigned", "through the released gateway");
+      }
+      try (KvApi kv = kv(upgraded)) {
+        assertThat(author(kv, PROBES + 0)).hasValue("admin");
+        assertThat(author(kv, "unsigned")).isEmpty();
+        assertThat(author(kv, "earlier")).isEmpty();
       }
       upgrade("gw2");
     }
@@ -91,6 +101,10 @@ final class TransactionUpgradeIT {
     cluster.upgrade(process);
     cluster.process(process).restart();
     cluster.health().awaitServing();
+  }
+
+  private static Optional<String> author(KvApi kv, String key) throws IOException {
+    return kv.send("GET", "/v1/kv/" + key, new byte[0]).expect(200).header("Quorate-Modified-By");
   }
 
   private static KvApi kv(SignedInGateway gateway) {
