@@ -14,7 +14,17 @@ import { batched, checked, scanPages, single, ttlOf } from './kv.js';
  * @typedef {{record: KeyRecord, revision: number}} PlannedWrite with the revision that it replaces; 0 for a new key
  */
 
-const MEMBERS = ['key', 'value', 'expires_in_ms', 'lease', 'mod_revision', 'create_revision', 'version'];
+const MEMBERS = [
+  'key',
+  'value',
+  'expires_in_ms',
+  'lease',
+  'mod_revision',
+  'create_revision',
+  'version',
+  'modified_at',
+  'modified_by',
+];
 const MAX_RECORDS = 10_000;
 const MAX_BYTES = 16 << 20;
 

@@ -153,9 +153,11 @@ class Versions extends Page {
   /** @param {Version} version @param {number} index @param {boolean} isCurrent */
   entry({ revision, time, modified_at: at = time, modified_by: author, kept, record }, index, isCurrent) {
     const isOpen = index === this.opened;
+    // A restore from a backup creates a key again, after its kept versions.
+    const before = this.versions?.[index + 1]?.record;
     return html`<li>
       <div class="version">
-        <strong>${!record ? 'Deleted' : record.version === 1 ? 'Created' : 'Changed'}</strong>
+        <strong>${!record ? 'Deleted' : record.version === 1 && !before ? 'Created' : 'Changed'}</strong>
         <span
           >${at ? dateTime(at) : 'before the history window'}${byAuthor(author)}
           <small>revision ${revision}${kept ? ', kept' : ''}</small></span
@@ -173,7 +175,7 @@ class Versions extends Page {
           </button>`
         }
       </div>
-      ${isOpen && record ? this.details(record, this.versions?.[index + 1]?.record, isCurrent) : nothing}
+      ${isOpen && record ? this.details(record, before, isCurrent) : nothing}
     </li>`;
   }
 

@@ -117,7 +117,7 @@ final class KeyHistoryUiIT {
     screen.waitForText("A rule keeps");
     List<String> rows = screen.page.locator(".version").allInnerTexts();
     assertThat(rows).hasSize(3);
-    assertThat(rows.get(0)).contains("UTC by ada", "Current");
+    assertThat(rows.get(0)).contains("Changed", "UTC by ada", "Current");
     assertThat(rows.get(1)).contains("UTC by admin", "kept");
 
     screen.page.locator(".version button").nth(1).click();
