@@ -75,7 +75,7 @@ public final class RecordFormatter {
       by.put("api_key", author.apiKeyId());
     }
     if (author.jobId() != 0) {
-      by.put("job", author.jobId());
+      by.put("job", Long.toString(author.jobId()));
     }
     return json;
   }

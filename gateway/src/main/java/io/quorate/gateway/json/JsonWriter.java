@@ -105,7 +105,7 @@ public final class JsonWriter {
       json.writeStringField("api_key", author.apiKeyId());
     }
     if (author.jobId() != 0) {
-      json.writeNumberField("job", author.jobId());
+      json.writeStringField("job", Long.toString(author.jobId()));
     }
     json.writeEndObject();
   }

@@ -2,6 +2,7 @@ package io.quorate.gateway.lock;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
@@ -35,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>On its event loop only.
  */
 final class LockAcquisition {
+  private static final int NOTE_ATTEMPTS = 3;
+
   private static final Logger log = LoggerFactory.getLogger(LockAcquisition.class);
 
   private static final long ACCESS_NANOS = 3_000_000_000L;
@@ -406,17 +409,20 @@ final class LockAcquisition {
     if (!over) {
       finish();
       if (options.isLock() && (hasWaited || note.isWaiting())) {
-        noting = noteHolding();
+        noting = noteHolding(queues.once(options.requestKey()), NOTE_ATTEMPTS);
       }
       promise.complete(own);
     }
   }
 
-  /** Rewrites its key, unless the lock was released or a later call has taken the place over. */
-  private Future<?> noteHolding() {
+  /**
+   * Rewrites its key, unless the lock was released or a later call has taken the place over. It
+   * repeats a write whose outcome is unknown, because leaving needs the key's revision.
+   */
+  private Future<Outcome> noteHolding(WriteOrigin origin, int attempts) {
     return dispatcher
         .write(
-            queues.once(options.requestKey()),
+            origin,
             new KeyOperation.Put(
                 options.name().key(leaseId),
                 new PlaceNote(options.address(), false, 0).bytes(),
@@ -430,7 +436,12 @@ final class LockAcquisition {
               }
             },
             failure ->
-                log.debug("recording the time of a lock failed error={}", failure.getMessage()));
+                log.debug("recording the time of a lock failed error={}", failure.getMessage()))
+        .recover(
+            failure ->
+                attempts > 1 && Problems.codeOf(failure) == ErrorCode.OUTCOME_UNKNOWN
+                    ? noteHolding(origin, attempts - 1)
+                    : Future.failedFuture(failure));
   }
 
   private void finish() {

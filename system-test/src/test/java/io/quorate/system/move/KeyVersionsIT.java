@@ -46,7 +46,13 @@ final class KeyVersionsIT {
   @BeforeAll
   static void start() throws Exception {
     Map<String, String> timers =
-        Map.of("QUORATE_RAFT_HISTORY_MS", "20000", "QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "500");
+        Map.of(
+            "QUORATE_RAFT_HISTORY_MS",
+            "20000",
+            "QUORATE_BACKUP_ARCHIVE_INTERVAL_MS",
+            "500",
+            "QUORATE_GATEWAY_DIRECT_ACCESS",
+            "true");
     cluster = DevCluster.start("key-versions", new DevCluster.Options(2, timers).forBusyMachine());
     cluster.admin().send("POST", "/admin/v1/autopilot:disable", "{}").expect(204);
     moves = new Moves(cluster.client("system"));
@@ -227,7 +233,7 @@ final class KeyVersionsIT {
             moves.staff().admin().call(new RestoreInPlace(backup, TENANT, null, "config/db")));
     assertThat(admin.history("config/db")).containsExactly("2 by admin");
     assertThat(admin.history("config/db2")).startsWith("2 by system/admin", "4 by admin");
-    assertThat(admin.items("config/db2").get(0).at("/modified_by/job").asLong())
+    assertThat(admin.items("config/db2").get(0).at("/modified_by/job").textValue())
         .isEqualTo(job.jobId());
 
     var unused = owner.kv().compact(0);
@@ -253,7 +259,7 @@ final class KeyVersionsIT {
                 .call(new StartRevert("undo/".getBytes(UTF_8), null, position, false))
                 .job());
     assertThat(admin.items("undo/a").get(0).required("modified_by").toString())
-        .isEqualTo("{\"user\":\"admin\",\"job\":%s}".formatted(revert.jobId()));
+        .isEqualTo("{\"user\":\"admin\",\"job\":\"%s\"}".formatted(revert.jobId()));
 
     admin.send("PUT", "/v1/kv/brief?ttl=1s", "x").expect(201);
     assertThat(

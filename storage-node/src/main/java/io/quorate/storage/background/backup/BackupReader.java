@@ -379,7 +379,7 @@ public final class BackupReader {
       while (rows.hasNext()) {
         batch.keyRead();
         Row row = rows.next();
-        copied.add(StoreKeys.isKept(StoreKeys.shardOf(row.key())) ? 0 : 1);
+        copied.add(StoreKeys.isKept(row.key()) ? 0 : 1);
         add(row.key(), row.versions().get(0), Condition.ABSENT);
       }
     }
@@ -422,7 +422,7 @@ public final class BackupReader {
    * Returns the destination of a key or a kept version, or empty if this group does not restore it.
    */
   Optional<Destination> place(byte[] storeKey, byte[] name) {
-    boolean isKept = StoreKeys.isKept(StoreKeys.shardOf(storeKey));
+    boolean isKept = StoreKeys.isKept(storeKey);
     byte[] key = isKept ? KeptRow.read(name).key() : name;
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
     if (target == null

@@ -127,8 +127,9 @@ public record BackupWriter(
       long keys = 0;
       for (KeyVersion row = rows.next(); row != null; row = rows.next()) {
         out.add(
-            row.key(), List.of(view.exported(row.key(), row.version()).expiringLater(clockLagMs)));
-        if (!StoreKeys.isKept(StoreKeys.shardOf(row.key()))) {
+            row.key(),
+            List.of(view.exported(row.key(), row.version(), revision).expiringLater(clockLagMs)));
+        if (!StoreKeys.isKept(row.key())) {
           keys++;
           copied.increment();
         }

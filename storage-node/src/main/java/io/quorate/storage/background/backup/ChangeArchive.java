@@ -196,7 +196,7 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
             && change.hasPreviousValue()
             && (Arrays.equals(change.key(), cutKey()) || Arrays.equals(change.key(), moveKey()))
         ? List.of(next, previous)
-        : List.of(view.exported(change.key(), next).expiringLater(clockLagMs));
+        : List.of(view.exported(change.key(), next, change.revision()).expiringLater(clockLagMs));
   }
 
   static byte[] key(long revision, byte[] storeKey) {

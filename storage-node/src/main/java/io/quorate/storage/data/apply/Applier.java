@@ -288,8 +288,7 @@ final class Applier {
   private boolean isLocked(Operation operation) {
     return transactions.open().hasIntents(operation.tenantId())
         && !(operation instanceof Operation.Idempotent || operation instanceof Operation.OfLease)
-        && context.kind() != WriteContext.Kind.KEPT
-        && transactions.open().blocks(operation.tenantId(), KeyLocks.of(operation));
+        && transactions.open().blocks(operation.tenantId(), KeyLocks.of(context, operation));
   }
 
   private Outcome apply(Operation operation, boolean isIdempotent) {

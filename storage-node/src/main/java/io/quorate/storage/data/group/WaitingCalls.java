@@ -103,11 +103,11 @@ public record WaitingCalls(Group group, int waitMs) {
   private static final Access<byte[], Outcome> WRITES =
       new Access<>(
           encoded -> {
-            Operation write = decode(encoded).operation();
+            Command.Data write = decode(encoded);
             return new LockWait(
                 LockWait.Kind.ACCESS,
-                write.tenantId(),
-                KeyLocks.of(write),
+                write.operation().tenantId(),
+                KeyLocks.of(write.context(), write.operation()),
                 OVERHEAD_BYTES + encoded.length);
           },
           outcome -> outcome instanceof Outcome.Refused refused ? refused.code() : null,

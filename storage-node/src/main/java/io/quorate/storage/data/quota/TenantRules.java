@@ -13,17 +13,14 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadRoutes;
-import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.apply.state.UsageShare;
 import io.quorate.storage.data.group.Admission;
-import io.quorate.storage.data.mvcc.Version;
 import java.util.Arrays;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,27 +199,21 @@ public final class TenantRules implements Admission {
     return most != 0 && present >= most;
   }
 
-  /**
-   * Applies a function to an operation and to the current versions of its keys. A version that a
-   * rule keeps frees no bytes, so it is passed without its value.
-   */
+  /** Applies a function to an operation and to the current versions of its keys. */
   private static <O extends Operation, R> R evaluate(
       O operation,
       TenantRecord tenant,
       GroupStateMachine machine,
-      BiFunction<O, Function<byte[], @Nullable Version>, R> function) {
-    VersionRules rules = VersionRuleRecords.of(tenant);
+      BiFunction<O, UsageGrowth.Stored, R> function) {
     try (StateView view = machine.view()) {
       long revision = view.position().revision();
       return function.apply(
           operation,
-          key -> {
-            Version present =
-                view.get(StoreKeys.of(operation.tenantId(), operation.shardOf(key), key), revision);
-            return present != null && !present.expires() && rules.versionsOf(key, 0) > 1
-                ? present.withoutValue()
-                : present;
-          });
+          new UsageGrowth.Stored(
+              key ->
+                  view.get(
+                      StoreKeys.of(operation.tenantId(), operation.shardOf(key), key), revision),
+              VersionRuleRecords.of(tenant)));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.storage.data.quota;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Comparator;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a write adds to its tenant's usage. A tenant at its quota can still make writes that add
- * nothing: delete, increment, and put a value that is no larger than the current one. Pure.
+ * nothing: delete, increment, and put a value that is no larger than the current one, unless a rule
+ * keeps that. Pure.
  */
 enum UsageGrowth {
   NONE,
@@ -20,15 +22,29 @@ enum UsageGrowth {
   KEYS;
 
   /**
-   * Classifies a write by the current state; writes in flight may make that slightly inaccurate.
+   * A tenant's current keys.
    *
-   * @param present returns a key's current version, null when it is absent
+   * @param versions returns a key's current version, null when it is absent
    */
-  static UsageGrowth of(Operation operation, Function<byte[], @Nullable Version> present) {
+  record Stored(Function<byte[], @Nullable Version> versions, VersionRules rules) {
+    @Nullable Version of(byte[] key) {
+      return versions.apply(key);
+    }
+
+    /** Whether a write may keep the version that it replaces, which then frees no bytes. */
+    boolean keeps(byte[] key, Version before) {
+      return !before.expires() && rules.versionsOf(key, 0) > 0;
+    }
+  }
+
+  /**
+   * Classifies a write by the current state; writes in flight may make that slightly inaccurate.
+   */
+  static UsageGrowth of(Operation operation, Stored present) {
     return switch (operation.kind()) {
       case PUT -> {
         Operation.Put put = (Operation.Put) operation;
-        yield ofPut(present.apply(put.key()), put.value());
+        yield ofPut(present, put.key(), put.value().length);
       }
       // The worst case over both branches.
       case TRANSACT, TRANSACT_SHARDS ->
@@ -46,20 +62,20 @@ enum UsageGrowth {
     };
   }
 
-  private static UsageGrowth of(TxnStep step, Function<byte[], @Nullable Version> present) {
+  private static UsageGrowth of(TxnStep step, Stored present) {
     return switch (step.kind()) {
       case PUT -> {
         TxnStep.Put put = (TxnStep.Put) step;
-        yield ofPut(present.apply(put.key()), put.value());
+        yield ofPut(present, put.key(), put.value().length);
       }
-      case APPEND -> present.apply(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
+      case APPEND -> present.of(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
       // An occasional extra digit is no reason to reject an increment.
-      case INCREMENT -> present.apply(((TxnStep.Increment) step).key()) == null ? KEYS : NONE;
+      case INCREMENT -> ofPut(present, ((TxnStep.Increment) step).key(), 0);
       case UPDATE -> {
         TxnStep.Update update = (TxnStep.Update) step;
         byte[] value = update.value();
-        Version before = present.apply(update.key());
-        yield value == null || before == null ? NONE : ofPut(before, value);
+        UsageGrowth growth = ofPut(present, update.key(), value == null ? 0 : value.length);
+        yield growth == KEYS ? NONE : growth;
       }
       // The caller visits the steps of a nested transaction too.
       case GET, DELETE, DELETE_RANGE, RANGE, NESTED, FAIL -> NONE;
@@ -67,21 +83,29 @@ enum UsageGrowth {
   }
 
   /** The keys and bytes that a block adds to the current state; the bytes may be negative. */
-  static Usage addedBy(Operation.Ingest ingest, Function<byte[], @Nullable Version> present) {
+  static Usage addedBy(Operation.Ingest ingest, Stored present) {
     long keys = 0;
     long bytes = 0;
     for (SortedBlock.Cursor row = ingest.block().cursor(); row.next(); ) {
       byte[] key = row.key();
-      Version before = present.apply(key);
+      Version before = present.of(key);
       if (ingest.writes(before == null ? 0 : before.modRevision())) {
         keys += before == null ? 1 : 0;
-        bytes += row.valueLength() + (before == null ? key.length : -before.value().length);
+        bytes +=
+            row.valueLength()
+                + (before == null || present.keeps(key, before)
+                    ? key.length
+                    : -before.value().length);
       }
     }
     return new Usage(keys, bytes);
   }
 
-  private static UsageGrowth ofPut(@Nullable Version before, byte[] value) {
-    return before == null ? KEYS : value.length > before.value().length ? BYTES : NONE;
+  private static UsageGrowth ofPut(Stored present, byte[] key, int valueBytes) {
+    Version before = present.of(key);
+    if (before == null) {
+      return KEYS;
+    }
+    return valueBytes > before.value().length || present.keeps(key, before) ? BYTES : NONE;
   }
 }

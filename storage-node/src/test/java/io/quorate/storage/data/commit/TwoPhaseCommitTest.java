@@ -14,6 +14,9 @@ import io.quorate.internal.v1.MovePhase;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.key.KeptNames;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Lifetime;
@@ -415,5 +418,28 @@ class TwoPhaseCommitTest {
                   .extracting("entry.modified.author.user")
                   .containsExactly("ada");
             });
+  }
+
+  @Test
+  void aPurgeWaitsForACommittedTransactionThatKeepsAVersion() {
+    byte[] key = TxnCluster.bytes(IN_G2);
+    cluster.context =
+        WriteContext.change(null, new VersionRules(List.of(new VersionRules.Rule(key, 5))));
+    await(cluster.write(TxnCluster.put(IN_G2, "1234", Lifetime.FOREVER), WAIT_MS));
+    var unused =
+        cluster.commitWithoutResolve(
+            TxnCluster.txn(TxnCluster.add(TxnCluster.KEYS.get(0), 1), TxnCluster.add(IN_G2, 1)));
+    cluster.context = WriteContext.KEPT;
+    byte[] names = KeptNames.ofKey(key);
+    int shard = Shards.shardOf(key, TxnCluster.SHARDS);
+
+    CompletableFuture<Outcome> purge =
+        cluster.write(
+            new Operation.DeleteRange(TxnCluster.SPREAD, shard, 1, names, KeyPrefix.end(names), 10),
+            WAIT_MS);
+    Await.until(() -> purge.isDone() || cluster.group("g2").locks().waiting() > 0);
+    cluster.heal();
+
+    assertThat(((Outcome.Deleted) await(purge)).count()).isEqualTo(1);
   }
 }

@@ -28,9 +28,11 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.mvcc.Version;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -262,12 +264,57 @@ class KeptVersionsTest {
   void aRemovedTenantLeavesNoAuthorsAndNoVersions() {
     as("a", put("config/x", "1"));
     as("b", put("config/x", "2"));
+    long before = group.machine().position().revision();
     group.apply(new Command.RemoveTenant(TENANT, 1_000));
+    try (StateView view = group.machine().view()) {
+      byte[] storeKey = StoreKeys.of(TENANT, 0, bytes("config/x"));
+      Version archived =
+          view.exported(storeKey, Objects.requireNonNull(view.get(storeKey, before)), before);
+      assertThat(archived.stamp().author())
+          .as("the archive follows later")
+          .isEqualTo(new Author("b", "", 0));
+    }
 
     assertThat(group.content().rows())
         .filteredOn(row -> !row.versions().get(0).isDeleted())
         .extracting(row -> StoreKeys.shardOf(row.key()))
         .as("the removal's record and the time mark")
         .containsExactly(StoreKeys.OWNERSHIP, 6);
+  }
+
+  @Test
+  void aTtlRemovesNoKeyWithoutATrace() {
+    rules = rules("config/", 1);
+    Operation brief =
+        new Operation.Put(
+            TENANT,
+            0,
+            1,
+            Condition.ALWAYS,
+            bytes("config/x"),
+            bytes("brief"),
+            Lifetime.ofTtl(1_000));
+    as("ada", put("config/x", "right"));
+    as("bob", brief);
+    as("bob", brief);
+    as("bob", delete("config/x"));
+
+    assertThat(kept("config/x")).containsExactly("brief by bob", "right by ada");
+  }
+
+  @Test
+  void aLoweredRuleDeletesABoundedNumberOfRowsInOneCommand() {
+    rules = rules("", 100);
+    for (int i = 0; i < 15 * 100; i++) {
+      as("a", put("k" + (10 + i % 15), Integer.toString(i / 15)));
+    }
+    rules = rules("", 1);
+
+    as("a", new Operation.DeleteRange(TENANT, 0, 1, bytes("k"), bytes("l"), 1_000));
+    assertThat(kept("k10")).containsExactly("deleted by a", "99 by a");
+    assertThat(kept("k24")).hasSize(2 + 99 - 4).endsWith("4 by a");
+
+    as("a", put("k24", "again"));
+    assertThat(kept("k24")).isEmpty();
   }
 }

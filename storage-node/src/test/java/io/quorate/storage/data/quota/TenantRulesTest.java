@@ -197,6 +197,12 @@ class TenantRulesTest {
 
     assertThat(refusal(put("a", "4321"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
     assertThat(refusal(block(OVERWRITE, "4321", "a"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(put("a", ""))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(block(OVERWRITE, "", "a"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(transact(new TxnStep.Increment("a".getBytes(UTF_8), 1))))
+        .isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(transact(new TxnStep.Update("a".getBytes(UTF_8), null, null))))
+        .isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
     assertThat(refusal(put("b", "4321"))).isNull();
   }
 }

@@ -62,23 +62,27 @@ public final class AuthorNames {
     return new ByteWriter(64).raw(rowsOf(tenantId)).u8(kind);
   }
 
-  /** The time and the author of a published version; null if it has no stamp. */
-  public @Nullable Modification of(int tenantId, Stamp stamp) {
+  /**
+   * The time and the author of a version; null if it has no stamp.
+   *
+   * @param revision readable, and not before the version was written
+   */
+  @Nullable Modification of(int tenantId, Stamp stamp, long revision) {
     if (!stamp.isKnown()) {
       return null;
     }
     return new Modification(
-        stamp.timeMs(), stamp.authorId() == 0 ? null : find(tenantId, stamp.authorId()));
+        stamp.timeMs(), stamp.authorId() == 0 ? null : find(tenantId, stamp.authorId(), revision));
   }
 
-  /** Returns null only if the tenant was removed meanwhile. */
-  private @Nullable Author find(int tenantId, int id) {
+  /** Returns null only if the tenant was removed at that revision. */
+  private @Nullable Author find(int tenantId, int id, long revision) {
     int slot = Math.floorMod(31 * tenantId + id, CACHED);
     Known known = cache[slot];
     if (known != null && known.tenantId() == tenantId && known.id() == id) {
       return known.author();
     }
-    Version row = store.get(keyOf(tenantId, id), store.position().revision());
+    Version row = store.get(keyOf(tenantId, id), revision);
     if (row == null) {
       return null;
     }

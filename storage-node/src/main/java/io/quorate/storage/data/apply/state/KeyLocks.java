@@ -9,6 +9,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,11 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
     return new KeyLocks(
         KeyRanges.of(each.stream().flatMap(locks -> locks.all.ranges().stream()).toList()),
         KeyRanges.of(each.stream().flatMap(locks -> locks.exclusive.ranges().stream()).toList()));
+  }
+
+  /** As {@link #of(Operation)}. A purge has all keys, because any intent may yet keep a version. */
+  public static KeyLocks of(WriteContext context, Operation operation) {
+    return context.kind() == WriteContext.Kind.KEPT ? WRITE_ALL : of(operation);
   }
 
   /** The locks of a write. Only the group knows the keys of a lease, so a revocation has all. */

@@ -37,7 +37,8 @@ public record StateView(
 
   /** The time and the author of a tenant's version or deletion; null if it has no stamp. */
   public @Nullable Modification modified(int tenantId, Stamp stamp) {
-    return handle.authors().of(tenantId, stamp);
+    // A page of changes may be newer than this view.
+    return handle.authors().of(tenantId, stamp, handle.store().position().revision());
   }
 
   /** Converts a tenant's version to the entry that clients receive. */
@@ -45,11 +46,16 @@ public record StateView(
     return version.entry(key, nowMs, modified(tenantId, version.stamp()));
   }
 
-  /** A version as it may leave the group: with its author instead of the author's id. */
-  public Version exported(byte[] storeKey, Version version) {
+  /**
+   * A version as it may leave the group: with its author instead of the author's id.
+   *
+   * @param revision at which it was read; its tenant may have been removed since
+   */
+  public Version exported(byte[] storeKey, Version version, long revision) {
     return version.stamp().authorId() == 0
         ? version
-        : version.withStamp(Stamp.of(modified(StoreKeys.tenantOf(storeKey), version.stamp())));
+        : version.withStamp(
+            Stamp.of(handle.authors().of(StoreKeys.tenantOf(storeKey), version.stamp(), revision)));
   }
 
   /** The version that a change has written, with its value; null for a deletion. */

@@ -125,7 +125,11 @@ public final class StoreKeys {
 
   /** Whether a key is one that clients read and write: neither internal nor a kept version. */
   public static boolean isUserKey(byte[] storeKey) {
-    return !isOwn(storeKey) && !isKept(shardOf(storeKey));
+    return !isOwn(storeKey) && !isKept(storeKey);
+  }
+
+  public static boolean isKept(byte[] storeKey) {
+    return isKept(shardOf(storeKey));
   }
 
   /** The twin of a shard, which has its kept versions. */

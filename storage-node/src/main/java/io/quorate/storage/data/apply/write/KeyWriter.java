@@ -64,6 +64,7 @@ public final class KeyWriter {
     boolean isChange = context.kind() == WriteContext.Kind.CHANGE && wallMs != 0;
     stamp = isChange ? new Stamp(wallMs, 0, context.author()) : Stamp.NONE;
     rules = context.rules();
+    keeper.beginCommand();
   }
 
   /** Whether a new author's rows have taken a revision, even if no key was written at it. */
@@ -164,30 +165,30 @@ public final class KeyWriter {
    */
   public void writeSorted(
       List<byte[]> storeKeys, List<Stamp> brought, long revision, MvccStore.NextVersion versions) {
-    // Authors and kept versions are in the store too, which can't be used during its own pass.
+    // Kept versions and authors are in the store too, which can't be used during its own pass.
+    if (!rules.rules().isEmpty()
+        && storeKeys.stream().anyMatch(storeKey -> versionsOf(storeKey) > 0)) {
+      for (int i = 0; i < storeKeys.size(); i++) {
+        Version previous = present(storeKeys.get(i));
+        Version next = versions.of(storeKeys.get(i), previous);
+        if (next != null) {
+          write(storeKeys.get(i), previous, next.withStamp(brought.get(i)));
+        }
+      }
+      return;
+    }
     List<Stamp> stored = new ArrayList<>(storeKeys.size());
     for (byte[] storeKey : storeKeys) {
       stored.add(stampOf(storeKey, brought.get(stored.size()), revision));
     }
-    if (!rules.rules().isEmpty()
-        && storeKeys.stream().anyMatch(storeKey -> versionsOf(storeKey) > 0)) {
-      for (byte[] storeKey : storeKeys) {
-        Version previous = present(storeKey);
-        Version next = versions.of(storeKey, previous);
-        if (next != null) {
-          write(storeKey, previous, next);
-        }
-      }
-    } else {
-      Iterator<Stamp> stamps = stored.iterator();
-      writeInOnePass(
-          storeKeys,
-          (storeKey, previous) -> {
-            Stamp own = stamps.next();
-            Version next = versions.of(storeKey, previous);
-            return next == null || !own.isKnown() ? next : next.withStamp(own);
-          });
-    }
+    Iterator<Stamp> stamps = stored.iterator();
+    writeInOnePass(
+        storeKeys,
+        (storeKey, previous) -> {
+          Stamp own = stamps.next();
+          Version next = versions.of(storeKey, previous);
+          return next == null || !own.isKnown() ? next : next.withStamp(own);
+        });
   }
 
   private void writeInOnePass(List<byte[]> storeKeys, MvccStore.NextVersion versions) {

@@ -4,15 +4,45 @@ import io.quorate.storage.data.apply.state.KeptRow;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the version that a change replaces as a {@link KeptRow}, and deletes the key's rows beyond
- * its rule. A version with a TTL or a lease is not kept, because it was meant to vanish. On the
- * apply thread.
+ * its rule. On the apply thread.
+ *
+ * <p>A version with a TTL or a lease is meant to vanish, and expiry knows no rules. Such a version
+ * is kept only if it replaces a lasting one, and then at once, so that nobody can remove a key
+ * without a trace.
  */
-record VersionKeeper(MvccStore store, KeyWriter writer) {
+final class VersionKeeper {
+  /**
+   * A change may always delete as many rows as a change can push out: two versions and their
+   * deletions.
+   */
+  private static final int USUAL_SURPLUS = 4;
+
+  // What one command may delete besides, after a rule was lowered. Later changes delete the rest.
+  private static final int MAX_EXTRA_ROWS = 1_000;
+  private static final long MAX_EXTRA_BYTES = 16 << 20;
+
+  private final MvccStore store;
+  private final KeyWriter writer;
+  private int extraRows;
+  private long extraBytes;
+
+  VersionKeeper(MvccStore store, KeyWriter writer) {
+    this.store = store;
+    this.writer = writer;
+  }
+
+  void beginCommand() {
+    extraRows = 0;
+    extraBytes = 0;
+  }
+
   /**
    * Follows a change of a key.
    *
@@ -21,24 +51,45 @@ record VersionKeeper(MvccStore store, KeyWriter writer) {
    * @param versions how many the rule keeps, with the current one; deletions don't count
    */
   void changed(byte[] storeKey, @Nullable Version previous, Version next, int versions) {
+    boolean lasts = !next.isDeleted() && !next.expires();
+    List<Version> added = new ArrayList<>(2);
+    if (previous != null && !previous.expires() && (versions > 1 || !lasts)) {
+      added.add(previous);
+      if (!lasts) {
+        added.add(next);
+      }
+    } else if (!lasts) {
+      return;
+    }
     byte[] key = StoreKeys.keyOf(storeKey);
     MvccStore.KeyRange range =
         KeptRow.rangeOf(StoreKeys.tenantOf(storeKey), StoreKeys.shardOf(storeKey), key);
     List<byte[]> newestFirst = store.latestKeys(range.start(), range.end(), KeptRow.MAX_ROWS);
-    int room = next.isDeleted() ? versions : versions - 1;
-    if (previous != null && !previous.expires() && room > 0) {
-      long sequence = newestFirst.isEmpty() ? 1 : read(newestFirst.get(0)).sequence() + 1;
-      add(storeKey, KeptRow.of(key, sequence, previous), previous, next.modRevision());
-      if (next.isDeleted()) {
-        add(storeKey, KeptRow.of(key, sequence + 1, next), next, next.modRevision());
-      }
-      room--;
+    long sequence = newestFirst.isEmpty() ? 0 : read(newestFirst.get(0)).sequence();
+    int room = lasts ? versions - 1 : versions;
+    for (Version kept : added) {
+      add(storeKey, KeptRow.of(key, ++sequence, kept), kept, next.modRevision());
+      room -= kept.isDeleted() ? 0 : 1;
     }
-    for (byte[] row : newestFirst) {
-      if (room == 0) {
-        writer.delete(row, next.modRevision());
-      } else if (!read(row).isDeletion()) {
-        room--;
+    int staying = 0;
+    for (; room > 0 && staying < newestFirst.size(); staying++) {
+      room -= read(newestFirst.get(staying)).isDeletion() ? 0 : 1;
+    }
+    deleteOldest(newestFirst.subList(staying, newestFirst.size()), next.modRevision());
+  }
+
+  private void deleteOldest(List<byte[]> surplus, long revision) {
+    for (int deleted = 0; deleted < surplus.size(); deleted++) {
+      boolean isExtra = deleted >= USUAL_SURPLUS;
+      if (isExtra && (extraRows >= MAX_EXTRA_ROWS || extraBytes >= MAX_EXTRA_BYTES)) {
+        return;
+      }
+      byte[] row = surplus.get(surplus.size() - 1 - deleted);
+      Version stored = Objects.requireNonNull(writer.present(row));
+      writer.delete(row, stored, revision);
+      if (isExtra) {
+        extraRows++;
+        extraBytes += stored.value().length;
       }
     }
   }

@@ -56,6 +56,9 @@ final class HistoryLog {
   /** Values of at least this size are written through the channel, without preallocation. */
   private static final int LARGE_BYTES = 16 << 10;
 
+  /** A version without its value, and the stamp of its deletion. */
+  private static final int MAX_VERSION_BYTES = VersionCodec.MAX_HEAD_BYTES + Stamp.MAX_STORED_BYTES;
+
   private static final int PIECE_BYTES = 64 << 10;
   private static final int FIRST_STEP_BYTES = 4 << 10;
   private static final int CLAIM_STEP_BYTES = 256 << 10;
@@ -122,10 +125,7 @@ final class HistoryLog {
 
   /** An upper bound of the record's size. */
   static int recordBytes(byte[] key, @Nullable Version version) {
-    int versionBytes =
-        version == null
-            ? 0
-            : VersionCodec.MAX_HEAD_BYTES + Stamp.MAX_STORED_BYTES + version.value().length;
+    int versionBytes = version == null ? 0 : MAX_VERSION_BYTES + version.value().length;
     return HEADER_BYTES + key.length + versionBytes;
   }
 
