@@ -160,7 +160,9 @@ class Versions extends Page {
         <strong>${!record ? 'Deleted' : record.version === 1 && !before ? 'Created' : 'Changed'}</strong>
         <span
           >${at ? dateTime(at) : 'before the history window'}${byAuthor(author)}
-          <small>revision ${revision}${kept ? ', kept' : ''}</small></span
+          <small
+            >revision ${revision}${kept ? ', kept' : ''}${record?.expires_in_ms === 0 ? ', ended' : ''}</small
+          ></span
         >
         ${isCurrent ? html`<span class="badge off">Current</span>` : nothing}
         ${

@@ -59,8 +59,8 @@ class VersionCommandsTest {
     history(DELETION, put(7, "old", true));
 
     assertThat(kv("history k -o table").out())
-        .containsPattern("1 +9 +no +ci \\(API key k1\\) +" + AT + " +delete")
-        .containsPattern("2 +7 +yes .* old");
+        .containsPattern("1 +9 +window +ci \\(API key k1\\) +" + AT + " +delete")
+        .containsPattern("2 +7 +rule .* old");
     assertThat(kv("history k -o jsonl").out())
         .contains(json("{'row':2,"), json(BY_KEY + ",'kept':true"));
   }
@@ -119,6 +119,16 @@ class VersionCommandsTest {
   }
 
   @Test
+  void aVersionThatHasExpiredIsMarkedAndNotPutBackUnasked() {
+    history(
+        put(8, "brief", true).replace("'value'", "'expires_in_ms':0,'value'"),
+        put(7, "lasting", true));
+
+    assertThat(kv("history k -o table").out()).containsPattern("put, ended +brief");
+    assertThat(kv("rollback k").out()).contains("put back row 2");
+  }
+
+  @Test
   void aDeletedKeyIsPutBackUnlessItExistsAgain() {
     history(DELETION, put(8, "last", true), put(8, "restored", true));
 
@@ -130,13 +140,18 @@ class VersionCommandsTest {
   @Test
   void aPurgeAndACompactionSayWhatTheyDelete() {
     gateway.respond("/v1/compact", json("{'revisions':{'g1':9},'purged':3}"));
+    history();
+    assertThat(kv("purge k --yes").code()).isEqualTo(ExitCode.NOT_FOUND);
+    history(put(8, "secret", false));
 
     assertThat(kv("purge k").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
     assertThat(kv("purge k --prefix p --yes").code()).isEqualTo(ExitCode.USAGE);
     assertThat(kv("purge --prefix= --yes").code()).isEqualTo(ExitCode.USAGE);
     assertThat(kv("compact").err()).contains("all kept versions are deleted");
     assertThat(gateway.requests()).doesNotContain("POST /v1/compact");
-    assertThat(kv("purge k --yes").out()).contains("deleted 3 kept versions");
+    Cli.Result purged = kv("purge k --yes");
+    assertThat(purged.out()).contains("deleted 3 kept versions");
+    assertThat(purged.err()).contains("current value stays");
     assertThat(gateway.lastBody()).isEqualTo(json("{'key':'k'}"));
     assertThat(kv("purge --prefix p --yes").code()).isZero();
     assertThat(gateway.lastBody()).isEqualTo(json("{'prefix':'p'}"));

@@ -33,10 +33,10 @@ final class HistoryCommand extends KeyCommand {
       Table.<HistoryRow>of(HistoryCommand::json)
           .number("ROW", HistoryRow::number)
           .number("REVISION", row -> row.entry().revision())
-          .text("KEPT", row -> row.entry().isKept() ? "yes" : "no")
+          .text("KEPT BY", row -> row.entry().isKept() ? "rule" : "window")
           .text("AUTHOR", row -> RecordFormatter.author(row.entry().author()))
           .text("TIME", row -> Objects.toString(row.entry().time(), "-"))
-          .text("TYPE", row -> type(row.entry()))
+          .text("TYPE", row -> type(row.entry()) + (row.hasEnded() ? ", ended" : ""))
           .text("VALUE", row -> value(row.entry()));
 
   @Option(

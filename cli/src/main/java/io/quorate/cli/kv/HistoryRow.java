@@ -3,6 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.CliException;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Browse;
+import io.quorate.client.KeyValue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -27,6 +28,12 @@ record HistoryRow(long number, Browse.HistoryEntry entry) {
   /** Whether this is the value that the key has now. */
   boolean isCurrent() {
     return number == 1 && entry.record() != null && !entry.isKept();
+  }
+
+  /** Whether this is a value whose TTL or lease has ended. */
+  boolean hasEnded() {
+    KeyValue record = entry.record();
+    return record != null && record.end().expiresInMs() == 0;
   }
 
   /** Such as {@code row 2: revision 41 at 2026-12-31T14:05:00Z by ada}. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Deletes the versions that rules have kept of these keys, and compacts the history window of",
       "the whole tenant. Current values stay, so first overwrite or delete the key. Backups are",
-      "not changed. It needs the right to write all keys."
+      "not changed. It needs the role owner, or without rules the right to write all keys."
     },
     footer = {"  quorate kv purge config/database", "  quorate kv purge --prefix config/ --yes"})
 final class PurgeCommand extends ResultCommand {
@@ -47,13 +47,24 @@ final class PurgeCommand extends ResultCommand {
         !named.isEmpty(), "the key or prefix is empty; `quorate kv compact` purges all keys");
     byte[] bytes = keys.bytes(named);
     QuorateClient client = client();
-    if (dryRun.isRequested()) {
+    boolean exists = false;
+    if (key != null) {
+      // A mistyped key would leave the secret, and end the history window for nothing.
+      exists =
+          HistoryRow.of(client.browse(), bytes)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      CliException.notFound(
+                          "the key has no versions, so nothing was purged; check its name"))
+              .isCurrent();
+    } else if (dryRun.isRequested()) {
       var unused = client.auth().whoami(); // Fails without a gateway or a valid session.
     }
     dryRun.confirm(
         shell,
         confirmation,
-        "The kept versions of %s are deleted, and all keys of the tenant lose their history window."
+        "This deletes the kept versions of %s, and ends the history window of all keys of the tenant."
             .formatted(
                 key == null ? RecordFormatter.prefix(bytes) : "key " + RecordFormatter.text(bytes)),
         "purge");
@@ -64,6 +75,10 @@ final class PurgeCommand extends ResultCommand {
             "deleted "
                 + Units.count(done.purged(), "kept version")
                 + ", and compacted the history window");
+    if (exists) {
+      shell.say(
+          "The key's current value stays. If that is the secret, overwrite or delete it, and purge again.");
+    }
     return ExitCode.OK;
   }
 }

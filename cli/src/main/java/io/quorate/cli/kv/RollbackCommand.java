@@ -54,7 +54,9 @@ final class RollbackCommand extends KeyCommand {
           "the key has changed, and now has " + newest.label() + "; list its history again");
     }
     HistoryRow row = newest;
-    while (to == null ? row.isCurrent() || row.entry().record() == null : row.number() < to) {
+    while (to == null
+        ? row.isCurrent() || row.hasEnded() || row.entry().record() == null
+        : row.number() < to) {
       row = next(rows);
     }
     KeyValue version = row.entry().record();
@@ -78,7 +80,8 @@ final class RollbackCommand extends KeyCommand {
   private HistoryRow next(Iterator<HistoryRow> rows) {
     if (!rows.hasNext()) {
       throw to == null
-          ? CliException.notFound("the key's history has no earlier value")
+          ? CliException.notFound(
+              "the key's history has no earlier value; beyond the history window, only `quorate kv version-rule` keeps versions")
           : HistoryRow.missing(to);
     }
     return rows.next();

@@ -37,7 +37,7 @@ final class VersionRuleCommand extends CommandGroup {
       header = "Set how many versions of the keys with a prefix are kept.",
       description = {
         "The rule with the longest prefix applies to a key. Kept versions count towards the quota's",
-        "bytes. Keys with a TTL or a lease keep no versions. A lower number takes effect at a key's",
+        "bytes. Keys that always expire keep no versions. A lower number applies at a key's",
         "next write."
       },
       footer = {

@@ -68,7 +68,8 @@ public final class LockCommand extends ResultCommand {
     Locks locks = client().locks();
     if (show) {
       UsageChecks.check(command.isEmpty(), "--show can't be combined with a command");
-      print(QUEUE, locks.queue(name));
+      List<Locks.LockHolder> queue = locks.queue(name);
+      print(table(queue), queue);
       return ExitCode.OK;
     } else if (isList()) {
       print(LOCKS, locks.list());
@@ -120,13 +121,15 @@ public final class LockCommand extends ResultCommand {
     return since == null ? null : since.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  private static final Table<Locks.LockHolder> QUEUE =
-      Table.of(Locks.LockHolder.class)
-          .text("LEASE", holder -> Long.toString(holder.leaseId()))
-          .text("FENCING TOKEN", holder -> Long.toString(holder.fencingToken()))
-          .text("USER", Locks.LockHolder::user)
-          .text("ADDRESS", Locks.LockHolder::address)
-          .text("SINCE", LockCommand::since);
+  private static Table<Locks.LockHolder> table(List<Locks.LockHolder> queue) {
+    return Table.of(Locks.LockHolder.class)
+        .text("LEASE", holder -> Long.toString(holder.leaseId()))
+        .text("FENCING TOKEN", holder -> Long.toString(holder.fencingToken()))
+        .text("USER", Locks.LockHolder::user)
+        .text("ADDRESS", Locks.LockHolder::address)
+        .text("STATE", place -> place.equals(queue.get(0)) ? "holds" : "waits")
+        .text("SINCE", LockCommand::since);
+  }
 
   private static final Table<Locks.LockInfo> LOCKS =
       Table.of(Locks.LockInfo.class)

@@ -59,13 +59,32 @@ public final class JsonWriter {
   /** A string when the bytes are UTF-8, else an object with base64. */
   public void bytes(String name, byte[] value) throws IOException {
     json.writeFieldName(name);
-    if (Utf8.isValid(value)) {
-      json.writeUTF8String(value, 0, value.length);
-    } else {
+    if (!Utf8.isValid(value)) {
       json.writeStartObject();
       json.writeStringField("base64", Base64.getEncoder().encodeToString(value));
       json.writeEndObject();
+    } else if (hasLineSeparator(value)) {
+      // Python splits the lines of a watch or a streamed scan there, unless they are escaped.
+      json.setHighestNonEscapedChar(127).writeString(new String(value, StandardCharsets.UTF_8));
+      json.setHighestNonEscapedChar(0);
+    } else {
+      json.writeUTF8String(value, 0, value.length);
     }
+  }
+
+  /** Whether valid UTF-8 has U+0085, U+2028 or U+2029. */
+  private static boolean hasLineSeparator(byte[] text) {
+    for (int i = 0; i < text.length; i++) {
+      if (text[i] < 0
+          && (text[i] == (byte) 0xC2
+              ? text[i + 1] == (byte) 0x85
+              : text[i] == (byte) 0xE2
+                  && text[i + 1] == (byte) 0x80
+                  && (text[i + 2] & 0xFE) == 0xA8)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Writes the members of a record into the open object. */

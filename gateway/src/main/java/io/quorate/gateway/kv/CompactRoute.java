@@ -7,9 +7,11 @@ import io.quorate.gateway.json.StrictJson;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.Actor;
 import io.quorate.proto.access.Authorizer;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.key.KeyPrefix;
@@ -95,6 +97,7 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
           } else if (request.prefix != null) {
             Authorizer.requireRead(caller, request.prefix, KeyPrefix.end(request.prefix));
           }
+          requireOwnerToPurge(caller, request);
           Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
           purge(exchange, requestKey, request, actor)
               .compose(
@@ -107,6 +110,16 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
                                       .put("purged", purged)))
               .onComplete(exchange::json, exchange::fail);
         });
+  }
+
+  /** Otherwise any writer could erase the versions that an owner keeps of its changes. */
+  private void requireOwnerToPurge(Principal caller, Request request) {
+    if (!request.keepsVersions()
+        && !caller.has(Permission.USERS_MANAGE)
+        && plane.dispatcher().routing().table().keepsVersions(caller.tenantId())) {
+      throw ErrorCode.PERMISSION_DENIED.error(
+          "only an owner can delete the versions that this tenant's rules keep; to compact only the history window, give a revision");
+    }
   }
 
   /** Deletes kept versions, and returns their number. */
@@ -132,7 +145,7 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
         .run(first, key == null ? tenant.shards() : first + 1, purgeTimeoutMs)
         .onComplete(
             ended -> {
-              if (deletion.deleted() > 0) {
+              if (deletion.deleted() > 0 || key != null || prefix.length > 0) {
                 journal.purged(
                     actor,
                     key == null ? KeyEvents.prefix(prefix) : KeyEvents.key(key),

@@ -95,6 +95,8 @@ public final class FakeGroup {
               });
       disown(tenantId, shard);
     }
+    // As on a real node, this ends the long polls of the shard.
+    writeListeners.forEach(Runnable::run);
     other.own(tenantId, shard, epoch);
     for (Entry row : rows) {
       other.apply(

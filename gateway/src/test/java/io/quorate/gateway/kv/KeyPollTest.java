@@ -110,7 +110,9 @@ final class KeyPollTest {
     String leader = edge.cluster().leaderOf(group);
     edge.cluster().lead(group, leader.equals("n1") ? "n2" : "n1");
     edge.cluster().node(leader).kill();
-    put("2");
+    // The gateway may send it to the dead node first, and resends only a write with a key.
+    assertThat(send("PUT", KEY, EdgeFixture.OWNER, "2", "Idempotency-Key: second").status())
+        .isEqualTo(200);
     assertThat(poll.join().text()).isEqualTo("2");
   }
 

@@ -287,7 +287,7 @@ final class KeyVersionsIT {
   }
 
   @Test
-  void aUserWhoMayNotReadAKeyLearnsNothingOfItsVersions() throws Exception {
+  void onlyReadersSeeVersionsAndOnlyOwnersDeleteThem() throws Exception {
     Caller admin = Caller.owner();
     admin.put("config/hidden", "1");
     admin.put("config/hidden", "2");
@@ -305,6 +305,10 @@ final class KeyVersionsIT {
       blind.send("POST", "/v1/compact", "{\"key\":\"" + key + "\"}").expect(403);
     }
     blind.send("GET", "/admin/v1/tenants/default/version-rules", "").expect(403);
+    Caller writer = new Caller("Bearer " + apiKey("eraser", "writer").apiKey());
+    writer.send("POST", "/v1/compact", "{\"key\":\"config/hidden\"}").expect(403);
+    writer.send("POST", "/v1/compact", "{}").expect(403);
+    writer.send("POST", "/v1/compact", "{\"revision\":0}").expect(200);
     assertThat(admin.history("config/hidden")).hasSize(2);
   }
 }

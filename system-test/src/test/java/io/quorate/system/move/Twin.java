@@ -31,6 +31,7 @@ final class Twin implements AutoCloseable {
           "current_revision",
           "fencing_token",
           "since",
+          "modified_at",
           "position",
           "undo_position",
           "next_page_token",
@@ -43,7 +44,8 @@ final class Twin implements AutoCloseable {
           "detail",
           "request_id");
 
-  private static final List<String> HEADERS = List.of("Quorate-Version", "Quorate-Lease");
+  private static final List<String> HEADERS =
+      List.of("Quorate-Version", "Quorate-Lease", "Quorate-Modified-By");
 
   /** An HTTP request; headers are name, value, name, value. */
   record Call(String method, String target, byte[] body, List<String> headers) {

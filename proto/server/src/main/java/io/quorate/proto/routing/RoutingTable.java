@@ -201,6 +201,11 @@ public final class RoutingTable {
     return FormatLevel.AUTHORS.isActiveIn(directory.view());
   }
 
+  /** Whether a tenant has rules for keeping versions. */
+  public boolean keepsVersions(int tenantId) {
+    return directory.find(tenantId).filter(tenant -> tenant.getVersionRulesCount() > 0).isPresent();
+  }
+
   /** The context for a change of a tenant's keys; none until all nodes can read it. */
   public WriteContext change(int tenantId, @Nullable Author author) {
     if (!hasAuthors()) {

@@ -17,6 +17,8 @@ final class KeptVersionReader {
   private static final MvccStore.ScanBudget ALL_NAMES =
       new MvccStore.ScanBudget(KeptRow.MAX_ROWS, Integer.MAX_VALUE, true, false);
 
+  private static final Entry.End ENDED = new Entry.End(0, 0);
+
   private KeptVersionReader() {}
 
   /** Reads at the view's revision. The page has at least one version, unless its limit is 0. */
@@ -42,7 +44,7 @@ final class KeptVersionReader {
               row.revision(),
               row.createRevision(),
               row.version(),
-              Entry.End.NEVER,
+              row.expires() ? ENDED : Entry.End.NEVER,
               view.modified(read.tenantId(), stored.stamp()));
       found.add(new ReadResult.TimedVersion(stored.stamp().timeMs(), entry));
       bytes += entry.bytes();

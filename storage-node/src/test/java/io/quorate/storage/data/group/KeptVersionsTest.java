@@ -30,6 +30,7 @@ import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.mvcc.Version;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -97,7 +98,8 @@ class KeptVersionsTest {
                   return (version.isDeletion() ? "deleted" : new String(entry.value(), UTF_8))
                       + (author == null
                           ? ""
-                          : " by " + (author.isExpiry() ? "expiry" : author.user()));
+                          : " by " + (author.isExpiry() ? "expiry" : author.user()))
+                      + (entry.end().expiresInMs() == 0 ? ", ended" : "");
                 })
             .toList();
   }
@@ -144,7 +146,7 @@ class KeptVersionsTest {
     assertThat(recent("k"))
         .containsExactly(
             "deleted by expiry",
-            "txn by ed",
+            "txn by ed, ended",
             "deleted by di",
             "block by cy",
             "deleted by bob",
@@ -242,7 +244,7 @@ class KeptVersionsTest {
   @Test
   void theLargestKeptVersionCanBeRestoredAndPurged() {
     byte[] key = new byte[Limits.MAX_KEY_BYTES];
-    byte[] name = new KeptRow(key, 1, 1L << 53, 1L << 53, 1L << 53, true).name();
+    byte[] name = new KeptRow(key, 1, 1L << 53, 1L << 53, 1L << 53, false, true).name();
     Modification modified =
         new Modification(5, new Author("ü".repeat(Limits.MAX_USERNAME_LENGTH), "", 0));
     SortedBlock block =
@@ -299,7 +301,7 @@ class KeptVersionsTest {
     as("bob", brief);
     as("bob", delete("config/x"));
 
-    assertThat(kept("config/x")).containsExactly("brief by bob", "right by ada");
+    assertThat(kept("config/x")).containsExactly("brief by bob, ended", "right by ada");
   }
 
   @Test
@@ -316,5 +318,14 @@ class KeptVersionsTest {
 
     as("a", put("k24", "again"));
     assertThat(kept("k24")).isEmpty();
+  }
+
+  @Test
+  void theNameOfAKeptVersionHasFixedBytes() {
+    KeptRow row = new KeptRow(new byte[] {1, 0}, 2, 300, 4, 5, true, true);
+
+    assertThat(HexFormat.of().formatHex(row.name()))
+        .isEqualTo("0100ff0000" + "fffffffffffffffd" + "ac020405" + "03");
+    assertThat(KeptRow.read(row.name())).usingRecursiveComparison().isEqualTo(row);
   }
 }

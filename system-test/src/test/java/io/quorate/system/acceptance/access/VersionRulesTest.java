@@ -59,16 +59,16 @@ final class VersionRulesTest {
     run("kv version-rule set config/ 10");
     run("kv put config/timeout 3s");
     // This ends the history window of all keys.
-    assertThat(run("kv purge other --yes")).contains("deleted 0 kept versions");
+    assertThat(run("kv purge --prefix other --yes")).contains("deleted 0 kept versions");
 
     assertThat(run("kv history config/timeout -o table"))
-        .containsPattern("2 +\\d+ +yes +\\w.*Z +put +30s");
+        .containsPattern("2 +\\d+ +rule +\\w.*Z +put +30s");
     assertThat(run("kv diff config/timeout")).contains("\n-30s\n", "\n+3s\n");
     assertThat(run("kv rollback config/timeout")).contains("put back row 2");
     assertThat(run("kv get config/timeout --json")).contains("30s", "modified_at", "modified_by");
 
     run("kv delete config/timeout");
-    run("kv purge other --yes");
+    run("kv purge --prefix other --yes");
     run("kv rollback config/timeout");
     assertThat(run("kv get config/timeout")).isEqualTo("30s");
 

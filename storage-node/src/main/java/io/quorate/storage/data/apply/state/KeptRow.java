@@ -14,7 +14,8 @@ import io.quorate.storage.data.mvcc.Version;
  * quotas treat it like a key.
  *
  * <pre>
- * name = key ~sequence:i64 revision:varint createRevision:varint version:varint restored:u8
+ * name = key ~sequence:i64 revision:varint createRevision:varint version:varint
+ *        flags:u8 (1 restored, 2 expires)
  * </pre>
  *
  * The key is escaped by {@link KeptNames}. Names sort by key, and then from the newest version to
@@ -22,6 +23,7 @@ import io.quorate.storage.data.mvcc.Version;
  *
  * @param sequence rises with each version of the key
  * @param version 0 for a deletion
+ * @param expires whether the version had a TTL or a lease
  * @param isRestored whether a restore has brought it, so that its revisions are those of another
  *     history
  */
@@ -31,6 +33,7 @@ public record KeptRow(
     long revision,
     long createRevision,
     long version,
+    boolean expires,
     boolean isRestored) {
 
   /** A key has at most one deletion for each version. */
@@ -38,7 +41,13 @@ public record KeptRow(
 
   public static KeptRow of(byte[] key, long sequence, Version kept) {
     return new KeptRow(
-        key, sequence, kept.visibleRevision(), kept.createRevision(), kept.version(), false);
+        key,
+        sequence,
+        kept.visibleRevision(),
+        kept.createRevision(),
+        kept.version(),
+        kept.expires(),
+        false);
   }
 
   public boolean isDeletion() {
@@ -46,7 +55,7 @@ public record KeptRow(
   }
 
   public KeptRow restored() {
-    return new KeptRow(key, sequence, revision, createRevision, version, true);
+    return new KeptRow(key, sequence, revision, createRevision, version, expires, true);
   }
 
   public byte[] name() {
@@ -56,18 +65,22 @@ public record KeptRow(
         .varint(revision)
         .varint(createRevision)
         .varint(version)
-        .u8(isRestored ? 1 : 0)
+        .u8((isRestored ? 1 : 0) | (expires ? 2 : 0))
         .toByteArray();
   }
 
   /** Reads a name, which is a store key without its prefix. */
   public static KeptRow read(byte[] name) {
     ByteReader in = new ByteReader(name);
-    KeptRow row =
-        new KeptRow(
-            KeptNames.readKey(in), ~in.i64(), in.varint(), in.varint(), in.varint(), in.flag());
-    in.end();
-    return row;
+    int flags = name[name.length - 1];
+    return new KeptRow(
+        KeptNames.readKey(in),
+        ~in.i64(),
+        in.varint(),
+        in.varint(),
+        in.varint(),
+        (flags & 2) != 0,
+        (flags & 1) != 0);
   }
 
   /** The store keys of all kept versions of a key. */
