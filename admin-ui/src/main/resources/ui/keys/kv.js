@@ -10,7 +10,7 @@ import { ApiError, jsonOf } from '../api/api.js';
  *   value
  * @typedef {Omit<Api['Page'], 'items'> & {items: Row[]}} ScanPage
  * @typedef {Extract<Api['BatchResult'], {code: unknown}>} Failure
- * @typedef {Omit<Extract<Api['BatchResult'], {key: unknown}>, 'status'> & {code?: undefined} | Failure} Result of a
+ * @typedef {Omit<Extract<Api['BatchResult'], {key: unknown}>, 'status'> & Pick<Row, 'value'> & {code?: undefined} | Failure} Result of a
  *   get; of a write, only `code` and a put's `mod_revision` are used
  */
 
