@@ -14,6 +14,7 @@ import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.Usage;
@@ -123,9 +124,11 @@ public final class TenantRules implements Admission {
       return null;
     }
     StorageQuota quota = tenant.getStorageQuota();
+    // Read first, so that the share includes every shard that this ownership has.
+    Ownership owned = machine.ownership();
     UsageShare here = machine.share(tenantId);
     Usage usage =
-        hasAllShards(groupId, tenantId, here)
+        hasAllShards(groupId, tenantId, owned, here)
             ? here.usage()
             : ledger.total(groupId, tenantId, here);
     if (operation.plain() instanceof Operation.Ingest ingest) {
@@ -159,11 +162,15 @@ public final class TenantRules implements Admission {
         && !LeaseIds.isOfShard(lease.leaseId());
   }
 
-  /** Whether routes that know the group's last handover have all shards of a tenant in it. */
-  private boolean hasAllShards(String groupId, int tenantId, UsageShare here) {
+  /**
+   * Whether a group has all shards of a tenant. The routes may lag behind its last handover, or
+   * name shards that it has not adopted yet.
+   */
+  private boolean hasAllShards(String groupId, int tenantId, Ownership owned, UsageShare here) {
     long newest = -1;
     for (ShardRangeRecord route : tenants.routes(tenantId)) {
-      if (!route.getGroupId().equals(groupId)) {
+      if (!route.getGroupId().equals(groupId)
+          || owned.since(tenantId, route.getFirstShard()) == 0) {
         return false;
       }
       newest = Math.max(newest, route.getEpoch());

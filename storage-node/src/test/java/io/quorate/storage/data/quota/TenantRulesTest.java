@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RateQuota;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TenantUsage;
+import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
@@ -25,6 +28,7 @@ import io.quorate.storage.data.apply.MachineFixture;
 import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +39,8 @@ class TenantRulesTest {
   private static final int TENANT = 7;
 
   @TempDir Path directory;
-  private final TenantRules rules = new TenantRules(new UsageLedger());
+  private final UsageLedger ledger = new UsageLedger();
+  private final TenantRules rules = new TenantRules(ledger);
   private MachineFixture fixture;
 
   @BeforeEach
@@ -131,6 +136,30 @@ class TenantRulesTest {
     }
     return Operation.Idempotent.of(
         new RequestId(1, 1), new Operation.Ingest(TENANT, 0, 1, mode, rows.build()));
+  }
+
+  @Test
+  void shardsThatAreRoutedHereCountBeforeTheGroupHasAdoptedThem() {
+    ledger.answered(
+        Map.of(),
+        UsageTotals.newBuilder()
+            .setSettled(true)
+            .addTenants(TenantUsage.newBuilder().setTenantId(TENANT).setKeys(30))
+            .build());
+    ShardRangeRecord.Builder route =
+        ShardRangeRecord.newBuilder().setTenantId(TENANT).setGroupId("g1");
+    rules.learn(
+        TenantDirectory.of(
+            CatalogView.newBuilder()
+                .addTenants(
+                    TenantRecord.newBuilder()
+                        .setTenantId(TENANT)
+                        .setStorageQuota(StorageQuota.newBuilder().setMaxKeys(10)))
+                .addRoutes(route.setEpoch(1))
+                .addRoutes(route.setFirstShard(1).setLastShard(1).setEpoch(3))
+                .build()));
+
+    assertThat(refusal(put("c", "1"))).isEqualTo(ErrorCode.KEY_QUOTA_EXCEEDED);
   }
 
   @Test
