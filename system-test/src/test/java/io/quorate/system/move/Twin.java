@@ -138,6 +138,10 @@ final class Twin implements AutoCloseable {
   private static JsonNode stripped(JsonNode json) {
     if (json instanceof ObjectNode object) {
       object.remove(INCOMPARABLE);
+      // Each twin runs its own jobs, so the authors agree on naming a job, but not on its id.
+      if (object.path("modified_by") instanceof ObjectNode author && author.has("job")) {
+        author.put("job", "a job");
+      }
     }
     json.forEach(Twin::stripped);
     return json;

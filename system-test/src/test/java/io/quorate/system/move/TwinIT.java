@@ -69,6 +69,7 @@ final class TwinIT {
   @AutoClose private Moves moves;
   @AutoClose private Twin still;
   @AutoClose private Twin moving;
+  @AutoClose private Twin witness;
 
   private static List<Kind> chosenKinds() {
     String names = System.getProperty("twin.kinds", "");
@@ -88,6 +89,12 @@ final class TwinIT {
     moves = new Moves(cluster.client("system"));
     still = create("still");
     moving = create("moving");
+    witness = create("witness");
+    moves.move(witness.name, "g1", "0-4");
+    moves.move(witness.name, "g2", "5-9");
+    moves.move(witness.name, "g3", "10-15");
+    assertThat(Twins.statuses(witness.send(Twins.putIntoAllShards(Twins.PREFIX, "v"))))
+        .containsOnly(201);
     List<ShardRange> home = moves.shards(still.name);
 
     try (RandomMover mover = new RandomMover(moves, moving.name, GROUPS, random.nextLong())) {
@@ -112,7 +119,7 @@ final class TwinIT {
   private void run(Twins twins, RandomMover mover) throws Exception {
     TwinWrites writes = new TwinWrites(twins, random);
     TwinHistory history = new TwinHistory(twins, writes, random);
-    TwinQuotas quotas = new TwinQuotas(twins, cluster.admin(), mover);
+    TwinQuotas quotas = new TwinQuotas(twins, witness, cluster.admin(), mover);
     List<Kind> weighted =
         kinds.stream().flatMap(kind -> Collections.nCopies(kind.weight, kind).stream()).toList();
     long endNanos =

@@ -15,13 +15,20 @@ import java.util.List;
  * Makes both {@link Twins} full for the time of two moves, and compares their rejections and their
  * usage. Groups learn of each other's usage late, so the quota is one that the keys of the barriers
  * fill permanently.
+ *
+ * @param witness a tenant with one key in each shard, and shards in every group. Its quota is in
+ *     force only while the twins' are. So when all of its shards reject keys, every group has the
+ *     twins' totals, including a group that is about to get its first shards of the moving twin.
  */
-record TwinQuotas(Twins twins, AdminApi staff, RandomMover mover) {
+record TwinQuotas(Twins twins, Twin witness, AdminApi staff, RandomMover mover) {
   private static final Call CREATE = Twins.putIntoAllShards("probe/", "new");
   private static final Call DELETE = Call.of("DELETE", "/v1/kv?prefix=probe/&confirm=probe/");
 
   void exceed() throws Exception {
-    limit("{\"max_keys\":" + Twins.SHARDS + "}", 507);
+    List<Twin> both = List.of(twins.both.still(), twins.both.moving());
+    String quota = "{\"max_keys\":" + Twins.SHARDS + "}";
+    limit(both, quota, 507);
+    limit(List.of(witness), quota, 507);
     Pair<String> usage = twins.each(TwinQuotas::settledUsage);
     twins.requireEqual("the usage", usage);
     for (int first = twins.moves(); twins.moves() < first + 2 && !mover.hasEnded(); ) {
@@ -32,18 +39,18 @@ record TwinQuotas(Twins twins, AdminApi staff, RandomMover mover) {
         twins.requireEqual("the usage " + now, new Pair<>(usage.still(), totals(now)));
       }
     }
-    limit("null", 201);
+    limit(List.of(witness), "null", 201);
+    limit(both, "null", 201);
   }
 
   /** Sets the quota, and waits until new keys get a status in all shards. */
-  private void limit(String quota, int status) throws Exception {
-    List<Twin> both = List.of(twins.both.still(), twins.both.moving());
-    for (Twin twin : both) {
+  private void limit(List<Twin> tenants, String quota, int status) throws Exception {
+    for (Twin twin : tenants) {
       staff
           .send("PATCH", "/admin/v1/tenants/" + twin.name, "{\"quota\":" + quota + "}")
           .expect(200);
     }
-    for (Twin twin : both) {
+    for (Twin twin : tenants) {
       Await.untilTrue(
           "new keys of " + twin.name + " get " + status,
           () -> {
