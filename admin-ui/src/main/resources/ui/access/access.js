@@ -137,6 +137,7 @@ class Access extends Page {
         this.path('users'),
         `user create USER --role ROLE${this.of()}`,
         {
+          done: (user) => `${user.service_account ? 'Service account' : 'User'} ${user.username} created`,
           body: {},
           warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
           fields: [
@@ -166,6 +167,7 @@ class Access extends Page {
         this.path(`users/${encodeURIComponent(user.username)}`),
         `user update ${user.username} --role ROLE${this.of()}`,
         {
+          done: `Roles of ${user.username} saved`,
           body: {},
           fields: [this.rolesField(user.roles)],
           warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
@@ -195,7 +197,7 @@ class Access extends Page {
           'POST',
           this.path(`${path}/password`),
           `user password ${user.username}${this.of()}`,
-          { body: {} },
+          { done: `Password of ${user.username} reset`, body: {} },
         ),
       );
     const remove = () =>
@@ -206,7 +208,7 @@ class Access extends Page {
           'DELETE',
           this.path(path),
           `user delete ${user.username}${this.of()}`,
-          { word: user.username },
+          { done: `User ${user.username} deleted`, word: user.username },
         ),
       );
     return html`${button('Roles of', () => this.changeUser(user))}
@@ -224,7 +226,7 @@ class Access extends Page {
         'PATCH',
         this.path(`users/${encodeURIComponent(username)}`),
         `user ${turn.toLowerCase()} ${quoted(username)}${this.of()}`,
-        { body: { disabled } },
+        { done: `User ${username} ${turn.toLowerCase()}d`, body: { disabled } },
       ),
     );
   }
@@ -259,6 +261,7 @@ class Access extends Page {
         this.path('roles'),
         `role create ROLE --read PREFIX${this.of()}`,
         {
+          done: (role) => `Role ${role.name} created`,
           body: {},
           fields: [{ label: 'Name', member: 'name', required: true }, grantsField([])],
         },
@@ -275,7 +278,7 @@ class Access extends Page {
         'PUT',
         this.path(`roles/${encodeURIComponent(name)}`),
         `role update ${name} --read PREFIX${this.of()}`,
-        { body: {}, act: 'Save the role', fields: [grantsField(grants)] },
+        { done: `Role ${name} saved`, body: {}, act: 'Save the role', fields: [grantsField(grants)] },
       ),
     );
   }
@@ -289,6 +292,7 @@ class Access extends Page {
         'DELETE',
         this.path(`roles/${encodeURIComponent(name)}`),
         `role delete ${name}${this.of()}`,
+        { done: `Role ${name} deleted` },
       ),
     );
   }
@@ -302,6 +306,7 @@ class Access extends Page {
         this.path('api-keys'),
         `api-key create NAME --user USER${this.of()}`,
         {
+          done: (key) => `API key ${key.name} created`,
           body: {},
           fields: [
             { label: 'What it is for', member: 'name', required: true },
@@ -329,6 +334,7 @@ class Access extends Page {
         'DELETE',
         this.path(`api-keys/${id}`),
         `api-key revoke ${id}${this.of()}`,
+        { done: `API key ${name} revoked` },
       ),
     );
   }
@@ -342,6 +348,7 @@ class Access extends Page {
         'DELETE',
         this.path('sessions', `user=${encodeURIComponent(username)}&session=${id}`),
         `session revoke ${quoted(username)} ${id}${this.of()}`,
+        { done: `Session of ${username} revoked` },
       ),
     );
   }

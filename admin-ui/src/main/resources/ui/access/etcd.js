@@ -82,6 +82,7 @@ class Etcd extends Page {
         this.path('etcd/client-cas'),
         `etcd trust --add FILE${this.of()}`,
         {
+          done: 'Certificate authority added',
           body: {},
           fields: [
             {
@@ -120,6 +121,7 @@ class Etcd extends Page {
         this.path('etcd/client-cas'),
         `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`,
         {
+          done: 'Certificate authority removed',
           body: pem ? { pem } : {},
           send: () => this.replaceAuthorities((current) => pemWithout(current, removed)),
         },
@@ -136,7 +138,7 @@ class Etcd extends Page {
         'PATCH',
         `/admin/v1/tenants/${this.tenant}`,
         `tenant update ${this.tenant} --${etcd ? '' : 'no-'}etcd`,
-        { body: { etcd } },
+        { done: `etcd API ${etcd ? 'enabled' : 'disabled'}`, body: { etcd } },
       ),
     );
   }

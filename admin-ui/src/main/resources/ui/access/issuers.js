@@ -77,6 +77,7 @@ function createAction() {
   return {
     title: 'Add an issuer',
     act: 'Add the issuer',
+    done: (issuer) => `Issuer ${issuer.name} added`,
     effect: 'An issuer is an OpenID Connect provider. Its users can sign in once you have added a grant for them.',
     method: 'PUT',
     path: `${PATH}/`,
@@ -98,6 +99,7 @@ function editAction(issuer) {
   return {
     title: `Edit the issuer ${issuer.name}`,
     act: 'Save the issuer',
+    done: `Issuer ${issuer.name} saved`,
     effect: 'Its grants stay as they are.',
     method: 'PATCH',
     path,
@@ -121,6 +123,7 @@ function grantAction({ name }) {
   return {
     title: `Add a grant to ${name}`,
     act: 'Add the grant',
+    done: `Grant added to ${name}`,
     effect: 'Users get the roles in the tenant if their claim equals the value, or is a list that contains it.',
     method: 'PATCH',
     path,
@@ -153,7 +156,7 @@ function revokeAction({ name }, grant) {
     'PATCH',
     `${PATH}/${name}`,
     `issuer update ${name} --remove-grant ${quoted(grantText(grant))}`,
-    { act: 'Remove the grant', body: { remove_grants: [grant] } },
+    { done: `Grant removed from ${name}`, act: 'Remove the grant', body: { remove_grants: [grant] } },
   );
 }
 
@@ -165,7 +168,7 @@ function deleteAction({ name, grants, etag }) {
     'DELETE',
     `${PATH}/${name}`,
     `issuer delete ${name}`,
-    { word: name, headers: ifMatch(etag) },
+    { done: `Issuer ${name} deleted`, word: name, headers: ifMatch(etag) },
   );
 }
 

@@ -12,6 +12,7 @@ export function priorityAction(job) {
   return {
     title: `Change the priority of job ${job.job_id}`,
     act: 'Change the priority',
+    done: `Job ${job.job_id} finished`,
     method: 'PATCH',
     path,
     effect:
@@ -64,6 +65,7 @@ export function memberAction(kind, group, node, spare) {
       const learner = kind === 'learner';
       return copyAction(
         `Add ${node} to ${group}`,
+        `${node} added to ${group}`,
         'POST',
         members,
         { node, learner },
@@ -73,17 +75,35 @@ export function memberAction(kind, group, node, spare) {
     case 'replace': {
       const cli = spare ? `replace ${node} ${spare} --group ${group}` : `drain ${node} --group ${group}`;
       const body = spare ? { with: spare } : {};
-      return { ...copyAction(`Replace ${node} in ${group}`, 'POST', `${member}:replace`, body, cli), word: node };
+      return {
+        ...copyAction(
+          `Replace ${node} in ${group}`,
+          `${node} replaced in ${group}`,
+          'POST',
+          `${member}:replace`,
+          body,
+          cli,
+        ),
+        word: node,
+      };
     }
     case 'remove':
       return {
-        ...action(`Remove ${node} from ${group}`, 'DELETE', member, undefined, `remove ${group} ${node}`),
+        ...action(
+          `Remove ${node} from ${group}`,
+          `${node} removed from ${group}`,
+          'DELETE',
+          member,
+          undefined,
+          `remove ${group} ${node}`,
+        ),
         word: node,
       };
     case 'repair':
       return {
         ...copyAction(
           `Repair the replica of ${group} on ${node}`,
+          `Replica of ${group} on ${node} repaired`,
           'POST',
           `${member}:repair`,
           {},
@@ -94,6 +114,7 @@ export function memberAction(kind, group, node, spare) {
     case 'promote':
       return action(
         `Promote ${node} to a voter of ${group}`,
+        `${node} is now a voter of ${group}`,
         'POST',
         `${member}:promote`,
         {},
@@ -102,6 +123,7 @@ export function memberAction(kind, group, node, spare) {
     case 'demote':
       return action(
         `Demote ${node} to a learner of ${group}`,
+        `${node} is now a learner of ${group}`,
         'POST',
         `${member}:demote`,
         {},
@@ -112,7 +134,7 @@ export function memberAction(kind, group, node, spare) {
 
 /** @returns {Action} */
 export function addGroupAction() {
-  return action('Add a group', 'POST', '/admin/v1/groups', {}, 'add-group');
+  return action('Add a group', 'Group added', 'POST', '/admin/v1/groups', {}, 'add-group');
 }
 
 /** @returns {Action} */
@@ -124,6 +146,7 @@ export function restartAction() {
     '/admin/v1/rolling-restarts',
     'cluster roll',
     {
+      done: 'Rolling restart finished',
       body: {},
       fields: [{ label: 'Nodes in their order, such as n1, n2 (empty: all)', member: 'nodes', kind: 'list' }],
     },
@@ -133,7 +156,14 @@ export function restartAction() {
 /** @param {string} node @returns {Action} */
 export function drainAction(node) {
   return {
-    ...copyAction(`Move the replicas of ${node}`, 'POST', `${nodePath(node)}:drain`, {}, `drain ${node}`),
+    ...copyAction(
+      `Move the replicas of ${node}`,
+      `Replicas of ${node} moved`,
+      'POST',
+      `${nodePath(node)}:drain`,
+      {},
+      `drain ${node}`,
+    ),
     word: node,
   };
 }
@@ -141,7 +171,14 @@ export function drainAction(node) {
 /** @param {string} node @returns {Action} */
 export function removeNodeAction(node) {
   return {
-    ...action(`Remove ${node} from the cluster`, 'DELETE', nodePath(node), undefined, `remove-node ${node}`),
+    ...action(
+      `Remove ${node} from the cluster`,
+      `${node} removed from the cluster`,
+      'DELETE',
+      nodePath(node),
+      undefined,
+      `remove-node ${node}`,
+    ),
     effect: 'It has no replicas. The other nodes reject it from then on.',
     word: node,
   };
@@ -151,7 +188,14 @@ export function removeNodeAction(node) {
 export function maintenanceAction(node, maintenance) {
   const title = `${maintenance ? 'Begin' : 'End'} the maintenance of ${node}`;
   return {
-    ...action(title, 'PATCH', nodePath(node), { maintenance }, `maintenance ${node}${maintenance ? '' : ' --end'}`),
+    ...action(
+      title,
+      `${node} is ${maintenance ? 'in' : 'out of'} maintenance`,
+      'PATCH',
+      nodePath(node),
+      { maintenance },
+      `maintenance ${node}${maintenance ? '' : ' --end'}`,
+    ),
     effect: maintenance
       ? 'It hands its leaderships over, and gets none as long as other nodes can lead.'
       : 'It may lead groups again.',
@@ -163,6 +207,7 @@ export function cancelAction(job) {
   return {
     title: `Cancel job ${job}`,
     act: `Cancel job ${job}`,
+    done: `Job ${job} finished before it could be cancelled`,
     method: 'POST',
     path: `/admin/v1/jobs/${job}:cancel`,
     body: {},
@@ -179,15 +224,17 @@ function nodePath(node) {
 
 /**
  * @param {string} title
+ * @param {string} done
  * @param {string} method
  * @param {string} path
  * @param {object | undefined} body
  * @param {string} cli
  */
-function action(title, method, path, body, cli) {
+function action(title, done, method, path, body, cli) {
   return {
     title,
     act: title,
+    done,
     method,
     path,
     body,
@@ -197,12 +244,13 @@ function action(title, method, path, body, cli) {
 
 /**
  * A membership change that copies replicas, and so has a priority.
- * @param {string} title @param {string} method @param {string} path @param {object} body @param {string} cli
+ * @param {string} title @param {string} done @param {string} method @param {string} path @param {object} body
+ * @param {string} cli
  * @returns {Action}
  */
-function copyAction(title, method, path, body, cli) {
+function copyAction(title, done, method, path, body, cli) {
   return {
-    ...action(title, method, path, body, cli),
+    ...action(title, done, method, path, body, cli),
     fields: [priorityField(false)],
     commands: (members) => ({
       cli: `quorate cluster ${cli}${options(members)}`,

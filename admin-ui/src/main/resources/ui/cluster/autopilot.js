@@ -56,6 +56,7 @@ class Autopilot extends Page {
             'POST',
             `/admin/v1/autopilot:${verb}`,
             `cluster autopilot ${word}`,
+            { done: `Autopilot turned ${word}` },
           ),
         )}
     >
@@ -82,6 +83,7 @@ class Autopilot extends Page {
       'POST',
       `/admin/v1/autopilot/balancing:${verb}`,
       `cluster autopilot balancing ${word}`,
+      { done: `Balancing turned ${word}` },
     );
     return html`<button @click=${() => this.open(action)}>${isOn ? 'Stop' : 'Resume'} balancing…</button>`;
   }

@@ -59,6 +59,7 @@ function moveAction(title, effect, path, cli, fields) {
   return {
     title,
     act: title,
+    done: (job) => (job.job_id ? 'Shards moved' : 'No shard had to move'),
     method: 'POST',
     path,
     effect: `${effect} Requests pause briefly at each handover.`,
@@ -93,6 +94,7 @@ function removeGroupAction(group, overview) {
       `cluster remove-group ${group}`,
       [{ label: 'Move its shards to', member: 'to', choices }],
     ),
+    done: `Group ${group} removed`,
     word: group,
   };
 }

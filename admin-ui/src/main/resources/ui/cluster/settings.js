@@ -62,7 +62,7 @@ class Settings extends Page {
           'POST',
           '/admin/v1/signing-keys:rotate',
           'signing-key rotate',
-          { body: {} },
+          { done: 'Signing key rotated', body: {} },
         ),
       );
     return html`<section>
@@ -132,6 +132,7 @@ class Settings extends Page {
         '/admin/v1/audit/settings',
         'audit settings --max-age 365d',
         {
+          done: 'Audit log retention saved',
           body: {},
           fields: [
             { label: 'For', member: 'max_age', value: audit.max_age },
@@ -162,7 +163,7 @@ class Settings extends Page {
           'POST',
           '/admin/v1/join-tokens',
           'cluster join-token',
-          { body: {} },
+          { done: 'Join token created', body: {} },
         ),
       );
     return html`<section>

@@ -24,6 +24,8 @@ import { asCommands } from './parts.js';
  * @typedef {object} Action
  * @property {string} title
  * @property {string} act the words on its button
+ * @property {string | ((reply: any) => string)} [done] the outcome, such as "Schedule saved", without a full stop;
+ *   a function gets the response, or the job that has ended
  * @property {string} method
  * @property {string} path
  * @property {Record<string, string>} [headers]

@@ -110,11 +110,11 @@ export class Page extends LitElement {
 
   /** Shows an action's outcome, and follows its job to the end. @param {ActionReply | null} reply */
   async follow(reply) {
-    const title = this.action?.title;
+    const { title, done = `${title}: done` } = this.action ?? {};
     /** @type {ActionReply} */
     let answer = (reply?.moves ? reply.job : reply) ?? {};
-    const text = answer.one_time_password ?? answer.api_key ?? answer.token;
-    if (text) this.session.showSecret({ what: title ?? '', text });
+    const secret = answer.one_time_password ?? answer.api_key ?? answer.token;
+    if (secret) this.session.showSecret({ what: title ?? '', text: secret });
     while (answer.job_id && !answer.ended_at && this.isConnected) {
       this.outcome = `${title}: job ${answer.job_id} is running.`;
       const id = answer.job_id;
@@ -128,10 +128,13 @@ export class Page extends LitElement {
       }
     }
     this.followed = null;
-    if (answer.error) this.failures = [...this.failures, `${title}: ${answer.error}`];
-    this.outcome = answer.error
-      ? ''
-      : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}${jobWarning(answer)}`;
+    if (answer.error) {
+      this.failures = [...this.failures, `${title}: ${answer.error}`];
+      this.outcome = '';
+    } else {
+      const text = answer.state === 'cancelled' ? `Job ${answer.job_id} cancelled` : done;
+      this.outcome = `${typeof text === 'function' ? text(answer) : text}.${restoredState(answer)}${jobWarning(answer)}`;
+    }
     await this.load();
     return answer;
   }

@@ -77,6 +77,7 @@ class TenantPage extends Page {
         this.path(),
         `quota set ${tenant.name} --max-bytes BYTES`,
         {
+          done: `Limits of ${tenant.name} saved`,
           body: {},
           act: 'Set the limits',
           warning: ({ quota: wanted }) =>
@@ -125,6 +126,7 @@ class TenantPage extends Page {
         'DELETE',
         `${this.path()}?confirm=${encodeURIComponent(tenant.name)}`,
         `tenant delete ${tenant.name}`,
+        { done: `Tenant ${tenant.name} deleted` },
       ),
       word: tenant.name,
     });
@@ -139,7 +141,7 @@ class TenantPage extends Page {
         'POST',
         this.path(':accept-loss'),
         `tenant accept-loss ${tenant.name}`,
-        { body: {} },
+        { done: `Data loss of ${tenant.name} accepted`, body: {} },
       ),
       word: tenant.name,
     });
@@ -154,7 +156,7 @@ class TenantPage extends Page {
         'POST',
         this.path(':share-groups'),
         `tenant share-groups ${tenant.name}`,
-        { body: {} },
+        { done: `Groups of ${tenant.name} are shared again`, body: {} },
       ),
     );
   }
@@ -171,7 +173,7 @@ class TenantPage extends Page {
               'POST',
               this.path(`:${verb}`),
               `tenant ${verb} ${tenant.name}`,
-              { body: {} },
+              { done: (changed) => `Tenant ${tenant.name} is ${changed.state}`, body: {} },
             ),
           )}
       >

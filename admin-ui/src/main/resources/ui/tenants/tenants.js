@@ -54,6 +54,7 @@ class Tenants extends Page {
         '/admin/v1/tenants',
         'tenant create TENANT',
         {
+          done: (tenant) => `Tenant ${tenant.name} created`,
           body: {},
           fields: [
             { label: 'Name', member: 'name', hint: '1 to 63 of a-z, 0-9 and -', required: true },

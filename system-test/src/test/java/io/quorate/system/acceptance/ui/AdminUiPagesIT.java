@@ -536,7 +536,7 @@ final class AdminUiPagesIT {
     screen.shoot("flow-etcd");
     screen.page.locator("q-etcd tbody button").click();
     screen.button("Remove the authority").click();
-    screen.waitForText("Remove the authority: done.");
+    screen.waitForText("Certificate authority removed.");
 
     screen.button("Turn off…").click();
     screen.button("Turn etcd's API off").click();

@@ -64,6 +64,6 @@ final class EtcdUiIT {
     screen.page.getByLabel("Proof of its key").fill(Files.readString(proof));
     assertThat(screen.shoot("etcd-proof").axe()).isEmpty();
     screen.button("Trust an authority").click();
-    screen.waitForText("Trust an authority: done.");
+    screen.waitForText("Certificate authority added.");
   }
 }

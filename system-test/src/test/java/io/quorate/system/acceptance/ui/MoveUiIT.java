@@ -31,7 +31,7 @@ final class MoveUiIT {
       screen.waitForText("Shards 8-11 of default move from g2 to g1");
       assertThat(screen.shoot("move-plan").axe()).isEmpty();
       screen.pressAt("Move default");
-      screen.waitForText("Move default: done.");
+      screen.waitForText("Shards moved.");
       screen.waitForText("12-15");
       assertThat(screen.shoot("move-done").axe()).isEmpty();
 

@@ -64,7 +64,7 @@ final class NoOverwriteUiIT {
 
     screen.button("Remove groups=ops:default:writer from corp").click();
     screen.button("Remove the grant").click();
-    screen.waitForText("Remove a grant from corp: done.");
+    screen.waitForText("Grant removed from corp.");
     assertThat(granted("corp")).containsExactly("dev", "qa", "meanwhile", "search");
     assertThat(issuer("corp").path("single_sign_on").asBoolean()).isTrue();
 
@@ -104,7 +104,7 @@ final class NoOverwriteUiIT {
     fill("Claim with the user name", "email");
     fill("Scopes besides openid", "");
     screen.button("Save the issuer").click();
-    screen.waitForText("Edit the issuer edited: done.");
+    screen.waitForText("Issuer edited saved.");
 
     JsonNode issuer = issuer("edited");
     assertThat(issuer.path("username_claim").asText()).isEqualTo("email");
@@ -135,7 +135,7 @@ final class NoOverwriteUiIT {
     screen.waitForText("This also deletes its 2,001 grants.");
     fill("Type large to confirm", "large");
     screen.button("Delete the issuer large").click();
-    screen.waitForText("Delete the issuer large: done.");
+    screen.waitForText("Issuer large deleted.");
 
     screen.open("/ui/audit?target=issuer/large").waitForText("url: none (was " + URL + ")");
     assertThat(screen.shoot("audit-grants").axe()).isEmpty();
