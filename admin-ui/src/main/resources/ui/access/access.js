@@ -398,7 +398,7 @@ class Access extends Page {
         ['Actions', (user) => this.changing(this.userActions(user)), 'actions'],
       ],
       users,
-      (user) => user.disabled,
+      { isDim: (user) => user.disabled },
     );
     return this.section('users', 'Users', users.length, create, list);
   }
@@ -472,6 +472,7 @@ class Access extends Page {
         ['Actions', (key) => this.changing(rowButton('Revoke', key.name, () => this.revokeKey(key))), 'actions'],
       ],
       this.keys,
+      { key: (key) => key.id },
     );
     const none = html`<p class="empty">Programs sign in with API keys. There are no API keys yet.</p>`;
     return this.section('api-keys', 'API keys', this.keys.length, create, this.keys.length > 0 ? list : none);
@@ -487,6 +488,7 @@ class Access extends Page {
         ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],
       ],
       this.sessions,
+      { key: (one) => one.id },
     );
     const none = html`<p class="empty">Nobody is signed in.</p>`;
     return this.section('sessions', 'Signed in', this.sessions.length, nothing, this.sessions.length > 0 ? list : none);

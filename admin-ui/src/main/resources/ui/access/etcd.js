@@ -210,6 +210,7 @@ class Etcd extends Page {
                   ],
                 ],
                 cas,
+                { key: (ca) => ca.fingerprint },
               )
         }
       </section>

@@ -288,6 +288,7 @@ class Issuers extends Page {
                 ],
               ],
               shown,
+              { key: (grant) => `${grant.claim} ${grant.value} ${grant.tenant}` },
             )
       }
       <p class="facts-line" role="status">

@@ -10,6 +10,7 @@ import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { filterField, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
+import { rowMenu } from '../components/row-menu.js';
 import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from './actions.js';
 import { backupKind, testResult } from './backup-state.js';
 import './restored.js';
@@ -249,25 +250,20 @@ class BackupsPage extends Page {
   actions(backup) {
     const of = backup.group ?? backup.tenant;
     /** @param {'restore' | 'in-place' | 'verify' | 'try' | 'delete'} kind @param {string} words */
-    const button = (kind, words) =>
-      html`<button
-        class="small"
-        aria-label="${words} ${backup.backup_id}"
-        @click=${() => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner()))}
-      >
-        ${words}…
-      </button>`;
+    const item = (kind, words) => ({
+      label: `${words}…`,
+      destroys: kind === 'delete',
+      choose: () => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner())),
+    });
     const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
     if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;
-    return html`<details class="row-menu" name="backup">
-      <summary aria-label="Actions for ${backup.backup_id}">Actions</summary>
-      <div>
-        ${mayRestore && !backup.group ? button('restore', 'Restore') : nothing}
-        ${mayRestore ? button('in-place', 'Restore in place') : nothing} ${button('verify', 'Verify')}
-        ${backup.tenant !== 'system' ? button('try', 'Test') : nothing}
-        ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}
-      </div>
-    </details>`;
+    return rowMenu(backup.backup_id, [
+      ...(mayRestore && !backup.group ? [item('restore', 'Restore')] : []),
+      ...(mayRestore ? [item('in-place', 'Restore in place')] : []),
+      item('verify', 'Verify'),
+      ...(backup.tenant !== 'system' ? [item('try', 'Test')] : []),
+      ...(this.session.mayOperate() || this.session.mayOwn() ? [item('delete', 'Delete')] : []),
+    ]);
   }
 }
 

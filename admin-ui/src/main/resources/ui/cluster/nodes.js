@@ -36,7 +36,7 @@ export function nodeTable(nodes) {
       ['Disk free', (node) => (isUp(node) ? disk(node) : '–'), 'num'],
     ],
     nodes,
-    (node) => !isUp(node),
+    { isDim: (node) => !isUp(node) },
   );
 }
 

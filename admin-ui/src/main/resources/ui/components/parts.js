@@ -2,6 +2,7 @@
 // The small pieces that pages share: states in words, icon and colour; findings; faces; commands to copy.
 
 import { html, nothing } from '../vendor/lit/index.js';
+import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { label as keyLabel } from '../api/bytes.js';
 import { icon } from './icons.js';
 
@@ -130,14 +131,17 @@ export function asCommands(commands) {
 }
 
 /**
- * A table that becomes cards on narrow screens. The first column names the row.
+ * A table that becomes cards on narrow screens. The first column names the row. A row keeps its element when others
+ * come or go, so the focus and an open menu stay with it.
  * @template T
  * @param {string} labelledBy
  * @param {[name: string, value: (row: T) => unknown, kind?: 'num' | 'whole' | 'actions'][]} columns
  * @param {T[]} rows
- * @param {(row: T) => boolean} [isDim]
+ * @param {{isDim?: (row: T) => boolean, key?: (row: T) => string}} [options] `key` identifies rows whose names can
+ *   repeat or change
  */
-export function table(labelledBy, columns, rows, isDim = () => false) {
+export function table(labelledBy, columns, rows, { isDim, key = (row) => textOf(columns[0][1](row)) } = {}) {
+  const keys = distinct(rows.map((row) => key(row)));
   const heads = columns.map(
     ([name, , kind]) =>
       html`<th role="columnheader" scope="col" class=${kind === 'num' ? 'num' : ''}>
@@ -159,14 +163,32 @@ export function table(labelledBy, columns, rows, isDim = () => false) {
       </tr>
     </thead>
     <tbody role="rowgroup">
-      ${rows.map(
+      ${repeat(
+        rows,
+        (_, index) => keys[index],
         (row) =>
-          html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>
+          html`<tr role="row" class=${isDim?.(row) ? 'dim' : ''}>
             ${cells(row)}
           </tr>`,
       )}
     </tbody>
   </table>`;
+}
+
+/** The texts and numbers that are bound in a cell. @param {unknown} cell @returns {string} */
+function textOf(cell) {
+  if (Array.isArray(cell)) return cell.map(textOf).join(' ');
+  if (typeof cell === 'string' || typeof cell === 'number') return String(cell);
+  return cell instanceof Object && 'values' in cell ? textOf(cell.values) : '';
+}
+
+/** Numbers equal keys, because `repeat` loses rows whose keys are not unique. @param {string[]} keys */
+function distinct(keys) {
+  const seen = new Map();
+  return keys.map((key) => {
+    seen.set(key, (seen.get(key) ?? 0) + 1);
+    return `${seen.get(key)} ${key}`;
+  });
 }
 
 /** Lets a long name wrap in a cell that otherwise keeps one line. @param {unknown} cell */

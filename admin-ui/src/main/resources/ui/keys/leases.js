@@ -144,6 +144,7 @@ class Leases extends Page {
         ['Actions', ({ holder }) => this.revokeButton(holder.lease), 'actions'],
       ],
       queues,
+      { key: ({ kind, name, holder }) => JSON.stringify([kind, name, holder.lease]) },
     );
     const none = isPartial
       ? nothing

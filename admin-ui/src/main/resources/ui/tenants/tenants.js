@@ -99,7 +99,7 @@ class Tenants extends Page {
         ['Created', (tenant) => dateTime(tenant.created_at).split(' ')[0]],
       ],
       tenants,
-      (tenant) => tenant.state !== 'active',
+      { isDim: (tenant) => tenant.state !== 'active' },
     );
   }
 }

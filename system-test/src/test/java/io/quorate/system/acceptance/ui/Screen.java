@@ -168,9 +168,7 @@ final class Screen implements AutoCloseable {
   /** Chooses an action in the menu of a table's first row. */
   void chooseInFirstRow(String action) {
     Locator menu = page.locator(".row-menu").first();
-    if (menu.getAttribute("open") == null) {
-      menu.locator("summary").click();
-    }
+    menu.locator("[popovertarget]").click();
     menu.getByText(action).click();
   }
 
