@@ -14,7 +14,8 @@ public record GroupInfo(
             values = {"healthy", "degraded", "no_quorum", "unreachable"})
         String state,
     @Schema("The leader's node id; null while there is no leader") @Nullable String leader,
-    long term,
+    @Schema("0: no replica has reported, so the indexes, revisions, keys and sizes are unknown")
+        long term,
     long committedIndex,
     long appliedIndex,
     long revision,
@@ -32,11 +33,62 @@ public record GroupInfo(
     List<Finding> findings,
     @Schema("The tenants that have reserved it; no others get new shards there")
         List<String> dedicatedTo,
-    @Schema("The id of the job that is removing it") @Nullable String removalJobId) {
+    @Schema("The id of the job that is removing it") @Nullable String removalJobId,
+    @Schema("null for `meta`, which has no shards") @Nullable GroupContents contents,
+    @Schema("What running jobs are moving now: its replicas, and shards that leave it")
+        List<GroupMove> moves) {
   public GroupInfo {
     dedicatedTo = Lists.copyOrEmpty(dedicatedTo);
     members = Lists.copyOrEmpty(members);
     findings = Lists.copyOrEmpty(findings);
+    moves = Lists.copyOrEmpty(moves);
+  }
+
+  /** Without contents and moves. */
+  public GroupInfo(
+      String groupId,
+      String state,
+      @Nullable String leader,
+      long term,
+      long committedIndex,
+      long appliedIndex,
+      long revision,
+      long compactRevision,
+      long keys,
+      long sizeBytes,
+      long logFirstIndex,
+      long logLastIndex,
+      long logBytes,
+      long snapshotIndex,
+      long maxLagEntries,
+      int failuresTolerated,
+      List<MemberInfo> members,
+      List<Finding> findings,
+      List<String> dedicatedTo,
+      @Nullable String removalJobId) {
+    this(
+        groupId,
+        state,
+        leader,
+        term,
+        committedIndex,
+        appliedIndex,
+        revision,
+        compactRevision,
+        keys,
+        sizeBytes,
+        logFirstIndex,
+        logLastIndex,
+        logBytes,
+        snapshotIndex,
+        maxLagEntries,
+        failuresTolerated,
+        members,
+        findings,
+        dedicatedTo,
+        removalJobId,
+        null,
+        List.of());
   }
 
   /** Without a reservation or removal. */
@@ -119,5 +171,12 @@ public record GroupInfo(
         0,
         members,
         List.of());
+  }
+
+  /**
+   * Whether a replica has reported the indexes, revisions, keys and sizes. Otherwise they are 0.
+   */
+  public boolean hasFigures() {
+    return term > 0;
   }
 }

@@ -9,7 +9,6 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeStatus;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
@@ -18,12 +17,10 @@ import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -54,15 +51,10 @@ public record ClusterView(
         catalog.getNodesList().stream()
             .map(record -> NodeAssessment.assess(record, observation))
             .toList();
-    Map<String, List<String>> reservations = reservations(catalog);
+    GroupOccupancy occupancy = new GroupOccupancy(catalog);
     List<GroupInfo> groups =
         catalog.getGroupsList().stream()
-            .map(
-                record ->
-                    GroupAssessment.assess(
-                        record,
-                        reservations.getOrDefault(record.getGroupId(), List.of()),
-                        observation))
+            .map(record -> GroupAssessment.assess(record, occupancy, observation))
             .toList();
     ObservedJobs observed = new ObservedJobs(observation, groups);
     List<JobInfo> jobs =
@@ -95,17 +87,6 @@ public record ClusterView(
         groups,
         jobs,
         observation);
-  }
-
-  /** By group, the names of the tenants that it is dedicated to. */
-  private static Map<String, List<String>> reservations(CatalogView catalog) {
-    Map<String, List<String>> tenants = new HashMap<>();
-    for (TenantRecord tenant : catalog.getTenantsList()) {
-      for (String groupId : Set.copyOf(tenant.getAllowedGroupsList())) {
-        tenants.computeIfAbsent(groupId, id -> new ArrayList<>()).add(tenant.getName());
-      }
-    }
-    return tenants;
   }
 
   /** The nodes that lack a format level that another node has, and the cluster does not. */

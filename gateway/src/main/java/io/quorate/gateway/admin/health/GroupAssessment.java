@@ -44,11 +44,11 @@ final class GroupAssessment {
   }
 
   static GroupInfo assess(
-      GroupRecord group, List<String> dedicatedTo, ClusterObservation observation) {
-    return new GroupAssessment(group, observation).view(dedicatedTo);
+      GroupRecord group, GroupOccupancy occupancy, ClusterObservation observation) {
+    return new GroupAssessment(group, observation).view(occupancy);
   }
 
-  private GroupInfo view(List<String> dedicatedTo) {
+  private GroupInfo view(GroupOccupancy occupancy) {
     List<Finding> found = check();
     ReplicaStatus best = merged.best().orElse(ReplicaStatus.getDefaultInstance());
     return new GroupInfo(
@@ -70,10 +70,12 @@ final class GroupAssessment {
         Math.max(0, votersUp - quorum),
         members,
         found,
-        dedicatedTo,
+        occupancy.dedicatedTo(groupId),
         MoveJob.removalOf(groupId, observation.catalog())
             .map(job -> Long.toUnsignedString(job.getJobId()))
-            .orElse(null));
+            .orElse(null),
+        groupId.equals(CatalogKeys.GROUP) ? null : occupancy.contents(groupId, best),
+        occupancy.moves(group));
   }
 
   private HealthState state(List<Finding> found) {

@@ -482,7 +482,9 @@ final class ClusterViewTest {
     TestCluster cluster =
         new TestCluster(3)
             .replica("meta", "n1", leader -> leader.removeMembers(2).removeMembers(1));
-    assertThat(GroupAssessment.assess(alone, List.of(), cluster.observe()).findings())
+    assertThat(
+            GroupAssessment.assess(alone, new GroupOccupancy(cluster.catalog()), cluster.observe())
+                .findings())
         .extracting(finding -> finding.remedy())
         .contains("Add one: quorate cluster add meta n2");
   }
@@ -493,13 +495,19 @@ final class ClusterViewTest {
     GroupRecord two =
         GroupRecord.newBuilder().setGroupId("g1").addReplicas("n1").addReplicas("n2").build();
     TestCluster cluster = new TestCluster(3).replica("g1", "n2", leader -> leader.removeMembers(2));
-    assertThat(GroupAssessment.assess(two, List.of(), cluster.observe()).findings())
+    assertThat(
+            GroupAssessment.assess(two, new GroupOccupancy(cluster.catalog()), cluster.observe())
+                .findings())
         .extracting(finding -> finding.message() + ". " + finding.remedy())
         .contains(
             "g1 has 2 of 3 voters: the loss of one more node can stop it."
                 + " Add one: quorate cluster add g1 n3");
     GroupRecord changing = two.toBuilder().setChange(GroupChange.getDefaultInstance()).build();
-    assertThat(GroupAssessment.assess(changing, List.of(), cluster.observe()).findings()).isEmpty();
+    assertThat(
+            GroupAssessment.assess(
+                    changing, new GroupOccupancy(cluster.catalog()), cluster.observe())
+                .findings())
+        .isEmpty();
   }
 
   @Test
