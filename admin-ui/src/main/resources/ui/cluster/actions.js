@@ -16,7 +16,7 @@ export function priorityAction(job) {
     method: 'PATCH',
     path,
     effect:
-      'All nodes follow it within seconds. On a cluster without requests, a job runs at full speed at any priority.',
+      'The change takes effect within seconds. On a cluster without requests, a job runs at full speed at any priority.',
     body: { priority: 'normal' },
     fields: [priorityField(false, job.priority)],
     commands: ({ priority = 'normal' }) => ({
@@ -137,18 +137,28 @@ export function addGroupAction() {
   return action('Add a group', 'Group added', 'POST', '/admin/v1/groups', {}, 'add-group');
 }
 
-/** @returns {Action} */
-export function restartAction() {
+/** @param {Api['Node'][]} nodes @returns {Action} */
+export function restartAction(nodes) {
   return plainAction(
     'Restart nodes',
-    'One node after the other leads no groups until you have restarted it. The job names the one to restart now.',
+    'A rolling restart moves the leaders off one node at a time, and waits until you have restarted that node. Jobs shows which node is next.',
     'POST',
     '/admin/v1/rolling-restarts',
     'cluster roll',
     {
       done: 'Rolling restart finished',
       body: {},
-      fields: [{ label: 'Nodes in their order, such as n1, n2 (empty: all)', member: 'nodes', kind: 'list' }],
+      fields: [
+        {
+          label: 'Nodes (select none to restart all)',
+          member: 'nodes',
+          kind: 'list',
+          choices: nodes.map(({ node_id: id, zone, version }) => [
+            id,
+            [zone, version].filter((part) => part).join(', '),
+          ]),
+        },
+      ],
     },
   );
 }
@@ -197,7 +207,7 @@ export function maintenanceAction(node, maintenance) {
       `maintenance ${node}${maintenance ? '' : ' --end'}`,
     ),
     effect: maintenance
-      ? 'It hands its leaderships over, and gets none as long as other nodes can lead.'
+      ? 'Its leaders move to other nodes, and the autopilot does not replace it while it is down.'
       : 'It may lead groups again.',
   };
 }

@@ -93,7 +93,7 @@ class Autopilot extends Page {
     return html`<section aria-labelledby="autopilot">
         <div class="section-head">
           <h2 id="autopilot">Autopilot</h2>
-          ${status && this.session.mayOperate() ? this.toggle(status.enabled) : nothing}
+          ${status && this.session.mayOperate() ? html`<div class="maker">${this.toggleBalancing(!status.balancing_disabled)}${this.toggle(status.enabled)}</div>` : nothing}
         </div>
         ${this.notices()}
         ${
@@ -102,11 +102,6 @@ class Autopilot extends Page {
             ${status.enabled ? html`<strong>On:</strong>` : html`<strong>Off.</strong> If it were on:`}
             ${status.reason}.
           </p>`
-        }
-        ${
-          status && this.session.mayOperate()
-            ? html`<p>${this.toggleBalancing(!status.balancing_disabled)}</p>`
-            : nothing
         }
       </section>
       ${

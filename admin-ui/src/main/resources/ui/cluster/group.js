@@ -7,7 +7,10 @@ import { bytes, clock, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, crumbs, face, findingList, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
+import { tenantsSection } from './contents.js';
+import { reported } from './groups.js';
 import { memberTable } from './lanes.js';
+import { moveCards, movesOf } from './topology-moves.js';
 import './members.js';
 import './moves.js';
 import './scrubs.js';
@@ -73,9 +76,15 @@ class GroupPage extends LitElement {
     const group = this.group();
     if (!group) {
       const home = html`<a class="button" href="${ROOT}/ui/">Go to the overview</a>`;
-      return face(`There is no group ${this.groupId}`, 'The catalog does not know it.', { action: home });
+      return face(`There is no group ${this.groupId}`, 'It may have been removed.', { action: home });
     }
-    const job = this.overview.jobs.find((one) => one.target === `group/${group.group_id}`);
+    const { groups, jobs } = this.overview;
+    const moves = movesOf(groups).filter(
+      (move) => move.group === group.group_id || (move.kind === 'shards' && move.to === group.group_id),
+    );
+    const job = jobs.find(
+      (one) => one.target === `group/${group.group_id}` && !moves.some((move) => move.job_id === one.job_id),
+    );
     return html` ${crumbs([[`${ROOT}/ui/groups`, 'Groups']], group.group_id)}
       <div class="title">
         <h1>${group.group_id}</h1>
@@ -92,6 +101,7 @@ class GroupPage extends LitElement {
             : nothing
         }
       </div>
+      ${moveCards(moves, jobs)}
       ${
         group.findings.length > 0
           ? html`<section aria-labelledby="findings">
@@ -105,7 +115,7 @@ class GroupPage extends LitElement {
           <h2 id="replicas">Replicas <span class="number">${group.members.length}</span></h2>
           ${
             this.session.mayOperate()
-              ? html`<button ?disabled=${!group.leader} @click=${() => this.ask()}>
+              ? html`<button class="primary" ?disabled=${!group.leader} @click=${() => this.ask()}>
                   ${icon('swap')}Transfer leadership…
                 </button>`
               : nothing
@@ -118,12 +128,13 @@ class GroupPage extends LitElement {
                 .group=${group}
                 .nodes=${this.overview.nodes}
                 @done=${(/** @type {CustomEvent<Api['MembershipPlan']>} */ event) =>
-                  (this.outcome = `Job ${event.detail.job?.job_id} has begun.`)}
+                  (this.outcome = `Job ${event.detail.job?.job_id} started.`)}
               ></q-members>`
             : nothing
         }
         ${this.changes.length > 0 ? history(this.changes) : nothing}
       </section>
+      ${tenantsSection(group, groups)}
       <section aria-labelledby="snapshots">
         <q-snapshots .group=${group} .session=${this.session}></q-snapshots>
       </section>
@@ -164,27 +175,23 @@ class GroupPage extends LitElement {
 
 /** @param {Group} group */
 function facts(group) {
+  const detail = (/** @type {string} */ text) => (group.term > 0 ? html`<small class="sub">${text}</small>` : nothing);
+  const snapshot = (/** @type {number} */ index) => (index ? `index ${count(index)}` : 'none');
   /** @type {[string, unknown][]} */
   const pairs = [
     ['Leader', group.leader ? html`<span class="leader">${icon('leader')}${group.leader}</span>` : 'none'],
-    ['Term', count(group.term)],
+    ['Term', reported(group, group.term)],
     ['Failures tolerated', group.failures_tolerated],
+    ['Revision', html`${reported(group, group.revision)}${detail(`history from ${count(group.compact_revision)}`)}`],
+    ['Keys', reported(group, group.keys)],
+    ['Store files', reported(group, group.size_bytes, bytes)],
     [
-      'Revision',
-      html`${count(group.revision)}<small class="sub">readable from ${count(group.compact_revision)}</small>`,
+      'Raft log',
+      html`${reported(group, group.log_bytes, bytes)}${detail(
+        `index ${count(group.log_first_index)} to ${count(group.log_last_index)}`,
+      )}`,
     ],
-    ['Keys', count(group.keys)],
-    ['Store files', bytes(group.size_bytes)],
-    [
-      'Log',
-      html`${bytes(group.log_bytes)}<small class="sub"
-          >${count(group.log_first_index)} to ${count(group.log_last_index)}</small
-        >`,
-    ],
-    [
-      'Newest snapshot',
-      group.snapshot_index ? html`${count(group.snapshot_index)}<small class="sub">log position</small>` : 'none',
-    ],
+    ['Latest snapshot', reported(group, group.snapshot_index, snapshot)],
   ];
   return tiles(pairs);
 }
@@ -192,7 +199,7 @@ function facts(group) {
 /** @param {Change[]} changes */
 function history(changes) {
   return html`<div class="changes">
-    <h3>While you were looking</h3>
+    <h3>Changes since you opened this page</h3>
     <ol>
       ${changes.map((change) => html`<li><time>${clock(change.at)}</time>${change.words}</li>`)}
     </ol>

@@ -3,10 +3,11 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { bytes, count, plural } from '../components/format.js';
+import { byName, bytes, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, stateOf, table } from '../components/parts.js';
 import { addGroupAction } from './actions.js';
+import { contentsText } from './contents.js';
 import '../components/change.js';
 
 /** @typedef {Api['Group']} Group */
@@ -17,6 +18,7 @@ class Groups extends LitElement {
   static properties = {
     overview: { attribute: false },
     session: { attribute: false },
+    query: { attribute: false },
     text: { state: true },
     shown: { state: true },
     action: { state: true },
@@ -30,6 +32,7 @@ class Groups extends LitElement {
     this.session;
     /** @type {import('../components/change.js').Action | null} */
     this.action = null;
+    this.query = '';
     this.text = '';
     this.shown = PAGE;
   }
@@ -38,24 +41,38 @@ class Groups extends LitElement {
     return this;
   }
 
-  /** Those whose name, state or leader has the text. */
+  showsTroubled() {
+    return new URLSearchParams(this.query).get('show') === 'attention';
+  }
+
+  /** The groups that match the filter; those that need attention come first. */
   found() {
     const text = this.text.trim().toLowerCase();
-    return this.overview.groups.filter((group) =>
-      [group.group_id, stateOf(group.state).words, group.leader ?? 'no leader'].some((words) =>
-        words.toLowerCase().includes(text),
-      ),
-    );
+    const troubledOnly = this.showsTroubled();
+    return this.overview.groups
+      .filter((group) => !troubledOnly || needsAttention(group))
+      .filter((group) =>
+        [
+          group.group_id,
+          stateOf(group.state).words,
+          group.leader ? '' : 'no leader',
+          ...group.members.map((member) => member.node_id),
+          ...(group.contents?.largest.map((tenant) => tenant.name) ?? []),
+        ].some((words) => words.toLowerCase().includes(text)),
+      )
+      .sort((a, b) => Number(needsAttention(b)) - Number(needsAttention(a)) || byGroupId(a, b));
   }
 
   render() {
     const found = this.found();
+    const troubled = this.overview.groups.filter(needsAttention).length;
+    const current = (/** @type {boolean} */ isCurrent) => (isCurrent ? 'page' : nothing);
     return html`<div class="section-head">
         <h1 id="groups">Groups <span class="number">${count(this.overview.groups.length)}</span></h1>
         <label class="search"
-          >${icon('search')}<span class="sr">Filter by name, state or leader</span>
+          >${icon('search')}<span class="sr">Filter by name, state, node or tenant</span>
           <input
-            placeholder="Name, state or leader"
+            placeholder="Name, node or tenant"
             autocomplete="off"
             autocapitalize="none"
             spellcheck="false"
@@ -66,11 +83,17 @@ class Groups extends LitElement {
         /></label>
         ${
           this.session.mayOperate()
-            ? html`<button @click=${() => (this.action = addGroupAction())}>Add a group…</button>`
+            ? html`<button class="primary" @click=${() => (this.action = addGroupAction())}>Add a group…</button>`
             : nothing
         }
       </div>
-      ${found.length > 0 ? groupTable(found.slice(0, this.shown)) : html`<p class="empty">No group is like that.</p>`}
+      <nav class="segments views" aria-label="Groups to show">
+        <a class="button" href="${ROOT}/ui/groups" aria-current=${current(!this.showsTroubled())}>All</a>
+        <a class="button" href="${ROOT}/ui/groups?show=attention" aria-current=${current(this.showsTroubled())}
+          >Need attention <span class="number">${count(troubled)}</span></a
+        >
+      </nav>
+      ${found.length > 0 ? groupTable(found.slice(0, this.shown)) : html`<p class="empty">${this.text ? 'No group matches the filter.' : 'No group needs attention.'}</p>`}
       ${
         found.length > this.shown
           ? html`<button @click=${() => (this.shown += PAGE)}>Show more of ${count(found.length)}</button>`
@@ -80,6 +103,24 @@ class Groups extends LitElement {
         this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing
       }`;
   }
+}
+
+/** Orders groups by their numbers, after `meta`. @param {Group} a @param {Group} b */
+export function byGroupId(a, b) {
+  return Number(b.group_id === 'meta') - Number(a.group_id === 'meta') || byName(a.group_id, b.group_id);
+}
+
+/** @param {Group} group */
+function needsAttention(group) {
+  return group.state !== 'healthy';
+}
+
+/**
+ * One of a group's numbers, or a dash while none of its replicas reports.
+ * @param {Group} group @param {number} value @param {(value: number) => string} [format]
+ */
+export function reported(group, value, format = count) {
+  return group.term > 0 ? format(value) : '–';
 }
 
 /** @param {Group[]} groups */
@@ -93,13 +134,13 @@ export function groupTable(groups) {
         'Leader',
         (group) => (group.leader ? html`<span class="leader">${icon('leader')}${group.leader}</span>` : 'none'),
       ],
-      ['Replicas', (group) => replicas(group), 'whole'],
-      ['Term', (group) => count(group.term), 'num'],
-      ['Commit', (group) => count(group.committed_index), 'num'],
-      ['Applied', (group) => count(group.applied_index), 'num'],
-      ['Max lag', (group) => count(group.max_lag_entries), 'num'],
-      ['Keys', (group) => count(group.keys), 'num'],
-      ['Size', (group) => bytes(group.size_bytes), 'num'],
+      ['Replicas', replicas],
+      ['Tenants', contentsText, 'whole'],
+      ['Term', (group) => reported(group, group.term), 'num'],
+      ['Commit index', (group) => reported(group, group.committed_index), 'num'],
+      ['Max lag', (group) => reported(group, group.max_lag_entries), 'num'],
+      ['Keys', (group) => reported(group, group.keys), 'num'],
+      ['Store files', (group) => reported(group, group.size_bytes, bytes), 'num'],
     ],
     groups,
   );

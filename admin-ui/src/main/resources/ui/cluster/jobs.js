@@ -2,6 +2,7 @@
 // Long operations: those that run, live, and on their page also those that have ended.
 
 import { html, nothing } from '../vendor/lit/index.js';
+import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
 import { count, dateTime, duration, jobWarning, restoredState } from '../components/format.js';
 import { icon } from '../components/icons.js';
@@ -28,6 +29,17 @@ function progress(job) {
   return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
 }
 
+/** Normal priority is not mentioned. @param {Job} job */
+function priority(job) {
+  return job.priority === 'normal' ? nothing : html`<small class="sub">${job.priority} priority</small>`;
+}
+
+/** A link to the node, group or tenant that a job works on. @param {Job} job */
+function subject({ target }) {
+  const [, kind, name] = /^(node|group|tenant)\/(.+)$/.exec(target) ?? [];
+  return name && target !== 'tenant/system' ? html`<a href="${ROOT}/ui/${kind}s/${name}">${kind} ${name}</a>` : nothing;
+}
+
 /** @param {Job} job */
 function warning(job) {
   const text = jobWarning(job);
@@ -41,11 +53,10 @@ function warning(job) {
 export function jobTable(jobs, open) {
   /** @type {Parameters<typeof table<Job>>[1]} */
   const columns = [
-    ['Job', (job) => job.job_id],
-    ['Description', (job) => html`${job.description}<small class="sub">${job.kind} ${job.target}</small>`, 'whole'],
-    ['State', (job) => badge(job.state)],
+    ['ID', (job) => job.job_id],
+    ['Description', (job) => html`${job.description}<small class="sub">${subject(job)}</small>`, 'whole'],
+    ['State', (job) => html`${badge(job.state)}${priority(job)}`],
     ['Started', (job) => html`${dateTime(job.started_at)}<small class="sub name">by ${job.subject}</small>`],
-    ['Priority', (job) => (COPYING.test(job.kind) && job.priority) || '–'],
     ['Progress', (job) => html`${progress(job)}${warning(job)}`, 'whole'],
   ];
   if (open) {
@@ -56,8 +67,12 @@ export function jobTable(jobs, open) {
           ? html`<span class="stacked">
               ${
                 COPYING.test(job.kind)
-                  ? html`<button class="small" @click=${() => open(priorityAction(job))}>
-                      Prioritize job ${job.job_id}…
+                  ? html`<button
+                      class="small"
+                      aria-label="Change priority of job ${job.job_id}…"
+                      @click=${() => open(priorityAction(job))}
+                    >
+                      Change priority…
                     </button>`
                   : nothing
               }
@@ -125,7 +140,7 @@ class JobsPage extends Page {
         <h1 id="jobs">Jobs</h1>
         ${
           this.session.mayOperate()
-            ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>`
+            ? html`<button @click=${() => this.open(restartAction(this.overview?.nodes ?? []))}>Restart nodes…</button>`
             : nothing
         }
       </div>

@@ -1,5 +1,5 @@
 // @ts-check
-// A group's replicas as lanes on one scale of log positions, and the same as a table's figures. Drawn as SVG, whose
+// A group's replicas as lanes on one scale of log indexes, and the same as a table's figures. Drawn as SVG, whose
 // attributes the content security policy lets be set where it forbids inline styles.
 
 import { html, nothing, svg } from '../vendor/lit/index.js';
@@ -36,7 +36,7 @@ export function memberTable(group) {
           <th role="columnheader" scope="col">Role</th>
           <th role="columnheader" scope="col" class="lane-head">
             <span class="lane-scale"
-              ><span>${count(scale.from)}</span><span>log positions</span><span>${count(scale.to)}</span></span
+              ><span>${count(scale.from)}</span><span>log index</span><span>${count(scale.to)}</span></span
             >
           </th>
           ${['Match', 'Commit', 'Applied', 'Lag'].map(

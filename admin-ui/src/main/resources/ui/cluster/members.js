@@ -8,8 +8,8 @@ import '../components/change.js';
 /** @typedef {Api['Group']} Group */
 
 const KINDS = {
-  add: 'Add',
-  learner: 'Add without a vote',
+  add: 'Add a voter',
+  learner: 'Add a learner',
   replace: 'Replace',
   remove: 'Remove',
   promote: 'Promote to voter',
@@ -79,9 +79,9 @@ class MembersForm extends LitElement {
   }
 
   render() {
-    return html`<form class="maker" @submit=${this.plan}>
+    return html`<form class="inline" @submit=${this.plan}>
         ${choice(
-          'Change',
+          'Change members',
           Object.entries(KINDS),
           this.kind,
           (value) => (this.kind = /** @type {keyof typeof KINDS} */ (value)),
@@ -95,14 +95,14 @@ class MembersForm extends LitElement {
         ${
           this.kind === 'replace'
             ? choice(
-                'By',
-                [['', 'the best node'], ...this.outside().map((id) => [id, id])],
+                'Replace with',
+                [['', 'Choose automatically'], ...this.outside().map((id) => [id, id])],
                 this.spare,
                 (value) => (this.spare = value),
               )
             : nothing
         }
-        <button ?disabled=${!this.node}>Plan the change…</button>
+        <button ?disabled=${!this.node}>Review the change…</button>
       </form>
       ${
         this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing
@@ -112,12 +112,13 @@ class MembersForm extends LitElement {
 
 /** @param {string} label @param {string[][]} options @param {string} value @param {(value: string) => void} chosen */
 function choice(label, options, value, chosen) {
-  return html`<select
-    aria-label=${label}
-    @change=${(/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) => chosen(event.currentTarget.value)}
-  >
-    ${options.map(([id, words]) => html`<option value=${id} .selected=${id === value}>${words}</option>`)}
-  </select>`;
+  return html`<label
+    >${label}<select
+      @change=${(/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) => chosen(event.currentTarget.value)}
+    >
+      ${options.map(([id, words]) => html`<option value=${id} .selected=${id === value}>${words}</option>`)}
+    </select></label
+  >`;
 }
 
 customElements.define('q-members', MembersForm);

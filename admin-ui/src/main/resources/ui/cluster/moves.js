@@ -81,7 +81,7 @@ function dataGroups(overview) {
  */
 function removeGroupAction(group, overview) {
   const choices = [
-    ['', 'A group that is chosen for each tenant'],
+    ['', 'Choose a group for each tenant automatically'],
     ...dataGroups(overview)
       .filter((id) => id !== group)
       .map((id) => [id, id]),
@@ -129,7 +129,7 @@ class TenantShards extends Page {
         `/admin/v1/tenants/${this.tenant}:move`,
         `tenant move ${this.tenant}`,
         [
-          { label: 'To the group', member: 'to', value: unused ?? groups[0], choices: groups.map((id) => [id, id]) },
+          { label: 'Target group', member: 'to', value: unused ?? groups[0], choices: groups.map((id) => [id, id]) },
           { label: 'Shards', member: 'shards', hint: 'Such as 3 or 0-7; empty for all' },
         ],
       ),
@@ -163,7 +163,7 @@ class TenantShards extends Page {
                 [
                   ['Shards', range],
                   ['Group', ({ group }) => html`<a href="${ROOT}/ui/groups/${group}">${group}</a>`],
-                  ['Moved there', ({ moved_at: at }) => (at ? dateTime(at) : '–')],
+                  ['Last moved', ({ moved_at: at }) => (at ? dateTime(at) : '–')],
                 ],
                 ranges,
               )
@@ -187,7 +187,7 @@ class GroupRemoval extends Page {
     if (!overview || this.group === 'meta' || !this.session.mayOperate()) return nothing;
     return html`<section aria-labelledby="removal">
         <div class="section-head">
-          <h2 id="removal">Removal</h2>
+          <h2 id="removal">Remove this group</h2>
           <button @click=${() => this.open(removeGroupAction(this.group, overview))}>Remove the group…</button>
         </div>
         <p>Its tenants first move to other groups, while they keep serving.</p>

@@ -3,11 +3,11 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { bytes, count, dateTime, duration } from '../components/format.js';
+import { byName, bytes, count, dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { badge, table } from '../components/parts.js';
-import { drainAction, removeNodeAction } from './actions.js';
+import { drainAction, removeNodeAction, restartAction } from './actions.js';
 import './add-node.js';
 import './autopilot.js';
 
@@ -17,25 +17,22 @@ import './autopilot.js';
  */
 
 /** @param {Node[]} nodes */
-export function nodeTable(nodes) {
+function nodeTable(nodes) {
   const isUp = (/** @type {Node} */ node) => node.state !== 'unreachable';
   return table(
     'nodes',
     [
       ['Node', (node) => html`<a href="${ROOT}/ui/nodes/${node.node_id}">${node.node_id}</a>`],
-      ['State', (node) => html`${badge(node.state)}${node.maintenance ? ' maintenance' : ''}`],
-      [
-        'Address',
-        (node) => html`<code>${node.address}</code>${node.zone && html`<small class="sub">zone ${node.zone}</small>`}`,
-        'whole',
-      ],
+      ['State', (node) => html`${badge(node.state)} ${node.maintenance ? badge('maintenance') : nothing}`],
+      ['Zone', (node) => node.zone || '–'],
+      ['Address', (node) => html`<code>${node.address}</code>`, 'whole'],
       ['Version', (node) => node.version || '–'],
       ['Uptime', (node) => (isUp(node) ? duration(node.uptime_ms) : '–')],
       ['Leaders', (node) => (isUp(node) ? count(node.leaders) : '–'), 'num'],
       ['Replicas', (node) => count(node.replicas), 'num'],
       ['Disk free', (node) => (isUp(node) ? disk(node) : '–'), 'num'],
     ],
-    nodes,
+    nodes.toSorted((a, b) => Number(isUp(a)) - Number(isUp(b)) || byName(a.node_id, b.node_id)),
     { isDim: (node) => !isUp(node) },
   );
 }
@@ -75,8 +72,8 @@ export class OutagePage extends Page {
     await this.follow(event.detail?.job ?? event.detail);
   }
 
-  addButton() {
-    return html`<button @click=${() => (this.isAdding = true)}>Add node…</button>`;
+  addButton(kind = '') {
+    return html`<button class=${kind} @click=${() => (this.isAdding = true)}>Add node…</button>`;
   }
 
   /** @param {Overview} overview */
@@ -132,7 +129,14 @@ class Nodes extends OutagePage {
     const overview = /** @type {Overview} */ (this.overview);
     return html`<div class="section-head">
         <h1 id="nodes">Nodes</h1>
-        ${this.session.mayOperate() ? this.addButton() : nothing}
+        ${
+          this.session.mayOperate()
+            ? html`<div class="maker">
+                <button @click=${() => this.open(restartAction(overview.nodes))}>Restart nodes…</button>
+                ${this.addButton('primary')}
+              </div>`
+            : nothing
+        }
       </div>
       ${this.outages(overview)}${this.notices()}${nodeTable(overview.nodes)}
       <q-autopilot .session=${this.session} .overview=${overview}></q-autopilot>${this.dialog()}`;

@@ -7,18 +7,15 @@ import { request } from '../api/api.js';
 import { bytes, clock, count, latency, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { findingList, stateOf } from '../components/parts.js';
-import { groupTable } from './groups.js';
 import { jobTable } from './jobs.js';
-import { OutagePage, nodeTable } from './nodes.js';
+import { OutagePage } from './nodes.js';
 import './first-steps.js';
+import './topology.js';
 
 /** @typedef {import('../api/live.js').Overview} OverviewData */
 /** @typedef {Api['Group']} Group */
 
 const NAMED = 6;
-
-/** What an overview shows; their own page has all. */
-const MAX_GROUPS = 20;
 
 const REFRESH_MS = 5_000;
 /** The list has a row for every tenant, so it is read less often. */
@@ -61,9 +58,7 @@ class Overview extends OutagePage {
 
   render() {
     const overview = /** @type {OverviewData} */ (this.overview);
-    const { cluster, health, nodes, groups, jobs } = overview;
-    const worst = [...groups].sort((a, b) => Number(a.state === 'healthy') - Number(b.state === 'healthy'));
-    const silent = nodes.filter((node) => node.state === 'unreachable').map((node) => node.node_id);
+    const { health, jobs } = overview;
     return html` ${
         this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`
       }
@@ -109,24 +104,7 @@ class Overview extends OutagePage {
           : nothing
       }
       ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
-      <section aria-labelledby="nodes">
-        <h2 id="nodes">Nodes <span class="number">${cluster.nodes}</span></h2>
-        ${silent.length > 0 ? partial(silent) : nothing}
-        ${nodes.length > 0 ? nodeTable(nodes) : html`<p class="empty">The catalog has no nodes yet.</p>`}
-      </section>
-      <section aria-labelledby="groups">
-        <h2 id="groups">Groups <span class="number">${cluster.groups}</span></h2>
-        ${
-          groups.length > 0
-            ? groupTable(worst.slice(0, MAX_GROUPS))
-            : html`<p class="empty">The catalog has no groups yet.</p>`
-        }
-        ${
-          groups.length > MAX_GROUPS
-            ? html`<p><a href="${ROOT}/ui/groups">All ${count(groups.length)} groups</a></p>`
-            : nothing
-        }
-      </section>
+      <q-topology .overview=${overview}></q-topology>
       ${this.dialog()}`;
   }
 }
@@ -219,16 +197,6 @@ function figure(term, value) {
     <dt>${term}</dt>
     <dd>${value}</dd>
   </div>`;
-}
-
-/** @param {string[]} silent */
-function partial(silent) {
-  return html`<p class="notice off">
-    ${icon('unknown')}<span
-      >${list(silent)} did not respond in time. What is shown of ${silent.length === 1 ? 'it' : 'them'} is what the
-      catalog and the other nodes know.</span
-    >
-  </p>`;
 }
 
 customElements.define('q-overview', Overview);

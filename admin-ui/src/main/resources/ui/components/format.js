@@ -117,6 +117,9 @@ export function timeHint() {
   return `5m, or ${dateTime(new Date(Date.now() - 300_000).toISOString())}`;
 }
 
+/** Orders names so that n2 comes before n10. */
+export const byName = new Intl.Collator('en', { numeric: true }).compare;
+
 /** "a", "a and b", "a, b and c". @param {string[]} names */
 export function list(names) {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;

@@ -14,6 +14,8 @@ const PATHS = {
   clock: svg`<circle cx="10" cy="10" r="8"/><path d="M10 5.5V10l3 2"/>`,
   camera: svg`<path d="M2.5 6.5h3.6l1.4-2h5l1.4 2h3.6v9.5h-15z"/><circle cx="10" cy="11" r="3"/>`,
   swap: svg`<path d="M3 7h12m-3-3 3 3-3 3M17 13H5m3-3-3 3 3 3"/>`,
+  arrow: svg`<path d="M3 10h14m-5-5 5 5-5 5"/>`,
+  cross: svg`<path d="m5 5 10 10M15 5 5 15"/>`,
   copy: svg`<rect x="7" y="7" width="10" height="10" rx="1.5"/><path d="M4.5 13H3V3h10v1.5"/>`,
   key: svg`<circle cx="6.5" cy="13.5" r="3.5"/><path d="m9 11 7.5-7.5M13.5 6.5l2.5 2.5M11.2 8.8l1.6 1.6"/>`,
   people: svg`<circle cx="7.5" cy="7" r="3"/><path d="M2 16.5c0-3 2.4-5 5.5-5s5.5 2 5.5 5M13 4.4a3 3 0 0 1 0 5.3M15.3 12c1.7.8 2.7 2.4 2.7 4.5"/>`,

@@ -18,6 +18,8 @@ const STATES = {
   up: { tone: 'ok', icon: 'check', words: 'Up' },
   failed: { tone: 'bad', icon: 'stop', words: 'Failed' },
   starting: { tone: 'warn', icon: 'clock', words: 'Starting' },
+  maintenance: { tone: 'off', icon: 'pause', words: 'Maintenance' },
+  low_disk: { tone: 'warn', icon: 'warn', words: 'Low disk' },
   missing: { tone: 'bad', icon: 'stop', words: 'Missing' },
   running: { tone: 'warn', icon: 'clock', words: 'Running' },
   cancelling: { tone: 'warn', icon: 'clock', words: 'Cancelling' },

@@ -7,6 +7,7 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.TestCluster;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.SigningKeyRecord;
@@ -17,6 +18,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /**
  * Sets up the gateway's fake storage nodes for the admin UI: users, a backup, and groups whose logs
@@ -37,7 +39,11 @@ final class FakeStorage {
 
   private FakeStorage() {}
 
-  static FakeCluster start(Vertx vertx, int nodeCount, int dataGroups) {
+  static FakeCluster start(
+      Vertx vertx,
+      int nodeCount,
+      int dataGroups,
+      BiConsumer<TestCluster, CatalogView.Builder> setUp) {
     TestCluster state = new TestCluster(nodeCount, dataGroups, REPLICAS);
     FakeCluster cluster =
         new FakeCluster(
@@ -47,6 +53,7 @@ final class FakeStorage {
               catalog.getClusterBuilder().setName("dev");
               catalog.addTenantsBuilder(0).setTenantId(1).setName("system");
               catalog.addSigningKeys(signingKey());
+              setUp.accept(state, catalog);
             });
     FakeNodes nodes = cluster.services();
     nodes.backups.add(ApiJson.decode(ByteString.copyFromUtf8(BACKUP), BackupInfo.class));

@@ -1,6 +1,8 @@
 package io.quorate.system.acceptance.ui;
 
 import io.quorate.gateway.fake.FakeCluster;
+import io.quorate.gateway.fake.TestCluster;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ServerProcess;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** A gateway as a process of its own, in front of fake storage nodes in this one. */
@@ -28,16 +31,25 @@ final class GatewayOnFakes implements ClusterUnderTest {
 
   /** A small cluster whose gateway compiles with the first compiler only, which costs less CPU. */
   GatewayOnFakes() {
-    this(3, 4, "-XX:TieredStopAtLevel=1");
+    this(3, 4, (state, catalog) -> {});
+  }
+
+  /** A cluster of any size, whose nodes and catalog the test completes. */
+  GatewayOnFakes(int nodeCount, int groups, BiConsumer<TestCluster, CatalogView.Builder> setUp) {
+    this(nodeCount, groups, "-XX:TieredStopAtLevel=1", setUp);
   }
 
   /** For measurements: the gateway has its default flags. */
   GatewayOnFakes(int nodeCount, int groups) {
-    this(nodeCount, groups, "");
+    this(nodeCount, groups, "", (state, catalog) -> {});
   }
 
-  private GatewayOnFakes(int nodeCount, int groups, String gatewayOptions) {
-    storage = FakeStorage.start(vertx, nodeCount, groups);
+  private GatewayOnFakes(
+      int nodeCount,
+      int groups,
+      String gatewayOptions,
+      BiConsumer<TestCluster, CatalogView.Builder> setUp) {
+    storage = FakeStorage.start(vertx, nodeCount, groups, setUp);
     try {
       Path directory = Files.createTempDirectory("quorate-ui");
       Files.writeString(directory.resolve("secret"), "not-a-secret-".repeat(4));

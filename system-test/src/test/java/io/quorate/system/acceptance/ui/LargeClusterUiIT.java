@@ -60,7 +60,7 @@ final class LargeClusterUiIT {
       double busy = ((Number) screen.page.evaluate("window.busy")).doubleValue() / 10_000;
       screen.shoot("large-groups");
       System.out.printf(java.util.Locale.ROOT, "busy with long tasks: %.1f %%%n", 100 * busy);
-      screen.page.getByPlaceholder("Name, state or leader").fill("g999");
+      screen.page.getByPlaceholder("Name, node or tenant").fill("g999");
       screen.waitForText("g999");
       assertThat(busy).isLessThan(0.2);
       assertThat(screen.complaints()).isEmpty();
