@@ -3,12 +3,14 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
+import { ONE_NODE } from '../charts/kinds.js';
 import { bytes, count, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { badge, crumbs, face, findingList, table, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 import { drainAction, maintenanceAction, removeNodeAction } from './actions.js';
+import '../charts/charts.js';
 
 /** @typedef {Api['Node']} Node */
 /** @typedef {Api['Group']} Group */
@@ -84,6 +86,12 @@ class NodePage extends Page {
             </section>`
           : nothing
       }
+      <q-charts
+        .session=${this.session}
+        .heading=${'Load'}
+        .path=${`/admin/v1/nodes/${encodeURIComponent(node.node_id)}/metrics`}
+        .kinds=${ONE_NODE}
+      ></q-charts>
       <section aria-labelledby="groups">
         <h2 id="groups">
           ${node.state === 'unreachable' ? 'Groups without this node' : 'If this node dies'}

@@ -9,6 +9,8 @@ import { icon } from '../components/icons.js';
 import { findingList, stateOf } from '../components/parts.js';
 import { jobTable } from './jobs.js';
 import { OutagePage } from './nodes.js';
+import { tenantCharts } from '../charts/kinds.js';
+import '../charts/charts.js';
 import './first-steps.js';
 import './topology.js';
 
@@ -16,6 +18,8 @@ import './topology.js';
 /** @typedef {Api['Group']} Group */
 
 const NAMED = 6;
+
+const CHARTS = /** @type {const} */ (['requests', 'latency', 'size']).map((name) => tenantCharts()[name]);
 
 const REFRESH_MS = 5_000;
 /** The list has a row for every tenant, so it is read less often. */
@@ -33,7 +37,7 @@ class Overview extends OutagePage {
     super();
     /** @type {import('../api/live.js').Live['status']} */
     this.status = 'live';
-    /** This gateway's traffic. @type {Api['MetricsSeries'][]} */
+    /** The last minute of the cluster's traffic. @type {Api['MetricsSeries'][]} */
     this.series = [];
     /** The tenants whose quota is full. @type {string[]} */
     this.full = [];
@@ -47,7 +51,7 @@ class Overview extends OutagePage {
 
   async load() {
     if (this.status !== 'live') return;
-    const metrics = await this.attempt(() => request('GET', '/admin/v1/metrics?range=1m'));
+    const metrics = await this.attempt(() => request('GET', '/admin/v1/cluster/metrics?range=1m'));
     if (this.status === 'live') this.series = metrics?.series ?? [];
     const isDue = this.overview?.health.state === 'healthy' && performance.now() - this.quotasReadAt >= QUOTAS_MS;
     if (!metrics || !isDue) return;
@@ -103,8 +107,15 @@ class Overview extends OutagePage {
             </section>`
           : nothing
       }
-      ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
+      <q-charts
+        .session=${this.session}
+        .heading=${'Traffic and usage'}
+        .path=${'/admin/v1/cluster/metrics'}
+        .kinds=${CHARTS}
+        .isPaused=${this.status !== 'live'}
+      ></q-charts>
       <q-topology .overview=${overview}></q-topology>
+      ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
       ${this.dialog()}`;
   }
 }
@@ -160,10 +171,8 @@ function names(groups) {
 function figures({ cluster, groups }, series) {
   /** @type {(name: string, format: (value: number) => string) => unknown} */
   const latest = (name, format) => {
-    const value = series
-      .find((one) => one.source === 'gateway' && one.name === name)
-      ?.values.findLast((sample) => sample !== null);
-    return html`${value === undefined ? '–' : format(value)}<small class="sub">at this gateway</small>`;
+    const value = series.find((one) => one.name === name)?.values.findLast((sample) => sample !== null);
+    return value === undefined ? '–' : format(value);
   };
   const keys = groups.reduce((sum, group) => sum + group.keys, 0);
   const size = groups.reduce((sum, group) => sum + group.size_bytes, 0);

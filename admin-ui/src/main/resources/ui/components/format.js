@@ -40,7 +40,8 @@ export function parseSize(text) {
 
 /** @param {number} ms */
 export function latency(ms) {
-  return `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
+  if (ms >= 1000) return `${(ms / 1000).toFixed(1)} s`;
+  return `${ms > 0 && ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
 }
 
 /** The two largest units of a duration. @param {number} ms */

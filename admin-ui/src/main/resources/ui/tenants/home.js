@@ -39,7 +39,7 @@ class Home extends Page {
           <h1>${this.session.user?.tenant}</h1>
           ${report && tenantState(report.tenant, report.usage?.quota_state)}
         </div>
-        <a class="button" href="${ROOT}/ui/keys">Browse keys</a>
+        <a class="button primary" href="${ROOT}/ui/keys">Browse keys</a>
       </div>
       ${this.notices()}
       ${
@@ -52,7 +52,7 @@ class Home extends Page {
             </p>`
           : nothing
       }
-      ${report ? usageSections(report) : this.loading('Loading the usage')}
+      ${report ? usageSections(report, this.session) : this.loading('Loading the usage')}
       ${
         this.session.isOwner()
           ? html`<q-last-backup></q-last-backup>
@@ -100,7 +100,7 @@ class LastBackup extends Page {
         lists
           ? tiles([
               ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
-              ['Its test restore', last ? testResult(last, lists.restores) : '–'],
+              ['Test restore', last ? testResult(last, lists.restores) : '–'],
               [
                 'Next backup',
                 next ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due')) : 'Not scheduled',

@@ -232,7 +232,7 @@ class TenantPage extends Page {
       ${
         tenant.shards > 0
           ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing}
-              ${usageSections(report)}${this.figures(tenant)}
+              ${usageSections(report, this.session)}${this.figures(tenant)}
               <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>`
           : html`<p>The tenant of the cluster's staff. It has no keys.</p>`
       }

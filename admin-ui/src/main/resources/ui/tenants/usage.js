@@ -3,8 +3,10 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
+import { tenantCharts } from '../charts/kinds.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { badge, meter, tiles } from '../components/parts.js';
+import '../charts/charts.js';
 
 /**
  * @typedef {Api['Tenant']} Tenant
@@ -35,14 +37,15 @@ export function tenantState(tenant, quotaState) {
   }`;
 }
 
-/** @param {Report} report */
-export function usageSections({ tenant: { quota, rates }, usage, traffic }) {
+/** @param {Report} report @param {import('../api/session.js').Session} session */
+export function usageSections({ tenant, usage, traffic }, session) {
+  const { quota, rates } = tenant;
+  const { requests, latency, size, keys } = tenantCharts(tenant);
   /** @type {typeof meter} */
   const limited = (used, most, format) =>
     html`${meter(used, most, format)}${most ? nothing : html`<small class="sub">no quota</small>`}`;
   const since = usage?.history?.since;
-  return html`<section aria-labelledby="storage">
-      <h2 id="storage">Storage</h2>
+  return html`<section aria-label="Current usage">
       ${tiles([
         ['Keys', limited(usage?.keys, quota?.max_keys, count)],
         ['Size of keys and values', limited(usage?.bytes, quota?.max_bytes, bytes)],
@@ -53,14 +56,17 @@ export function usageSections({ tenant: { quota, rates }, usage, traffic }) {
           }`,
         ],
       ])}
-    </section>
-    <section aria-labelledby="traffic">
-      <h2 id="traffic">Traffic</h2>
       ${tiles([
         ['Requests a second', meter(traffic.requests_per_second, rates?.requests_per_second, count)],
         ['Data a second', meter(traffic.bytes_per_second, rates?.bytes_per_second, bytes)],
         ['Connections', meter(traffic.connections, rates?.connections, count)],
         ['Watches', meter(traffic.watches, rates?.watches, count)],
       ])}
-    </section>`;
+    </section>
+    <q-charts
+      .session=${session}
+      .heading=${'Traffic and usage'}
+      .path=${`/admin/v1/tenants/${encodeURIComponent(tenant.name)}/metrics`}
+      .kinds=${[requests, latency, size, keys]}
+    ></q-charts>`;
 }

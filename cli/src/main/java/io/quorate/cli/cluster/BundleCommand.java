@@ -9,6 +9,7 @@ import io.quorate.client.Admin;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.ClusterRequests.GetCluster;
+import io.quorate.client.admin.ClusterRequests.GetClusterMetrics;
 import io.quorate.client.admin.ClusterRequests.GetConfiguration;
 import io.quorate.client.admin.ClusterRequests.GetHealth;
 import io.quorate.client.admin.ClusterRequests.GetMetrics;
@@ -43,6 +44,7 @@ public final class BundleCommand extends GatewayOptions implements Runnable {
     PARTS.put("backup_schedules", new ListBackupSchedules());
     PARTS.put("configuration", new GetConfiguration());
     PARTS.put("metrics", new GetMetrics("2h"));
+    PARTS.put("cluster_metrics", new GetClusterMetrics("24h"));
   }
 
   @Override

@@ -33,12 +33,12 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.IssuerAccess;
+import io.quorate.gateway.metrics.GatewayHistory;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
-import io.quorate.proto.metrics.MetricsHistory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -65,7 +65,7 @@ public record AdminRoutes(
     NodeClient nodes,
     KeyCounter keys,
     Clock clock,
-    MetricsHistory history,
+    GatewayHistory history,
     Map<String, String> settings,
     IssuerAccess issuers,
     Function<String, Future<String>> passwordHash)
@@ -92,12 +92,13 @@ public record AdminRoutes(
     ranges.mount(routes);
     new RestoreActions(backups, ranges, client, this::view).mount(routes);
     new RestorePreview(backups, client, keys, this::view).mount(routes);
-    new MetricsActions(catalogs, nodes, history, clock).mount(routes);
+
     new AutopilotActions(catalogs, client).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);
     TenantActions tenants = new TenantActions(catalogs, client, passwordHash);
     tenants.mount(routes);
+    new MetricsActions(catalogs, nodes, tenants, history, clock).mount(routes);
     new TenantReports(catalogs, client, new HistoryProbe(nodes), tenants).mount(routes);
     new DefinitionActions(tenants, schedules).mount(routes);
     new VersionRuleActions(catalogs, client).mount(routes);

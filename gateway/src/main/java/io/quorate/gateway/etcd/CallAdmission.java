@@ -151,7 +151,17 @@ final class CallAdmission {
                 unread.sending(bytes, written);
               }
             });
-    if (!isUnary) {
+    if (isUnary) {
+      long begunNanos = plane.nanoTime();
+      call.responses()
+          .whenOver(
+              () ->
+                  limits.completed(
+                      tenantId,
+                      endpoint.kind(),
+                      call.responses().status(),
+                      plane.nanoTime() - begunNanos));
+    } else {
       transport.allowSilence();
     }
     if (endpoint.shape() == Endpoint.Shape.EXCHANGE) {

@@ -6,11 +6,13 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.proto.access.TokenVerifier;
-import io.quorate.proto.metrics.MetricsHistory;
-import io.quorate.proto.metrics.MetricsHistory.Buckets;
+import io.quorate.proto.metrics.CumulativeHistogram;
+import io.quorate.proto.metrics.LatencyCounts;
+import io.quorate.proto.metrics.Metric;
+import io.quorate.proto.metrics.MetricSource;
+import io.quorate.proto.metrics.MetricsSampler;
 import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.proto.tls.LiveCredentials;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.stream.DoubleStream;
 
 /**
  * Every meter of the gateway, registered once, so that recording is an array access and an add:
@@ -31,12 +32,6 @@ import java.util.stream.DoubleStream;
  * fill the memory. Thread-safe; one per process.
  */
 public final class GatewayMetrics {
-  /** Few buckets, since each costs a series per route; densest in the low milliseconds. */
-  private static final Duration[] LATENCY_BUCKETS =
-      DoubleStream.of(0.25, 0.5, 1, 2, 3, 5, 8, 13, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000)
-          .mapToObj(ms -> Duration.ofNanos((long) (ms * 1_000_000)))
-          .toArray(Duration[]::new);
-
   private static final double[] BATCH_BUCKETS = {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024};
 
   private static final int INSUFFICIENT_STORAGE = 507;
@@ -112,16 +107,16 @@ public final class GatewayMetrics {
     tokens = forEach(TokenVerifier.Check.class, this::tokenCounter);
   }
 
-  /** Creates the in-memory history of these meters; admin, event and UI requests are left out. */
-  MetricsHistory history() {
-    return new MetricsHistory(System::currentTimeMillis)
-        .rate("requests", () -> answered(status -> true))
-        .rate("errors", () -> answered(status -> status == STATUS_CLASSES.indexOf("5xx")))
-        .quantile("read_p50_ms", 0.5, () -> durations(RouteClass.KV_READ))
-        .quantile("read_p99_ms", 0.99, () -> durations(RouteClass.KV_READ))
-        .quantile("write_p50_ms", 0.5, () -> durations(RouteClass.KV_WRITE))
-        .quantile("write_p99_ms", 0.99, () -> durations(RouteClass.KV_WRITE))
-        .gauge("watches", () -> watches.values().stream().mapToLong(LongAdder::sum).sum());
+  /** Creates the sampler of these meters; admin, event and UI requests are left out. */
+  MetricsSampler sampler() {
+    return new MetricsSampler(MetricSource.GATEWAY, System::currentTimeMillis)
+        .rate(Metric.REQUESTS, () -> answered(status -> true))
+        .rate(Metric.ERRORS, () -> answered(status -> status == STATUS_CLASSES.indexOf("5xx")))
+        .quantile(Metric.READ_P50_MS, 0.5, () -> durations(RouteClass.KV_READ))
+        .quantile(Metric.READ_P99_MS, 0.99, () -> durations(RouteClass.KV_READ))
+        .quantile(Metric.WRITE_P50_MS, 0.5, () -> durations(RouteClass.KV_WRITE))
+        .quantile(Metric.WRITE_P99_MS, 0.99, () -> durations(RouteClass.KV_WRITE))
+        .gauge(Metric.WATCHES, () -> watches.values().stream().mapToLong(LongAdder::sum).sum());
   }
 
   private double answered(IntPredicate statusClass) {
@@ -136,18 +131,27 @@ public final class GatewayMetrics {
     return total;
   }
 
-  private Buckets durations(RouteClass route) {
-    return Buckets.of(of(routes, route).duration());
+  private CumulativeHistogram durations(RouteClass route) {
+    return CumulativeHistogram.of(of(routes, route).duration());
   }
 
   /** Records a finished request; status 0 when the client disconnected before the response. */
   public void request(RouteClass route, int status, long nanos) {
     RouteMeters meters = of(routes, route);
-    // A write over quota gets 507, which is not a failure of the cluster: count it as 4xx.
-    int statusClass = status == INSUFFICIENT_STORAGE ? 4 : status / 100;
+    int statusClass = statusClass(status);
     boolean known = statusClass > 0 && statusClass < meters.byStatusClass().length;
     meters.byStatusClass()[known ? statusClass : 0].increment();
     meters.duration().record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Whether a status reports a failure of the cluster. */
+  public static boolean isError(int status) {
+    return statusClass(status) == 5;
+  }
+
+  /** A write over quota gets 507, which is not a failure of the cluster, so it counts as 4xx. */
+  private static int statusClass(int status) {
+    return status == INSUFFICIENT_STORAGE ? 4 : status / 100;
   }
 
   /** Records a batch that was sent to a leader. */
@@ -198,7 +202,7 @@ public final class GatewayMetrics {
         Timer.builder("quorate.gateway.request.duration")
             .description("From a request's headers to the end of its response")
             .tag("route", label(route))
-            .serviceLevelObjectives(LATENCY_BUCKETS)
+            .serviceLevelObjectives(LatencyCounts.bounds())
             .register(registry);
     return new RouteMeters(counters, duration);
   }

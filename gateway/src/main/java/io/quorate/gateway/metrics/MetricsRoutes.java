@@ -29,7 +29,7 @@ public final class MetricsRoutes implements RouteModule {
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final GatewayMetrics metrics = new GatewayMetrics(registry);
 
-  private final MetricsHistory history = metrics.history();
+  private final GatewayHistory history = new GatewayHistory(metrics);
 
   public MetricsRoutes(Vertx vertx) {
     this.vertx = vertx;
@@ -45,7 +45,7 @@ public final class MetricsRoutes implements RouteModule {
   }
 
   /** The in-memory metrics history of this process. */
-  public MetricsHistory history() {
+  public GatewayHistory history() {
     return history;
   }
 

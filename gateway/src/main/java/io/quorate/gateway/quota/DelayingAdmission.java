@@ -109,6 +109,11 @@ public final class DelayingAdmission {
     return ErrorCode.RATE_LIMITED.error("the tenant exceeds its rate limit");
   }
 
+  /** Records how a call has ended, for its tenant's time series. */
+  public void completed(int tenantId, RouteClass kind, int status, long nanos) {
+    meters.of(tenantId).completed(kind, status, nanos);
+  }
+
   /** Charges the bytes that a request has received or sent. */
   public void transferred(int tenantId, long in, long out) {
     meters.of(tenantId).transferred(in, out, timer.nanoTime());

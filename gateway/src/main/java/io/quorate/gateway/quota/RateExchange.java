@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,7 @@ public final class RateExchange {
   private final String gatewayId = UUID.randomUUID().toString();
   private final Vertx vertx;
   private final long timer;
+  private long reportedAtNanos = System.nanoTime();
   private int inFlight;
   private boolean isHeard = true;
 
@@ -49,17 +51,24 @@ public final class RateExchange {
       return;
     }
     List<TenantDemand> demands = meters.demands();
+    long nowNanos = System.nanoTime();
+    long intervalMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - reportedAtNanos);
+    reportedAtNanos = nowNanos;
     int from = 0;
     do {
       int to = Math.min(demands.size(), from + MAX_TENANTS);
-      report(demands.subList(from, to));
+      report(demands.subList(from, to), from == 0 ? intervalMs : 0);
       from = to;
     } while (from < demands.size());
   }
 
-  private void report(List<TenantDemand> demands) {
+  private void report(List<TenantDemand> demands, long intervalMs) {
     ShareRequest request =
-        ShareRequest.newBuilder().setGatewayId(gatewayId).addAllTenants(demands).build();
+        ShareRequest.newBuilder()
+            .setGatewayId(gatewayId)
+            .setIntervalMs(intervalMs)
+            .addAllTenants(demands)
+            .build();
     inFlight++;
     Future.succeededFuture(request)
         .compose(catalog::share)

@@ -78,7 +78,8 @@ public final class RateLimitAdmission {
     }
 
     /** Records that the response has ended or the client has disconnected. Call it once. */
-    public void over(long nowNanos) {
+    public void over(int status, long begunNanos, long nowNanos) {
+      tenant.completed(kind, status, nowNanos - begunNanos);
       if (kind == RouteClass.WATCH) {
         tenant.unwatch();
         streams.remove(this);

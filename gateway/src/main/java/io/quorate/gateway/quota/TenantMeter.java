@@ -1,9 +1,12 @@
 package io.quorate.gateway.quota;
 
+import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.internal.v1.TenantDemand;
 import io.quorate.internal.v1.TenantShare;
 import io.quorate.internal.v1.TrafficCounts;
+import io.quorate.internal.v1.TrafficDelta;
+import io.quorate.proto.metrics.LatencyCounts;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +39,10 @@ final class TenantMeter {
 
   private final LongAdder bytesIn = new LongAdder();
   private final LongAdder bytesOut = new LongAdder();
+  private final LongAdder errors = new LongAdder();
+  private final LatencyCounts readLatency = new LatencyCounts();
+  private final LatencyCounts writeLatency = new LatencyCounts();
+
   private volatile RateLimits limits = RateLimits.NONE;
   private volatile int connectionsElsewhere;
   private volatile int watchesElsewhere;
@@ -45,6 +52,8 @@ final class TenantMeter {
   private double bytesPart;
   private long toldOperations;
   private long toldBytes;
+  private long toldDelayed;
+  private long toldRejected;
   private long activeAtNanos;
   private long toldAtNanos;
   private boolean wasActive = true;
@@ -81,6 +90,18 @@ final class TenantMeter {
   /** Counts an admitted request. */
   void served(RouteClass kind) {
     Objects.requireNonNull(served.get(kind)).increment();
+  }
+
+  /** Records how an admitted request has ended. Only requests that need not wait are timed. */
+  void completed(RouteClass kind, int status, long nanos) {
+    if (GatewayMetrics.isError(status)) {
+      errors.increment();
+    }
+    if (kind == RouteClass.KV_READ) {
+      readLatency.record(nanos);
+    } else if (kind == RouteClass.KV_WRITE || kind == RouteClass.BATCH || kind == RouteClass.TXN) {
+      writeLatency.record(nanos);
+    }
   }
 
   void delayed() {
@@ -155,17 +176,30 @@ final class TenantMeter {
   /** Returns the demand since the last call; null if there is nothing new to report. */
   @Nullable TenantDemand demand(double seconds, long nowNanos) {
     TrafficCounts counts = counts();
+    long delayedNow = delayed.sum();
     long operationsNow =
         served.values().stream().mapToLong(LongAdder::sum).sum()
-            + rejected.sum()
-            + delayed.sum()
+            + counts.getRejected()
+            + delayedNow
             + more.sum();
     long bytesNow = counts.getBytesIn() + counts.getBytesOut();
     long wanted = operationsNow - toldOperations;
     long moved = bytesNow - toldBytes;
+    TrafficDelta delta =
+        TrafficDelta.newBuilder()
+            .setRequests(wanted - (delayedNow - toldDelayed))
+            .setRejected(counts.getRejected() - toldRejected)
+            .setErrors(errors.sumThenReset())
+            .setBytes(moved)
+            .addAllReadLatency(readLatency.drain())
+            .addAllWriteLatency(writeLatency.drain())
+            .build();
+    toldDelayed = delayedNow;
+    toldRejected = counts.getRejected();
     toldOperations = operationsNow;
     toldBytes = bytesNow;
-    boolean isActive = wanted > 0 || moved > 0 || connections.get() > 0 || watches.get() > 0;
+    boolean isActive =
+        wanted > 0 || delta.getSerializedSize() > 0 || connections.get() > 0 || watches.get() > 0;
     // The transition to idle is reported too.
     boolean isNews = isActive || wasActive || nowNanos - toldAtNanos > TELL_IDLE_NANOS;
     wasActive = isActive;
@@ -185,6 +219,7 @@ final class TenantMeter {
         .setConnections(connections.get())
         .setWatches(watches.get())
         .setSinceStart(counts)
+        .setDelta(delta)
         .build();
   }
 

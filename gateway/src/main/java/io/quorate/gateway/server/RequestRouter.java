@@ -205,7 +205,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
         Traces.end(span, status);
       }
       if (visit != null) {
-        visit.over(nowNanos);
+        visit.over(status, begunNanos, nowNanos);
       }
     }
 

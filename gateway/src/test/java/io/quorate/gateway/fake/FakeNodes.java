@@ -1,6 +1,7 @@
 package io.quorate.gateway.fake;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.gateway.admin.AdminRoutes;
 import io.quorate.gateway.admin.health.ClusterProbe;
@@ -8,6 +9,8 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.issuer.IssuerAccess;
+import io.quorate.gateway.metrics.GatewayHistory;
+import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.AuditEvent;
@@ -38,7 +41,6 @@ import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
-import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -140,7 +142,7 @@ public final class FakeNodes implements NodeClient {
                 Future.succeededFuture(
                     prefix.length > 1 ? OptionalLong.of(1) : OptionalLong.empty()),
             Clock.systemUTC(),
-            new MetricsHistory(System::currentTimeMillis),
+            new GatewayHistory(new GatewayMetrics(new SimpleMeterRegistry())),
             Map.of(),
             IssuerAccess.NONE,
             word -> Future.succeededFuture("hash of " + word)));

@@ -19,13 +19,38 @@ public interface ClusterRequests {
 
   @AdminRoute(
       value = "GET /admin/v1/metrics",
-      summary = "Show the metrics of the last two hours",
+      summary = "Show the metrics of all nodes and of this gateway over time",
       description =
-          "From the in-memory history of the nodes and this gateway. For longer retention"
-              + " and alerts, scrape `/metrics` of each process with Prometheus.")
+          "From a history in memory. For more than a day, and for alerts, scrape"
+              + " `/metrics` of each process with Prometheus.")
   record GetMetrics(
       @Schema(
-              value = "How far back the series start; absent: 15m",
+              value = "How far back the series start, at most 24h; absent: 15m",
+              maxLength = 16,
+              format = Schema.TIME_SPAN)
+          @Nullable String range)
+      implements AdminRequest<MetricsInfo> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/cluster/metrics",
+      summary = "Show the traffic, latency and usage of all tenants over time",
+      description = "Covers all gateways. The series are those of a tenant.")
+  record GetClusterMetrics(
+      @Schema(
+              value = "How far back the series start, at most 24h; absent: 15m",
+              maxLength = 16,
+              format = Schema.TIME_SPAN)
+          @Nullable String range)
+      implements AdminRequest<MetricsInfo> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/nodes/{node}/metrics",
+      summary = "Show the metrics of a storage node over time",
+      description = "They stay available while the node is down.")
+  record GetNodeMetrics(
+      @Schema(example = "n1") String node,
+      @Schema(
+              value = "How far back the series start, at most 24h; absent: 15m",
               maxLength = 16,
               format = Schema.TIME_SPAN)
           @Nullable String range)

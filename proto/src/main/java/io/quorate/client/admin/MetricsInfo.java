@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The in-memory metrics history of the nodes and of the responding gateway. */
+/** Time series of up to a day, on one time axis. */
 public record MetricsInfo(
     @Schema(value = "Start of the first interval", format = "date-time") String from,
     @Schema("Length of the interval that each value covers") long stepMs,
@@ -21,9 +21,9 @@ public record MetricsInfo(
     this(from, stepMs, series, unanswered, null);
   }
 
-  /** One metric of one process. */
+  /** One metric of one source. */
   public record Series(
-      @Schema("A node's id, or `gateway`") String source,
+      @Schema("A node's id, a tenant's name, `cluster` or `gateway`") String source,
       @Schema("Such as `writes` (per second) or `sync_p99_ms`") String name,
       @Schema("One value per interval; null: no data") List<@Nullable Double> values) {}
 }

@@ -34,6 +34,23 @@ public interface TenantRequests {
   record GetTenantTraffic(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantTraffic> {}
 
+  @RequiredPermission(Permission.TENANT_VIEW)
+  @AdminRoute(
+      value = "GET /admin/v1/tenants/{tenant}/metrics",
+      summary = "Show a tenant's traffic, latency and usage over time",
+      description =
+          "Covers all gateways. The series are `requests`, `errors`, `rejected` and"
+              + " `bytes_per_second` (each per second), `read_p50_ms`, `read_p99_ms`,"
+              + " `write_p50_ms`, `write_p99_ms`, `keys` and `bytes`.")
+  record GetTenantMetrics(
+      @Schema(example = "acme") String tenant,
+      @Schema(
+              value = "How far back the series start, at most 24h; absent: 15m",
+              maxLength = 16,
+              format = Schema.TIME_SPAN)
+          @Nullable String range)
+      implements AdminRequest<MetricsInfo> {}
+
   @AdminRoute(
       value = "GET /admin/v1/tenant-activity",
       summary = "Show the storage usage and traffic of all tenants",

@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.time.RepeatedTask;
@@ -36,6 +37,7 @@ import io.quorate.storage.data.quota.ClusterUsage;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotSchedule;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.BackupConfig;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
@@ -51,6 +53,7 @@ final class ControllerWiring {
   final NodeStates states = new NodeStates();
   final CatalogService catalog;
   final CutService cuts;
+  final PeerCalls peerCalls;
   final ClusterUsage usage = new ClusterUsage();
   final MoveService moves;
   final MoveDrivers moveDrivers;
@@ -90,7 +93,7 @@ final class ControllerWiring {
             this::needsRemoteCatalog,
             network.addresses::catalogNodes);
 
-    PeerCalls peerCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    this.peerCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     CutParticipant participant = new CutParticipant(replicas);
     CutCoordinator coordinator =
         new CutCoordinator(
@@ -224,6 +227,22 @@ final class ControllerWiring {
     NodeIdentity self = process.directory.identity();
     return self.peers().containsKey(self.nodeId())
         && process.feed.current().filter(self::isForgottenBy).isEmpty();
+  }
+
+  /** The usage of all tenants, which is not settled unless this node leads {@code meta}. */
+  UsageTotals usageOfAllTenants() {
+    return replicas
+        .led(CatalogKeys.GROUP)
+        .flatMap(
+            meta ->
+                process
+                    .feed
+                    .current()
+                    .map(
+                        view ->
+                            usage.of(
+                                meta.replica().status().term(), 0, view, MonotonicClock.nowMs())))
+        .orElse(UsageTotals.getDefaultInstance());
   }
 
   /** Connects a replica that was just opened to the control plane. */

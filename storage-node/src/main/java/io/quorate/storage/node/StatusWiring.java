@@ -1,8 +1,7 @@
 package io.quorate.storage.node;
 
-import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.metrics.MetricsSampler;
 import io.quorate.proto.metrics.ProcessMeters;
-import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
 import io.quorate.storage.control.controller.NodeBackups;
@@ -10,13 +9,14 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.service.metrics.MetricsServer;
-import io.quorate.storage.service.metrics.NodeHistory;
+import io.quorate.storage.service.metrics.MetricsService;
 import io.quorate.storage.service.metrics.NodeMetrics;
+import io.quorate.storage.service.metrics.NodeSampler;
+import io.quorate.storage.service.metrics.TenantSampler;
 import io.quorate.storage.service.status.NodeReadiness;
 import io.quorate.storage.service.status.PlacementText;
 import io.quorate.storage.service.status.StatusService;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Wires what a node shows to probes and operators: readiness, metrics and status. */
 final class StatusWiring {
@@ -24,6 +24,8 @@ final class StatusWiring {
   final NodeMetrics metrics;
   final MetricsServer metricsServer;
   final StatusService service;
+  final TenantSampler tenants = new TenantSampler();
+  final MetricsService history;
 
   StatusWiring(ProcessWiring process, ReplicaWiring local, ControllerWiring controller) {
     NodeBackups backups = controller.backups;
@@ -54,18 +56,21 @@ final class StatusWiring {
     metrics.bindTenants(process.feed::current);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
-    MetricsHistory history =
-        NodeHistory.of(
+    MetricsSampler sampler =
+        NodeSampler.of(
             process.registry,
             local.log::onSync,
             () -> replicas.led().count(),
             replicas::maxLagEntries);
-    var unused =
-        process.scheduler.scheduleAtFixedRate(
-            new RepeatedTask("sampling metrics", history::sample),
-            0,
-            MetricsHistory.STEP_MS,
-            TimeUnit.MILLISECONDS);
+    this.history =
+        new MetricsService(
+            process.nodeId,
+            process.feed,
+            controller.peerCalls,
+            sampler,
+            tenants,
+            controller::usageOfAllTenants,
+            process.scheduler);
     ReadProbes probes = new ReadProbes(System::nanoTime);
     process.everySecond(
         "probing reads", 1, () -> probes.probe(replicas.serving().map(Group::replica).toList()));
@@ -81,7 +86,6 @@ final class StatusWiring {
             backups,
             controller.moveDrivers,
             controller.jobs,
-            history,
             local.raft.transport()::duplicates);
   }
 }

@@ -150,12 +150,14 @@ public final class StorageNode {
         controller.catalog,
         new UsageService(
             feed, replicas, controller.usage, controller.states, this::refusalAsDuplicate),
-        new RatesService(feed, replicas, new RateShares(System::nanoTime)),
+        new RatesService(
+            feed, replicas, new RateShares(System::nanoTime), status.tenants::reported),
         controller.cuts,
         controller.moves,
         local.transactions,
         new RevertService(replicas, feed),
         status.service,
+        status.history,
         new ReplicaService(replicas, local.archives),
         new ScrubService(replicas, local.scrubber),
         new BackupService(controller.backups.store(), feed),

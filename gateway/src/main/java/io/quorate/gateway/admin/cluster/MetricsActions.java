@@ -1,96 +1,150 @@
 package io.quorate.gateway.admin.cluster;
 
+import io.quorate.client.admin.ClusterRequests.GetClusterMetrics;
 import io.quorate.client.admin.ClusterRequests.GetMetrics;
+import io.quorate.client.admin.ClusterRequests.GetNodeMetrics;
 import io.quorate.client.admin.MetricsInfo;
+import io.quorate.client.admin.TenantRequests.GetTenantMetrics;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.NodeFanOut;
+import io.quorate.gateway.admin.tenant.RecentReports;
+import io.quorate.gateway.admin.tenant.TenantActions;
+import io.quorate.gateway.metrics.GatewayHistory;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.metrics.MetricSource;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the in-memory metrics history of the nodes and this gateway onto one time axis.
+ * Serves the time series that the members of {@code meta} keep of the cluster, its nodes and its
+ * tenants. One per event loop.
  *
  * @param own this gateway's history
  */
 public record MetricsActions(
-    CatalogSource catalogs, NodeClient nodes, MetricsHistory own, Clock clock) {
-  private static final String DEFAULT_RANGE = "15m";
-
-  /** About as many points as a chart can show. */
-  private static final long POINTS = 360;
-
-  private static final String GATEWAY = "gateway";
-
-  /** Charts show no more significant digits than this. */
-  private static final MathContext DIGITS = new MathContext(4);
-
+    CatalogSource catalogs,
+    NodeClient nodes,
+    TenantActions tenants,
+    GatewayHistory own,
+    Clock clock) {
   public void mount(ActionRoutes routes) {
-    routes.serve(GetMetrics.class, call -> metrics(call.request().range()));
+    routes.serve(GetMetrics.class, call -> ofProcesses(axis(call.request().range())));
+    routes.serve(GetClusterMetrics.class, call -> ofCluster(axis(call.request().range())));
+    routes.serve(
+        GetNodeMetrics.class, call -> ofNode(call.request().node(), axis(call.request().range())));
+    Map<Long, RecentReports<MetricsReply>> byStep = new HashMap<>();
+    routes.serve(
+        GetTenantMetrics.class,
+        call -> {
+          TimeAxis axis = axis(call.request().range());
+          RecentReports<MetricsReply> recent =
+              byStep.computeIfAbsent(axis.stepMs(), step -> new RecentReports<>());
+          return tenants
+              .tenant(call, call.request().tenant())
+              .compose(
+                  tenant ->
+                      recent
+                          .get(
+                              call.caller(),
+                              () -> read(MetricSource.TENANT.key(tenant.getTenantId()), axis))
+                          .map(reply -> ofTenant(tenant, reply, axis)));
+        });
   }
 
-  private Future<MetricsInfo> metrics(@Nullable String range) {
-    long rangeMs =
-        Math.min(
-            MetricsHistory.MAX_RANGE_MS,
-            TimeSpan.parseMs(Objects.requireNonNullElse(range, DEFAULT_RANGE)).orElseThrow());
-    long steps = 1 + rangeMs / (MetricsHistory.STEP_MS * POINTS);
-    long stepMs = steps * MetricsHistory.STEP_MS;
-    long fromMs = (clock.millis() - rangeMs) / stepMs * stepMs;
-    MetricsRequest request =
-        MetricsRequest.newBuilder().setFromMs(fromMs).setStepMs(stepMs).build();
-    List<MetricsInfo.Series> series = new ArrayList<>();
-    add(GATEWAY, own.read(fromMs, stepMs), fromMs, series);
-    return NodeFanOut.askAll(catalogs, nodes, Methods.NODE_METRICS, request)
+  private TimeAxis axis(@Nullable String range) {
+    return TimeAxis.endingAt(clock.millis(), range);
+  }
+
+  private Future<MetricsInfo> ofProcesses(TimeAxis axis) {
+    return read(MetricSource.NODE.key(), axis)
         .map(
-            replies -> {
-              replies.forEach((id, reply) -> add(id, reply, fromMs, series));
+            reply -> {
+              List<MetricsInfo.Series> series =
+                  new ArrayList<>(axis.series(own.read(axis.stepMs()), key -> "gateway", 0));
+              series.addAll(axis.series(reply, MetricSource.NODE::id, 0));
               series.sort(Comparator.comparing(MetricsInfo.Series::source));
-              return new MetricsInfo(
-                  Timestamps.of(fromMs),
-                  stepMs,
-                  series,
-                  Memberships.nodeIds(catalogs.current()).stream()
-                      .filter(id -> !replies.containsKey(id))
-                      .toList(),
-                  Timestamps.orNull(own.scrapedAtMs()));
+              return info(axis, series, reply.getUnansweredList());
             });
   }
 
-  private static void add(
-      String source, MetricsReply reply, long fromMs, List<MetricsInfo.Series> series) {
-    // A recently started process's series begins later; one with a skewed clock is left out.
-    long late = Math.max(0, (reply.getFirstMs() - fromMs) / Math.max(1, reply.getStepMs()));
-    if (late > 2 * POINTS) {
-      return;
-    }
-    for (MetricsReply.Series one : reply.getSeriesList()) {
-      List<@Nullable Double> values = new ArrayList<>(Collections.nCopies((int) late, null));
-      one.getValuesList().forEach(value -> values.add(rounded((double) value)));
-      series.add(new MetricsInfo.Series(source, one.getName(), values));
-    }
+  private Future<MetricsInfo> ofCluster(TimeAxis axis) {
+    return read(MetricSource.CLUSTER.key(), axis)
+        .map(
+            reply ->
+                info(axis, axis.series(reply, key -> "cluster", 0), reply.getUnansweredList()));
   }
 
-  private static @Nullable Double rounded(double value) {
-    if (!Double.isFinite(value)) {
-      return null;
+  private Future<MetricsInfo> ofNode(String nodeId, TimeAxis axis) {
+    if (!Memberships.nodeIds(catalogs.current()).contains(nodeId)) {
+      throw ErrorCode.NOT_FOUND.error(
+          "there is no node %s: see quorate cluster nodes".formatted(nodeId));
     }
-    return new BigDecimal(value).round(DIGITS).doubleValue();
+    return read(MetricSource.NODE.key(nodeId), axis)
+        .map(
+            reply ->
+                info(
+                    axis, axis.series(reply, MetricSource.NODE::id, 0), reply.getUnansweredList()));
+  }
+
+  /**
+   * A tenant's users learn nothing about nodes or scrapes. They see no earlier time than that of
+   * the tenant's creation, because a recovery of the catalog can issue an id again.
+   */
+  private static MetricsInfo ofTenant(TenantRecord tenant, MetricsReply reply, TimeAxis axis) {
+    return new MetricsInfo(
+        Timestamps.of(axis.fromMs()),
+        axis.stepMs(),
+        axis.series(reply, key -> tenant.getName(), tenant.getCreatedAtMs()),
+        List.of());
+  }
+
+  private MetricsInfo info(
+      TimeAxis axis, List<MetricsInfo.Series> series, List<String> unanswered) {
+    return new MetricsInfo(
+        Timestamps.of(axis.fromMs()),
+        axis.stepMs(),
+        series,
+        unanswered,
+        Timestamps.orNull(own.scrapedAtMs()));
+  }
+
+  /**
+   * Takes the most complete reply of a majority, because a member that has just started lacks older
+   * samples. Without a majority, any reply will do, and without any, all members count as silent.
+   */
+  private Future<MetricsReply> read(String selector, TimeAxis axis) {
+    List<String> members =
+        Memberships.group(catalogs.current(), CatalogKeys.GROUP)
+            .<List<String>>map(GroupRecord::getReplicasList)
+            .orElse(List.of());
+    MetricsRequest request =
+        MetricsRequest.newBuilder().setSelector(selector).setStepMs(axis.stepMs()).build();
+    return NodeFanOut.askUntil(
+            members,
+            nodes,
+            Methods.NODE_METRICS,
+            id -> request,
+            replies -> 2 * replies.size() > members.size())
+        .map(
+            replies ->
+                replies.values().stream()
+                    .max(Comparator.comparingInt(MetricsReply::getSamples))
+                    .orElseGet(() -> MetricsReply.newBuilder().addAllUnanswered(members).build()));
   }
 }

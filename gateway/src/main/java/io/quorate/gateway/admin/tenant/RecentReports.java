@@ -11,14 +11,14 @@ import java.util.function.Supplier;
  * Lets the users of a tenant share each report for a second, so that they can't multiply the calls
  * to the nodes. It holds only the reports of one second. For one event loop.
  */
-final class RecentReports<T> {
+public final class RecentReports<T> {
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Map<Integer, Future<T>> byTenant = new HashMap<>();
   private long clearedNanos = System.nanoTime();
 
   /** Returns the report on the caller's own tenant. Staff always get a new one, on any tenant. */
-  Future<T> get(Principal caller, Supplier<Future<T>> report) {
+  public Future<T> get(Principal caller, Supplier<Future<T>> report) {
     if (System.nanoTime() - clearedNanos > MAX_AGE_NANOS) {
       byTenant.clear();
       clearedNanos = System.nanoTime();

@@ -84,7 +84,7 @@ public record TenantActions(
    * Reads the tenant from the catalog leader: the cached view may lack a recent change. Users of a
    * tenant find only their own, in the cached view.
    */
-  Future<TenantRecord> tenant(Call<?> call, String name) {
+  public Future<TenantRecord> tenant(Call<?> call, String name) {
     if (!call.caller().isStaff()) {
       return Future.succeededFuture(catalogs.tenantOf(call.caller(), name));
     }

@@ -1,197 +1,182 @@
 package io.quorate.proto.metrics;
 
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.distribution.CountAtBucket;
-import io.micrometer.core.instrument.distribution.HistogramSnapshot;
+import io.quorate.internal.v1.BackfillReply;
+import io.quorate.internal.v1.BackfillRequest;
 import io.quorate.internal.v1.MetricsReply;
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.quorate.internal.v1.MetricsSample;
+import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleSupplier;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
- * The last two hours of a process's most important metrics, in memory, so that an operator sees
- * them without Prometheus. Thread-safe.
+ * The last day of the most important metrics, in memory, so that users see them without Prometheus.
+ * It is a round-robin database: it has a fixed number of samples at each of three resolutions, and
+ * each new sample updates the coarser ones that contain it. Thread-safe.
  */
 public final class MetricsHistory {
   /** The sampling interval. */
   public static final long STEP_MS = 5_000;
 
-  static final int STEPS = 1_440;
-
   /** The longest range that can be queried. */
-  public static final long MAX_RANGE_MS = STEP_MS * STEPS;
+  public static final long MAX_RANGE_MS = 24 * 3_600_000L;
 
-  private static final int MAX_POINTS = 2_000;
+  /** The finest first. Each covers at least one interval of the next. */
+  private static final List<Resolution> RESOLUTIONS =
+      List.of(
+          new Resolution(STEP_MS, 15 * 60_000),
+          new Resolution(30_000, 2 * 3_600_000),
+          new Resolution(300_000, MAX_RANGE_MS));
+
+  private static final int BACKFILL_BYTES = 1 << 20;
+
+  private record Resolution(long stepMs, long rangeMs) {}
+
+  /** The samples of one resolution, by the start of their intervals. */
+  private record Tier(long stepMs, long rangeMs, NavigableMap<Long, IntervalSample> samples) {
+    long start(long atMs) {
+      return atMs / stepMs * stepMs;
+    }
+  }
 
   private final LongSupplier clockMs;
-  private volatile long scrapedAtMs;
 
   // Guarded by this.
-  private final List<Series> all = new ArrayList<>();
+  private final List<Tier> tiers =
+      RESOLUTIONS.stream()
+          .map(one -> new Tier(one.stepMs(), one.rangeMs(), new TreeMap<>()))
+          .toList();
 
-  /** The step number of the newest sample, counted from the Unix epoch. */
-  private long newest = -1;
-
-  /** A ring buffer of one metric's samples, and whether they aggregate by maximum or mean. */
-  private static final class Series {
-    final String name;
-    final DoubleSupplier value;
-    final boolean isPeak;
-    final float[] values = new float[STEPS];
-
-    Series(String name, boolean isPeak, DoubleSupplier value) {
-      this.name = name;
-      this.value = value;
-      this.isPeak = isPeak;
-      Arrays.fill(values, Float.NaN);
-    }
-  }
-
-  /**
-   * A cumulative histogram since process start: the number of observations up to each bound.
-   *
-   * @param total all observations, including those above the last bound
-   */
-  public record Buckets(double[] bounds, double[] counts, double total) {
-
-    /** The histogram of a timer, in milliseconds. The timer must publish its buckets. */
-    public static Buckets of(Timer timer) {
-      HistogramSnapshot snapshot = timer.takeSnapshot();
-      CountAtBucket[] buckets = snapshot.histogramCounts();
-      return new Buckets(
-          Arrays.stream(buckets).mapToDouble(one -> one.bucket(TimeUnit.MILLISECONDS)).toArray(),
-          Arrays.stream(buckets).mapToDouble(CountAtBucket::count).toArray(),
-          snapshot.count());
-    }
-  }
-
-  /**
-   * @param clockMs the wall clock
-   */
+  /** Creates an empty history on the wall clock. */
   public MetricsHistory(LongSupplier clockMs) {
     this.clockMs = clockMs;
   }
 
-  /** Records that Prometheus has scraped the metrics. */
-  public void scraped() {
-    scrapedAtMs = clockMs.getAsLong();
+  /** Returns the length of the intervals in which a range that ends now is available. */
+  public static long stepMs(long rangeMs) {
+    return RESOLUTIONS.stream()
+        .filter(one -> one.rangeMs() >= Math.min(rangeMs, MAX_RANGE_MS))
+        .findFirst()
+        .orElseThrow()
+        .stepMs();
   }
 
-  /** The time of the last scrape; 0: never. */
-  public long scrapedAtMs() {
-    return scrapedAtMs;
-  }
-
-  /** Adds a gauge whose samples are aggregated by their mean. */
-  public synchronized MetricsHistory gauge(String name, DoubleSupplier value) {
-    all.add(new Series(name, false, value));
-    return this;
-  }
-
-  /** Adds a gauge whose samples are aggregated by their maximum. */
-  public synchronized MetricsHistory peak(String name, DoubleSupplier value) {
-    all.add(new Series(name, true, value));
-    return this;
-  }
-
-  /** Adds the per-second rate of a counter. */
-  public MetricsHistory rate(String name, DoubleSupplier total) {
-    double[] before = {Double.NaN, Double.NaN};
-    return gauge(
-        name,
-        () -> {
-          double now = total.getAsDouble();
-          double nowMs = clockMs.getAsLong();
-          // There is no rate for a step in which the clock was set back.
-          double rate =
-              nowMs > before[1] ? (now - before[0]) * 1_000 / (nowMs - before[1]) : Double.NaN;
-          before[0] = now;
-          before[1] = nowMs;
-          return rate;
-        });
-  }
-
-  /** Adds a quantile of the observations since the previous sample; no value if there were none. */
-  public MetricsHistory quantile(String name, double quantile, Supplier<Buckets> measured) {
-    Buckets[] before = {new Buckets(new double[0], new double[0], 0)};
-    return peak(
-        name,
-        () -> {
-          Buckets now = measured.get();
-          double result = quantile(quantile, before[0], now);
-          before[0] = now;
-          return result;
-        });
-  }
-
-  private static double quantile(double quantile, Buckets before, Buckets now) {
-    double wanted = quantile * (now.total() - before.total());
-    if (wanted <= 0) {
-      return Double.NaN;
+  /** Records the interval of {@link #STEP_MS} that has ended last. */
+  public synchronized void record(IntervalSample sample) {
+    long atMs = tiers.get(0).start(clockMs.getAsLong()) - STEP_MS;
+    tiers.get(0).samples().put(atMs, sample);
+    for (int i = 1; i < tiers.size(); i++) {
+      Tier tier = tiers.get(i);
+      long start = tier.start(atMs);
+      Collection<IntervalSample> parts =
+          tiers.get(i - 1).samples().subMap(start, start + tier.stepMs()).values();
+      tier.samples().put(start, IntervalSample.aggregate(List.copyOf(parts), start));
     }
-    double lower = 0;
-    double below = 0;
-    for (int i = 0; i < now.bounds().length; i++) {
-      double upper = now.bounds()[i];
-      double count = now.counts()[i] - (i < before.counts().length ? before.counts()[i] : 0);
-      if (count >= wanted) {
-        return lower + (upper - lower) * (wanted - below) / (count - below);
-      }
-      lower = upper;
-      below = count;
-    }
-    return lower;
+    expire();
   }
 
-  /** To be called every {@link #STEP_MS}. Steps that were missed stay empty. */
-  public synchronized void sample() {
-    long step = clockMs.getAsLong() / STEP_MS;
-    long missed = Math.min(STEPS, Math.max(0, step - newest - 1));
-    for (Series series : all) {
-      for (long i = step - missed; i < step; i++) {
-        series.values[(int) (i % STEPS)] = Float.NaN;
-      }
-      series.values[(int) (step % STEPS)] = (float) series.value.getAsDouble();
+  /** Also drops the samples from the future, which a clock that was set back leaves. */
+  private void expire() {
+    long nowMs = clockMs.getAsLong();
+    for (Tier tier : tiers) {
+      tier.samples().headMap(tier.start(nowMs - tier.rangeMs())).clear();
+      tier.samples().tailMap(nowMs, false).clear();
     }
-    newest = step;
+  }
+
+  /** Drops all samples. */
+  public synchronized void clear() {
+    tiers.forEach(tier -> tier.samples().clear());
   }
 
   /**
-   * Returns the history since {@code fromMs}.
+   * Returns time series up to the newest sample, for the whole range of one resolution.
    *
-   * @param stepMs the interval that each value covers, a multiple of {@link #STEP_MS}
+   * @param selector the {@link MetricSource#key key} of a row, or that of a kind for all its rows
+   * @param stepMs a result of {@link #stepMs}; the reply is empty for another value
    */
-  public synchronized MetricsReply read(long fromMs, long stepMs) {
-    long merged = Math.max(1, stepMs / STEP_MS);
-    long first = Math.max(fromMs / STEP_MS, newest - STEPS + 1) / merged * merged;
-    long points = newest < first ? 0 : Math.min(MAX_POINTS, (newest - first) / merged + 1);
-    MetricsReply.Builder reply =
-        MetricsReply.newBuilder().setFirstMs(first * STEP_MS).setStepMs(merged * STEP_MS);
-    for (Series series : all) {
-      MetricsReply.Series.Builder values = reply.addSeriesBuilder().setName(series.name);
-      for (long point = 0; point < points; point++) {
-        values.addValues(merged(series, first + point * merged, merged));
+  public MetricsReply read(String selector, long stepMs) {
+    NavigableMap<Long, IntervalSample> samples = copy(stepMs);
+    MetricsReply.Builder reply = MetricsReply.newBuilder().setStepMs(stepMs);
+    MetricSource kind = MetricSource.of(selector).orElse(null);
+    if (kind == null || samples.isEmpty()) {
+      return reply.build();
+    }
+    for (String key : selector.equals(kind.key()) ? keys(kind, samples) : Set.of(selector)) {
+      for (int index = 0; index < kind.metrics().size(); index++) {
+        MetricsReply.Series.Builder series =
+            reply.addSeriesBuilder().setKey(key).setName(kind.metrics().get(index).label());
+        for (long atMs = samples.firstKey(); atMs <= samples.lastKey(); atMs += stepMs) {
+          IntervalSample sample = samples.get(atMs);
+          series.addValues(sample == null ? Float.NaN : sample.value(kind, key, index));
+        }
+      }
+    }
+    return reply.setFirstMs(samples.firstKey()).setSamples(samples.size()).build();
+  }
+
+  private synchronized NavigableMap<Long, IntervalSample> copy(long stepMs) {
+    NavigableMap<Long, IntervalSample> copy = new TreeMap<>();
+    tiers.stream()
+        .filter(tier -> tier.stepMs() == stepMs)
+        .forEach(tier -> copy.putAll(tier.samples()));
+    return copy;
+  }
+
+  private static SortedSet<String> keys(MetricSource kind, Map<Long, IntervalSample> samples) {
+    SortedSet<String> keys = new TreeSet<>();
+    for (IntervalSample sample : samples.values()) {
+      sample.keys().stream().filter(key -> key.startsWith(kind.key())).forEach(keys::add);
+    }
+    return keys;
+  }
+
+  /** Lists the samples of this history, so that another one can send those that it lacks. */
+  public synchronized BackfillRequest inventory() {
+    BackfillRequest.Builder request = BackfillRequest.newBuilder();
+    for (Tier tier : tiers) {
+      request.addTiersBuilder().setStepMs(tier.stepMs()).addAllAtMs(tier.samples().keySet());
+    }
+    return request.build();
+  }
+
+  /**
+   * Returns about a megabyte of the samples that an inventory lacks, the newest fine ones first.
+   */
+  public BackfillReply missingFrom(BackfillRequest inventory) {
+    BackfillReply.Builder reply = BackfillReply.newBuilder();
+    long bytes = 0;
+    for (BackfillRequest.Tier theirs : inventory.getTiersList()) {
+      NavigableMap<Long, IntervalSample> missing = copy(theirs.getStepMs());
+      theirs.getAtMsList().forEach(missing::remove);
+      for (Map.Entry<Long, IntervalSample> one : missing.descendingMap().entrySet()) {
+        MetricsSample sample =
+            one.getValue().toMessage().setAtMs(one.getKey()).setStepMs(theirs.getStepMs()).build();
+        reply.addSamples(sample);
+        bytes += sample.getSerializedSize();
+        if (bytes >= BACKFILL_BYTES) {
+          return reply.build();
+        }
       }
     }
     return reply.build();
   }
 
-  private float merged(Series series, long first, long steps) {
-    double result = Double.NaN;
-    int count = 0;
-    for (long step = Math.max(first, newest - STEPS + 1);
-        step < first + steps && step <= newest;
-        step++) {
-      float value = series.values[(int) (step % STEPS)];
-      if (!Float.isNaN(value)) {
-        count++;
-        result = count == 1 ? value : series.isPeak ? Math.max(result, value) : result + value;
+  /** Adds the samples of another history for the intervals that have none here. */
+  public synchronized void backfill(BackfillReply reply) {
+    for (MetricsSample sample : reply.getSamplesList()) {
+      long atMs = sample.getAtMs();
+      for (Tier tier : tiers) {
+        if (tier.stepMs() == sample.getStepMs() && tier.start(atMs) == atMs) {
+          tier.samples().putIfAbsent(atMs, IntervalSample.join(List.of(sample), atMs));
+        }
       }
     }
-    return (float) (series.isPeak ? result : result / count);
+    expire();
   }
 }

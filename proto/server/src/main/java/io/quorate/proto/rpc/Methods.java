@@ -4,6 +4,8 @@ import static io.quorate.proto.grpc.Method.protobuf;
 
 import io.quorate.internal.v1.AutopilotReply;
 import io.quorate.internal.v1.AutopilotRequest;
+import io.quorate.internal.v1.BackfillReply;
+import io.quorate.internal.v1.BackfillRequest;
 import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
@@ -24,6 +26,7 @@ import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
+import io.quorate.internal.v1.MetricsSample;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.NodeStatus;
@@ -33,6 +36,7 @@ import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
 import io.quorate.internal.v1.RoundReply;
+import io.quorate.internal.v1.SampleRequest;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.ShareReply;
@@ -132,6 +136,10 @@ public final class Methods {
       protobuf(NODE, "Status", StatusRequest.parser(), NodeStatus.parser());
   public static final Method<MetricsRequest, MetricsReply> NODE_METRICS =
       protobuf(NODE, "Metrics", MetricsRequest.parser(), MetricsReply.parser());
+  public static final Method<SampleRequest, MetricsSample> NODE_SAMPLE_METRICS =
+      protobuf(NODE, "SampleMetrics", SampleRequest.parser(), MetricsSample.parser());
+  public static final Method<BackfillRequest, BackfillReply> NODE_BACKFILL_METRICS =
+      protobuf(NODE, "BackfillMetrics", BackfillRequest.parser(), BackfillReply.parser());
   public static final Method<TransferLeaderRequest, TransferLeaderResponse> NODE_TRANSFER_LEADER =
       protobuf(
           NODE, "TransferLeader", TransferLeaderRequest.parser(), TransferLeaderResponse.parser());

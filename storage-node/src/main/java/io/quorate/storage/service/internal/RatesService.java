@@ -1,5 +1,6 @@
 package io.quorate.storage.service.internal;
 
+import io.quorate.internal.v1.ShareRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -10,14 +11,27 @@ import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.service.rates.RateShares;
 import io.vertx.grpc.server.GrpcServer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** {@code quorate.internal.v1.Rates}, served by the leader of {@code meta}. */
-public record RatesService(CatalogFeed feed, Groups groups, RateShares shares) implements Service {
+/**
+ * {@code quorate.internal.v1.Rates}, served by the leader of {@code meta}.
+ *
+ * @param reports receives each report of a gateway
+ */
+public record RatesService(
+    CatalogFeed feed, Groups groups, RateShares shares, Consumer<ShareRequest> reports)
+    implements Service {
 
   @Override
   public void bind(GrpcServer server) {
-    serve(server, Methods.RATES_SHARE, shares::share);
+    serve(
+        server,
+        Methods.RATES_SHARE,
+        report -> {
+          reports.accept(report);
+          return shares.share(report);
+        });
     serve(server, Methods.RATES_TRAFFIC, request -> shares.traffic(request.getTenantId()));
   }
 

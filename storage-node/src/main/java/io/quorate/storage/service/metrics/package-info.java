@@ -1,2 +1,4 @@
-/** HTTP endpoints for operators: liveness, readiness and Prometheus metrics. */
+/**
+ * What operators monitor: liveness, readiness, Prometheus metrics, and the cluster's time series.
+ */
 package io.quorate.storage.service.metrics;

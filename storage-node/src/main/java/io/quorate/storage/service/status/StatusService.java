@@ -5,7 +5,6 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
@@ -25,7 +24,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The methods of {@code quorate.internal.v1.Node} that return a node's status and metrics. */
+/** The method of {@code quorate.internal.v1.Node} that returns a node's status. */
 public record StatusService(
     NodeConfig config,
     long startedAtMs,
@@ -35,17 +34,12 @@ public record StatusService(
     NodeBackups backups,
     MoveDrivers moves,
     JobRunner jobs,
-    MetricsHistory history,
     Supplier<List<DuplicateProcess>> duplicates)
     implements Service {
 
   @Override
   public void bind(GrpcServer server) {
     InboundCall.serveBlocking(server, Methods.NODE_STATUS, this::status);
-    InboundCall.serveBlocking(
-        server,
-        Methods.NODE_METRICS,
-        request -> history.read(request.getFromMs(), request.getStepMs()));
   }
 
   private NodeStatus status(StatusRequest request) {

@@ -90,7 +90,7 @@ final class AdminUiPagesIT {
     async () => {
       const chart = document.createElement('q-chart');
       const values = [null, null, null, 498, null, null, null, null];
-      Object.assign(chart, {from: 7, step: 11, format: String, series: [{name: 'p99', values}]});
+      Object.assign(chart, {from: 7, axis: [7, 84], step: 11, series: [{name: 'p99', values}]});
       document.querySelector('main').append(chart);
       await chart.updateComplete;
       await new Promise(requestAnimationFrame);

@@ -4,8 +4,10 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.quorate.proto.metrics.MetricsHistory;
-import io.quorate.proto.metrics.MetricsHistory.Buckets;
+import io.quorate.proto.metrics.CumulativeHistogram;
+import io.quorate.proto.metrics.Metric;
+import io.quorate.proto.metrics.MetricSource;
+import io.quorate.proto.metrics.MetricsSampler;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,23 +15,23 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.DoubleStream;
 
-/** The metrics of which a storage node keeps a time series in memory. */
-public final class NodeHistory {
+/** The metrics of a storage node of which the cluster keeps time series. */
+public final class NodeSampler {
   private static final Duration[] SYNC_BUCKETS =
       DoubleStream.of(0.1, 0.25, 0.5, 1, 2, 5, 10, 25, 50, 100, 250, 1_000)
           .mapToObj(ms -> Duration.ofNanos((long) (ms * 1_000_000)))
           .toArray(Duration[]::new);
 
-  private NodeHistory() {}
+  private NodeSampler() {}
 
   /**
-   * Builds the time series from the node's meters.
+   * Builds the sampler of the node's meters.
    *
    * @param syncs registers a listener for the duration of each log sync, in nanoseconds
    * @param leaders how many groups the node leads
    * @param lag replication lag of the slowest member of those groups, in entries
    */
-  public static MetricsHistory of(
+  public static MetricsSampler of(
       MeterRegistry registry,
       Consumer<LongConsumer> syncs,
       DoubleSupplier leaders,
@@ -40,17 +42,17 @@ public final class NodeHistory {
             .serviceLevelObjectives(SYNC_BUCKETS)
             .register(registry);
     syncs.accept(nanos -> sync.record(nanos, TimeUnit.NANOSECONDS));
-    return new MetricsHistory(System::currentTimeMillis)
-        .rate("writes", () -> operations(registry, "write"))
-        .rate("reads", () -> operations(registry, "read"))
-        .quantile("write_p99_ms", 0.99, () -> durations(registry, "write"))
-        .quantile("read_p99_ms", 0.99, () -> durations(registry, "read"))
-        .quantile("sync_p99_ms", 0.99, () -> Buckets.of(sync))
-        .gauge("leaders", leaders)
-        .peak("lag", lag)
-        .gauge("cpu", () -> gauge(registry, "process.cpu.usage"))
-        .gauge("heap_bytes", NodeHistory::heapBytes)
-        .gauge("disk_free_bytes", () -> gauge(registry, "quorate_disk_free_bytes"));
+    return new MetricsSampler(MetricSource.NODE, System::currentTimeMillis)
+        .rate(Metric.WRITES, () -> operations(registry, "write"))
+        .rate(Metric.READS, () -> operations(registry, "read"))
+        .quantile(Metric.WRITE_P99_MS, 0.99, () -> durations(registry, "write"))
+        .quantile(Metric.READ_P99_MS, 0.99, () -> durations(registry, "read"))
+        .quantile(Metric.SYNC_P99_MS, 0.99, () -> CumulativeHistogram.of(sync))
+        .gauge(Metric.LEADERS, leaders)
+        .gauge(Metric.LAG, lag)
+        .gauge(Metric.CPU, () -> gauge(registry, "process.cpu.usage"))
+        .gauge(Metric.HEAP_BYTES, NodeSampler::heapBytes)
+        .gauge(Metric.DISK_FREE_BYTES, () -> gauge(registry, "quorate_disk_free_bytes"));
   }
 
   private static double operations(MeterRegistry registry, String kind) {
@@ -59,9 +61,9 @@ public final class NodeHistory {
     return operations == null ? 0 : operations.totalAmount();
   }
 
-  private static Buckets durations(MeterRegistry registry, String kind) {
+  private static CumulativeHistogram durations(MeterRegistry registry, String kind) {
     Timer durations = registry.find("quorate_data_frame_duration").tag("kind", kind).timer();
-    return durations == null ? new Buckets(new double[0], new double[0], 0) : Buckets.of(durations);
+    return durations == null ? CumulativeHistogram.EMPTY : CumulativeHistogram.of(durations);
   }
 
   private static double gauge(MeterRegistry registry, String name) {

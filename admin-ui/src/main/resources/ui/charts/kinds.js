@@ -1,0 +1,80 @@
+// @ts-check
+// The charts that pages show, and the time series that each of them draws.
+
+import { bytes, count, latency } from '../components/format.js';
+
+/**
+ * @typedef {object} ChartKind
+ * @property {string} heading
+ * @property {import('./chart.js').Scale} scale
+ * @property {Record<string, string>} lines the label of each series, by its name in the API. An empty label stands for
+ *   one line for each node.
+ * @property {[label: string, value: number | null | undefined]} [limit]
+ */
+
+const RATE = { format: (/** @type {number} */ n) => count(n < 10 ? Math.round(10 * n) / 10 : Math.round(n)) };
+const COUNT = { format: (/** @type {number} */ n) => count(Math.round(n)) };
+const LATENCY = { format: latency };
+const BYTES = { format: bytes, isBinary: true };
+const PERCENT = { format: (/** @type {number} */ share) => `${Math.round(100 * share)} %` };
+
+/**
+ * The charts of one tenant with its limits, or of all tenants.
+ * @param {Api['Tenant']} [tenant]
+ * @returns {Record<'requests' | 'latency' | 'size' | 'keys' | 'data', ChartKind>}
+ */
+export function tenantCharts(tenant) {
+  return {
+    requests: {
+      heading: 'Requests a second',
+      scale: { ...RATE, isFilled: true },
+      lines: { requests: 'All requests', errors: 'Server errors', rejected: 'Rate-limited' },
+      limit: ['Rate limit', tenant?.rates?.requests_per_second],
+    },
+    latency: {
+      heading: 'Latency',
+      scale: LATENCY,
+      lines: { read_p50_ms: 'Read p50', read_p99_ms: 'Read p99', write_p50_ms: 'Write p50', write_p99_ms: 'Write p99' },
+    },
+    size: {
+      heading: 'Stored data',
+      scale: { ...BYTES, isLevel: true, isFilled: true },
+      lines: { bytes: 'Keys and values' },
+      limit: ['Quota', tenant?.quota?.max_bytes],
+    },
+    keys: {
+      heading: 'Stored keys',
+      scale: { ...COUNT, isLevel: true, isFilled: true },
+      lines: { keys: 'Keys' },
+      limit: ['Quota', tenant?.quota?.max_keys],
+    },
+    data: { heading: 'Data a second', scale: BYTES, lines: { bytes_per_second: 'Received and sent' } },
+  };
+}
+
+/** @type {ChartKind[]} */
+export const ONE_NODE = [
+  { heading: 'Operations a second', scale: RATE, lines: { reads: 'Reads', writes: 'Writes' } },
+  {
+    heading: 'Latency, p99',
+    scale: LATENCY,
+    lines: { read_p99_ms: 'Reads', write_p99_ms: 'Writes', sync_p99_ms: 'Disk syncs' },
+  },
+  { heading: 'Replication lag', scale: COUNT, lines: { lag: 'Entries, slowest follower' } },
+  { heading: 'CPU', scale: PERCENT, lines: { cpu: 'Of all cores' } },
+  { heading: 'Heap', scale: BYTES, lines: { heap_bytes: 'In use' } },
+  { heading: 'Free disk space', scale: { ...BYTES, isLowBad: true }, lines: { disk_free_bytes: 'Free' } },
+];
+
+/** @type {ChartKind[]} */
+export const ALL_NODES = [
+  { heading: 'Writes a second', scale: RATE, lines: { writes: '' } },
+  { heading: 'Reads a second', scale: RATE, lines: { reads: '' } },
+  { heading: 'Write latency, p99', scale: LATENCY, lines: { write_p99_ms: '' } },
+  { heading: 'Disk sync latency, p99', scale: LATENCY, lines: { sync_p99_ms: '' } },
+  { heading: 'Replication lag in entries', scale: COUNT, lines: { lag: '' } },
+  { heading: 'Leaders', scale: COUNT, lines: { leaders: '' } },
+  { heading: 'CPU', scale: PERCENT, lines: { cpu: '' } },
+  { heading: 'Heap', scale: BYTES, lines: { heap_bytes: '' } },
+  { heading: 'Free disk space', scale: { ...BYTES, isLowBad: true }, lines: { disk_free_bytes: '' } },
+];
