@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.LegacyErrors;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.tls.CertificateFault;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
 import java.util.Locale;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,10 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
       String detail =
           "%s speaks HTTP without TLS: use http://%1$s".formatted(server.getAuthority());
       return new FailedAttempt(ErrorCode.INVALID_ARGUMENT.error(detail, cause), false, 0);
+    }
+    Optional<CertificateFault> fault = CertificateFault.of(cause);
+    if (fault.isPresent()) {
+      return notSent("the certificate of " + server + " " + fault.get().text(), cause);
     }
     if (cause instanceof SSLHandshakeException) {
       return notSent("no TLS connection to " + server + ": " + cause.getMessage(), cause);

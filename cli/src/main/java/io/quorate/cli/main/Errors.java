@@ -9,6 +9,7 @@ import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.client.ProblemDetails;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.tls.CertificateFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -137,7 +138,10 @@ record Errors(Shell shell) {
                   identity ->
                       shell.say("Signed in by " + identity + ". See: quorate context list"));
       case UNAVAILABLE, OUTCOME_UNKNOWN -> {
-        if (refusal.getCause() instanceof IOException) {
+        Optional<CertificateFault> fault = CertificateFault.of(refusal);
+        if (fault.isPresent()) {
+          shell.say(remedy(fault.get()));
+        } else if (refusal.getCause() instanceof IOException) {
           shell.say(
               "Is the cluster running, and is this its URL? With TLS it begins with https://");
         }
@@ -149,6 +153,17 @@ record Errors(Shell shell) {
     if (ExitCode.of(code) == ExitCode.ERROR) {
       details.flatMap(ProblemDetails::requestId).ifPresent(id -> shell.say("Request id: " + id));
     }
+  }
+
+  private static String remedy(CertificateFault fault) {
+    return switch (fault) {
+      case UNTRUSTED ->
+          "Add --ca ca.pem, with the file of the certificate authority that issued it.";
+      case WRONG_HOST ->
+          "Use a host name that is in the certificate, or issue it again for this one.";
+      case EXPIRED -> "Check this machine's clock, or have the gateway's certificate renewed.";
+      case NOT_YET_VALID -> "Check this machine's clock.";
+    };
   }
 
   private void sayRevision(long revision) {

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +62,7 @@ public final class RejectedServers {
 
   private static Rejection rejection(
       String host, String address, X509Certificate certificate, CertificateException error) {
-    // The JDK has no exception type for a name mismatch.
-    if (String.valueOf(error.getMessage()).matches("No (subject alternative|name matching).*")) {
+    if (CertificateFault.of(error).equals(Optional.of(CertificateFault.WRONG_HOST))) {
       String option = host.matches("[0-9.]+|.*:.*") ? "--ip " : "--host ";
       return new Rejection(
           true,

@@ -1,0 +1,66 @@
+package io.quorate.cli.context;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.quorate.cli.Cli;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.certs.CertificateAuthority;
+import io.quorate.cli.certs.CertificateKind;
+import io.quorate.cli.fake.FakeGateway;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What commands say about a gateway's certificate that they reject. */
+final class TlsErrorsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "none, 127.0.0.1, PT1H, is not trusted, Add --ca ca.pem",
+    "other, 127.0.0.1, PT1H, is not trusted, Add --ca ca.pem",
+    "issuer, 127.0.0.2, PT1H, is for another host name, Use a host name that is in the certificate",
+    "issuer, 127.0.0.1, -PT1M, has expired, certificate renewed"
+  })
+  void theErrorNamesTheFaultAndItsRemedy(
+      String trusted,
+      String address,
+      Duration lifetime,
+      String fault,
+      String remedy,
+      @TempDir Path home)
+      throws IOException {
+    new CertificateAuthority(home.resolve("other")).create();
+    CertificateAuthority issuer = new CertificateAuthority(home.resolve("issuer"));
+    issuer.create();
+    Path certificate =
+        issuer.issue(CertificateKind.GATEWAY, "g", List.of(), List.of(address), lifetime);
+    SslContext tls =
+        SslContextBuilder.forServer(certificate.toFile(), issuer.privateKey("g").toFile())
+            .sslProvider(SslProvider.JDK)
+            .build();
+
+    try (FakeGateway gateway = FakeGateway.withTls(((JdkSslContext) tls).context())) {
+      Cli cli = Cli.signedIn(home, gateway);
+      if (!trusted.equals("none")) {
+        cli.with("QUORATE_CA", home.resolve(trusted).resolve("ca.pem").toString());
+      }
+      for (Cli.Result result :
+          List.of(
+              cli.runWith("secret".getBytes(StandardCharsets.UTF_8), "login", "--password-stdin"),
+              cli.run("kv", "put", "a", "b"))) {
+        assertThat(result.err())
+            .contains("the certificate of " + gateway.url() + " " + fault, remedy)
+            .doesNotContain("PKIX", "Is the cluster running");
+        assertThat(result.code()).isEqualTo(ExitCode.UNAVAILABLE);
+      }
+    }
+  }
+}
