@@ -223,6 +223,29 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void theListOfJobsFitsATerminal() {
+    gateway.staff(
+        "GET /admin/v1/jobs",
+        """
+        {"items":[
+         {"job_id":"8","kind":"backup.restore","target":"backup/20260101T000000Z-payments-0123abcd",
+          "description":"Restore a backup into payments-copy","state":"running","subject":"admin",
+          "started_at":"2026-01-01T00:05:00Z","progress":"copying",
+          "transfer":{"bytes_done":1048576,"bytes_total":4194304,"bytes_per_second":2048,"seconds_left":90}},
+         {"job_id":"7","kind":"backup.create","target":"backup/20260101T000000Z-payments-0123abcd",
+          "description":"Back up payments","state":"failed","subject":"admin","error":"the store is full",
+          "started_at":"2026-01-01T00:00:00Z","ended_at":"2026-01-01T00:01:05Z"}]}""");
+
+    assertThat(cli.run("job", "list").out().lines())
+        .containsExactly(
+            "JOB  DESCRIPTION                          STATE    BY     STARTED               TOOK",
+            "8    Restore a backup into payments-copy  running  admin  2026-01-01T00:05:00Z  -",
+            "     copying; 1.0 MiB of 4.0 MiB (25%), 2.0 KiB/s, 1m30s left",
+            "7    Back up payments                     failed   admin  2026-01-01T00:00:00Z  1m5s",
+            "     the store is full");
+  }
+
+  @Test
   void aJobShowsItsBytesAndTakesAPriority() {
     String job =
         """

@@ -99,8 +99,8 @@ public final class IssuerCommand extends CommandGroup {
             .text("ISSUER", IssuerInfo::name)
             .text("URL", IssuerInfo::url)
             .text("AUDIENCE", IssuerInfo::audience)
-            .text("GRANTS", issuer -> text(issuer.grants()))
-            .text("SIGN-ON", issuer -> issuer.singleSignOn() ? "yes" : "no");
+            .text("SIGN-ON", issuer -> issuer.singleSignOn() ? "yes" : "no")
+            .withNote(issuer -> issuer.grants().isEmpty() ? "no grants" : text(issuer.grants()));
     List<IssuerInfo> issuers = options.admin().issuers();
     options.print(table, issuers);
     issuers.forEach(this::warn);

@@ -3,13 +3,18 @@ package io.quorate.cli.cluster;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.CancelJob;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.client.admin.MemberRequests.UpdateJob;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,17 +30,32 @@ import picocli.CommandLine.Parameters;
       "  quorate job cancel 12"
     })
 public final class JobCommand extends CommandGroup {
+  /** The table of a single job, which names its target. */
   static Table<JobInfo> table() {
+    return columns("TARGET", JobInfo::target)
+        .withNote(job -> job.description() + (status(job) == null ? "" : ": " + status(job)));
+  }
+
+  private static Table<JobInfo> columns(String header, Function<JobInfo, String> subject) {
     return Table.of(JobInfo.class)
         .text("JOB", JobInfo::jobId)
-        .text("KIND", JobInfo::kind)
-        .text("TARGET", JobInfo::target)
+        .text(header, subject)
         .text("STATE", JobInfo::state)
         .text("BY", JobInfo::subject)
         .text("STARTED", JobInfo::startedAt)
-        .text("ENDED", JobInfo::endedAt)
-        .text("PROGRESS", job -> job.error() == null ? JobProgressText.of(job) : job.error())
-        .text("DESCRIPTION", JobInfo::description);
+        .text("TOOK", JobCommand::took);
+  }
+
+  private static @Nullable String status(JobInfo job) {
+    return job.error() == null ? JobProgressText.of(job) : job.error();
+  }
+
+  private static @Nullable String took(JobInfo job) {
+    String endedAt = job.endedAt();
+    return endedAt == null
+        ? null
+        : Units.duration(
+            Duration.between(Instant.parse(job.startedAt()), Instant.parse(endedAt)).toMillis());
   }
 
   @Command(
@@ -43,7 +63,9 @@ public final class JobCommand extends CommandGroup {
       header = "List the last 1,000 jobs, newest first.",
       footer = "  quorate job list")
   void list(@Mixin ResultOptions options) {
-    options.print(table(), options.admin().call(new ListJobs()));
+    options.print(
+        columns("DESCRIPTION", JobInfo::description).withNote(JobCommand::status),
+        options.admin().call(new ListJobs()));
   }
 
   @Command(name = "show", header = "Show a job.", footer = "  quorate job show 12")

@@ -61,8 +61,8 @@ public final class RoleCommand extends CommandGroup {
     Table<RoleInfo> table =
         Table.<RoleInfo>of(RoleCommand::json)
             .text("ROLE", RoleInfo::name)
-            .text("ALLOWS", role -> grants(role, "; "))
-            .text("CREATED", RoleInfo::createdAt);
+            .text("CREATED", RoleInfo::createdAt)
+            .text("ALLOWS", role -> grants(role, "; "));
     options.print(table, scope.admin(options).roles(scope.tenant));
   }
 

@@ -25,7 +25,7 @@ final class RevertsCommand extends ResultCommand {
           .number("RESTORED", RevertInfo::restored)
           .number("DELETED", RevertInfo::deleted)
           .number("SKIPPED", RevertInfo::skipped)
-          .text("PROGRESS", revert -> progress(revert.job()));
+          .withNote(revert -> progress(revert.job()));
 
   @Override
   public Integer call() {

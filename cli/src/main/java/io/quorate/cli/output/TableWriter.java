@@ -3,6 +3,7 @@ package io.quorate.cli.output;
 import io.quorate.cli.Shell;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams rows as a text table. The first rows determine the column widths, so that a large result
@@ -14,9 +15,11 @@ final class TableWriter<T> implements RowWriter<T> {
 
   private static final String GAP = "  ";
 
+  private record Line(List<String> cells, @Nullable String note) {}
+
   private final Shell shell;
   private final Table<T> table;
-  private final List<List<String>> waiting = new ArrayList<>();
+  private final List<Line> waiting = new ArrayList<>();
   private int[] widths = {};
 
   TableWriter(Shell shell, Table<T> table) {
@@ -27,11 +30,12 @@ final class TableWriter<T> implements RowWriter<T> {
   @Override
   public void write(T row) {
     List<String> cells = table.columns().stream().map(column -> column.cell().apply(row)).toList();
+    Line line = new Line(cells, table.note().apply(row));
     if (widths.length > 0) {
-      print(cells);
+      print(line);
       return;
     }
-    waiting.add(cells);
+    waiting.add(line);
     if (waiting.size() == SAMPLE) {
       printWaiting();
     }
@@ -49,14 +53,21 @@ final class TableWriter<T> implements RowWriter<T> {
     int[] measured = new int[headers.size()];
     for (int i = 0; i < measured.length; i++) {
       measured[i] = length(headers.get(i));
-      for (List<String> row : waiting) {
-        measured[i] = Math.max(measured[i], length(row.get(i)));
+      for (Line row : waiting) {
+        measured[i] = Math.max(measured[i], length(row.cells().get(i)));
       }
     }
     widths = measured;
     print(headers);
     waiting.forEach(this::print);
     waiting.clear();
+  }
+
+  private void print(Line row) {
+    print(row.cells());
+    if (row.note() != null) {
+      shell.out().println(" ".repeat(widths[0]) + GAP + row.note());
+    }
   }
 
   private void print(List<String> cells) {

@@ -23,7 +23,7 @@ final class BackupGuideIT {
       runbook.replace(
           "dev --detach", () -> "dev --detach --nodes 1 --port " + cluster.url().getPort());
       runbook.instead("backup list$", list -> runbook.await(list, "default"));
-      runbook.instead("job list", list -> runbook.await(list + " | grep backup.restore", " ok "));
+      runbook.instead("job list", list -> runbook.await(list + " | grep 'Test a backup'", " ok "));
       runbook.command("quorate kv put greeting hello");
 
       assertThat(runbook.run("Practise on one machine")).contains("is intact");
