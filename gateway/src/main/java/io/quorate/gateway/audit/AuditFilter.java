@@ -1,6 +1,7 @@
 package io.quorate.gateway.audit;
 
 import io.quorate.internal.v1.AuditRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -8,18 +9,21 @@ import java.util.Set;
  * Filters audit log lines by their members. Pure.
  *
  * @param wanted values by member name; a trailing asterisk makes a value match as a prefix
+ * @param excludedActions the actions that are left out, matched likewise
  */
-public record AuditFilter(Map<String, String> wanted) {
+public record AuditFilter(Map<String, String> wanted, List<String> excludedActions) {
   public static final Set<String> MEMBERS =
       Set.of("actor", "action", "target", "result", "address", "request_id");
 
   public AuditFilter {
     wanted = Map.copyOf(wanted);
+    excludedActions = List.copyOf(excludedActions);
   }
 
   boolean accepts(AuditRecord record) {
     return wanted.entrySet().stream()
-        .allMatch(one -> matches(valueOf(record, one.getKey()), one.getValue()));
+            .allMatch(one -> matches(valueOf(record, one.getKey()), one.getValue()))
+        && excludedActions.stream().noneMatch(action -> matches(record.getAction(), action));
   }
 
   private static String valueOf(AuditRecord record, String member) {

@@ -8,6 +8,7 @@ import io.quorate.proto.audit.PriorState;
 import io.quorate.proto.catalog.RevertWorks;
 import io.vertx.core.Future;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
  * per event loop.
  */
 public record DeletionLookup(AuditReader reader) {
-  private static final AuditFilter DELETIONS = new AuditFilter(Map.of("action", "kv.delete_*"));
+  private static final AuditFilter DELETIONS =
+      new AuditFilter(Map.of("action", "kv.delete_*"), List.of());
   private static final int MAX_LINES = 100;
 
   /** Finds the state before the deletions at a time whose prefixes overlap the keys of a revert. */

@@ -45,6 +45,7 @@ import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,6 +58,8 @@ import org.jspecify.annotations.Nullable;
 public record AuditRoutes(
     Access access, CatalogSource catalogs, CatalogClient client, AuditReader reader, Clock clock) {
   private static final Set<String> WHERE = Set.of("tenant", "after", "since", "until", "limit");
+  private static final String EXCLUDE = "exclude_actions";
+  private static final int MAX_EXCLUDE_LENGTH = 256;
   private static final int MAX_LIMIT = 1_000;
   private static final int USUAL_LIMIT = 100;
 
@@ -161,6 +164,7 @@ public record AuditRoutes(
     boolean isExport = MediaTypes.accepts(context.request(), MediaTypes.NDJSON);
     Set<String> known = new TreeSet<>(AuditFilter.MEMBERS);
     known.addAll(WHERE);
+    known.add(EXCLUDE);
     if (!isExport) {
       known.add("page_token"); // an export resumes with "after"
     }
@@ -200,7 +204,12 @@ public record AuditRoutes(
         wanted.put(name, value);
       }
     }
-    return new AuditFilter(wanted);
+    String excluded = query.text(EXCLUDE);
+    if (excluded != null && excluded.length() > MAX_EXCLUDE_LENGTH) {
+      throw ErrorCode.INVALID_ARGUMENT.error(
+          "invalid %s: it has more than %s characters".formatted(EXCLUDE, MAX_EXCLUDE_LENGTH));
+    }
+    return new AuditFilter(wanted, excluded == null ? List.of() : List.of(excluded.split(",")));
   }
 
   private long timeMs(RawQuery query, String name, long otherwise) {

@@ -212,6 +212,17 @@ final class AuditRoutesTest {
   }
 
   @Test
+  void excludedActionsDoNotCountTowardsAPage() {
+    String query = "?exclude_actions=job.end,session.*&limit=3";
+    JsonObject first = page("admin@system", query);
+    JsonObject second =
+        page("admin@system", query + "&page_token=" + first.getString("next_page_token"));
+
+    assertThat(sequences(first)).containsExactly(700, 698, 696);
+    assertThat(sequences(second)).containsExactly(694, 692, 690);
+  }
+
+  @Test
   void anExportIsTheWholeLogInOrder() throws AuditChain.BrokenException {
     HttpResponse<String> answer = get("admin@system", "", "application/x-ndjson");
     assertThat(answer.statusCode()).isEqualTo(200);

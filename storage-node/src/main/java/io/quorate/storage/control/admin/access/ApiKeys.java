@@ -28,6 +28,7 @@ public final class ApiKeys {
   static ApiKeyRecord create(Identity identity, CreateApiKeyRequest request) {
     identity.auditAs("api_key.create", "api-key/" + request.getKeyId());
     ExternalUsers.requireEnabledActor(identity);
+    identity.catalog().detail("name", request.getName());
     identity.catalog().detail("user", request.getUsername());
     identity.catalog().detail("roles", String.join(",", request.getRolesList()));
     UserRecord user = identity.user(request.getUsername());
@@ -68,6 +69,8 @@ public final class ApiKeys {
   static ApiKeyRecord delete(Identity identity, DeleteApiKeyRequest request) {
     identity.auditAs("api_key.delete", "api-key/" + request.getKeyId());
     ApiKeyRecord key = key(identity, request.getKeyId());
+    identity.catalog().detail("name", key.getName());
+    identity.catalog().detail("user", key.getUsername());
     delete(identity, key);
     SlidingSessions.endAllOf(identity, key);
     return key;
