@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   private static final CharSequence TE = HttpHeaders.createOptimized("te");
   private static final CharSequence TIMES = HttpHeaders.createOptimized(DataFrame.TIMES_HEADER);
+  private static final CharSequence DETAILS = HttpHeaders.createOptimized(DataFrame.DETAILS_HEADER);
   private static final CharSequence TRAILERS = HttpHeaders.createOptimized("trailers");
 
   /** Propagates the deadline, so that a node stops working for a caller that has timed out. */
@@ -53,6 +54,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     request.putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE);
     request.putHeader(TE, TRAILERS);
     request.putHeader(TIMES, "1");
+    request.putHeader(DETAILS, "1");
     request.putHeader(TIMEOUT, timeoutMs + "m");
     request.exceptionHandler(ignored -> {}); // The response future reports the failure too.
     request.end(frame(message));

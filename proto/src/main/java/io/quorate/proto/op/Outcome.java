@@ -174,8 +174,17 @@ public sealed interface Outcome {
     }
   }
 
-  /** Rejected at apply time, identically on every replica: a stale epoch, an invalid argument. */
-  record Refused(ErrorCode code) implements Outcome {
+  /**
+   * Rejected by admission control, or at apply time and identically on every replica.
+   *
+   * @param detail the message of admission control; empty if the code says it all. It is never
+   *     stored.
+   */
+  record Refused(ErrorCode code, String detail) implements Outcome {
+    public Refused(ErrorCode code) {
+      this(code, "");
+    }
+
     @Override
     public Kind kind() {
       return Kind.REFUSED;

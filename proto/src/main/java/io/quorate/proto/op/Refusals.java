@@ -10,7 +10,7 @@ public final class Refusals {
 
   public static QuorateException of(Outcome outcome) {
     if (outcome instanceof Outcome.Refused refused) {
-      return refused.code().error(detail(refused.code()));
+      return error(refused.code(), refused.detail());
     }
     if (outcome instanceof Outcome.ConditionFailed failed) {
       return new PreconditionFailedException(
@@ -23,6 +23,10 @@ public final class Refusals {
       return refused.error();
     }
     return unexpected(outcome);
+  }
+
+  private static QuorateException error(ErrorCode code, String detail) {
+    return code.error(detail.isEmpty() ? detail(code) : detail);
   }
 
   private static String detail(ErrorCode code) {
@@ -42,8 +46,7 @@ public final class Refusals {
 
   public static QuorateException of(ReadResult result) {
     if (result instanceof ReadResult.Refused refused) {
-      String detail = refused.detail().isEmpty() ? detail(refused.code()) : refused.detail();
-      return refused.code().error(detail);
+      return error(refused.code(), refused.detail());
     }
     if (result instanceof ReadResult.Compacted moved) {
       return ErrorCode.REVISION_COMPACTED.error(

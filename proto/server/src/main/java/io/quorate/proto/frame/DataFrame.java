@@ -31,6 +31,12 @@ public enum DataFrame {
    */
   public static final String TIMES_HEADER = "quorate-times";
 
+  /**
+   * A caller that sends this header gets the messages of rejected writes, which older callers can't
+   * decode.
+   */
+  public static final String DETAILS_HEADER = "quorate-details";
+
   private static final DataFrame[] ALL = values();
 
   private final int number;

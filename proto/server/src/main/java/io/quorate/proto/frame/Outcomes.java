@@ -20,6 +20,7 @@ import io.quorate.proto.op.Outcome;
  *          | 7 revision:varint written:varint skipped:varint | 8 revision:varint
  *          | 9 succeeded:u8 revision:varint count:varint step{count} transaction:varint
  *            count:varint revision:varint{count}
+ *          | 10 error:u8 detail:string (only in replies to callers that request details)
  * step     = 0 (got nothing) | 1 entry (got) | 2 create:varint version:varint (written)
  *          | 3 count:varint (deleted) | 4 value:i64 create:varint version:varint (counted)
  *          | 5 count:varint more:u8 rows:varint entry{rows} (range)
@@ -37,10 +38,12 @@ public final class Outcomes {
   private static final int INGESTED = 7;
   private static final int REVISED = 8;
   private static final int COMMITTED_IN_GROUPS = 9;
+  private static final int REFUSED_WITH_DETAIL = 10;
+  private static final int MAX_DETAIL_BYTES = 1 << 10;
 
   private Outcomes() {}
 
-  /** Appends the outcome to the writer. */
+  /** Appends the outcome to the writer, without the detail of a rejection. */
   public static ByteWriter write(Outcome outcome, ByteWriter out) {
     return switch (outcome.kind()) {
       case WRITTEN -> {
@@ -84,13 +87,31 @@ public final class Outcomes {
     };
   }
 
+  /** As {@link #write}, for a caller that can decode the detail of a rejection. */
+  static ByteWriter writeWithDetail(Outcome outcome, ByteWriter out) {
+    return outcome instanceof Outcome.Refused refused && !refused.detail().isEmpty()
+        ? out.u8(REFUSED_WITH_DETAIL).u8(refused.code().id()).string(refused.detail())
+        : write(outcome, out);
+  }
+
   public static ByteString encode(Outcome outcome) {
     return ByteString.copyFrom(write(outcome, new ByteWriter(64)).toByteArray());
   }
 
   /** The reply to a step of a two-phase commit that has one outcome. */
   public static TxnReply reply(Outcome outcome) {
-    return TxnReply.newBuilder().addOutcomes(encode(outcome)).build();
+    return TxnReply.newBuilder()
+        .addOutcomes(encode(outcome))
+        .setDetail(outcome instanceof Outcome.Refused refused ? refused.detail() : "")
+        .build();
+  }
+
+  /** The one outcome of a reply. */
+  public static Outcome of(TxnReply reply) {
+    Outcome outcome = decode(reply.getOutcomes(0));
+    return outcome instanceof Outcome.Refused refused
+        ? new Outcome.Refused(refused.code(), reply.getDetail())
+        : outcome;
   }
 
   public static TxnReply refusal(ErrorCode code) {
@@ -113,6 +134,8 @@ public final class Outcomes {
       case DELETED -> new Outcome.Deleted(in.varint(), in.varint(), in.flag());
       case CONDITION_FAILED -> new Outcome.ConditionFailed(in.varint());
       case REFUSED -> new Outcome.Refused(ErrorCode.ofId(in.u8()));
+      case REFUSED_WITH_DETAIL ->
+          new Outcome.Refused(ErrorCode.ofId(in.u8()), in.string("detail", MAX_DETAIL_BYTES));
       case COMMITTED -> new Outcome.Committed(in.flag(), in.varint(), StepResults.read(in));
       case COMMITTED_IN_GROUPS ->
           new Outcome.Committed(

@@ -79,6 +79,11 @@ public final class WriteFrames {
     writeReply(reply, Outcomes::write, out);
   }
 
+  /** For a caller that has sent {@link DataFrame#DETAILS_HEADER}. */
+  public static void writeReplyWithDetails(Reply<Outcome> reply, ByteWriter out) {
+    writeReply(reply, Outcomes::writeWithDetail, out);
+  }
+
   public static Reply<Outcome> readReply(byte[] frame) {
     return readReply(new ByteReader(frame), "outcomes", Outcomes::read);
   }

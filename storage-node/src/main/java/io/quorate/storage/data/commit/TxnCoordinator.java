@@ -124,7 +124,7 @@ public final class TxnCoordinator implements Coordinator {
         .whenComplete((reply, error) -> undecided.remove(id))
         .thenCompose(
             reply -> {
-              Outcome outcome = Outcomes.decode(reply.getOutcomes(0));
+              Outcome outcome = Outcomes.of(reply);
               if (!reply.hasRecord()) {
                 return CompletableFuture.completedStage(outcome);
               }
@@ -151,7 +151,7 @@ public final class TxnCoordinator implements Coordinator {
             .build();
     return peers
         .call(call, waitMs + RESOLVE_MS)
-        .thenApply(reply -> Outcomes.decode(reply.getOutcomes(0)))
+        .thenApply(Outcomes::of)
         .exceptionallyCompose(
             failure -> {
               QuorateException error = Failures.of(failure);

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public interface Admission {
   }
 
   /** Why this group, in its current state, rejects a write; null to admit it. */
-  default @Nullable ErrorCode refusalOfWrite(
+  default Outcome.@Nullable Refused refusalOfWrite(
       String groupId, Operation operation, GroupStateMachine machine) {
     return null;
   }

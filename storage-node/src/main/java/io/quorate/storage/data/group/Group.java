@@ -239,12 +239,12 @@ public final class Group implements AutoCloseable {
    */
   public CompletionStage<TxnReply> step(Command.CommitStep step) {
     GroupPart part = step.part();
-    ErrorCode refused =
+    Outcome.Refused refused =
         part == null
             ? null
             : writes.refusalOfPart(part.operation(), step.step().getSerializedSize(), admission);
     if (refused != null) {
-      return CompletableFuture.completedStage(Outcomes.refusal(refused));
+      return CompletableFuture.completedStage(Outcomes.reply(refused));
     }
     return propose(step).thenApply(result -> ((CommandResult.Stepped) result).reply());
   }

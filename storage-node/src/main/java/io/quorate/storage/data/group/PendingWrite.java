@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingWrite implements QueuedCommands {
   private final List<byte[]> operations;
   private final List<Command.Data> decoded;
-  private final @Nullable ErrorCode[] refusals;
+  private final Outcome.@Nullable Refused[] refusals;
   private final long arrivedNanos;
   private final Consumer<Reply<Outcome>> done;
   private int accepted;
@@ -37,18 +37,18 @@ final class PendingWrite implements QueuedCommands {
    */
   PendingWrite(
       List<byte[]> operations,
-      Function<Operation, @Nullable ErrorCode> refusal,
+      Function<Operation, Outcome.@Nullable Refused> refusal,
       long arrivedNanos,
       Consumer<Reply<Outcome>> done) {
     this.operations = operations;
     this.decoded = new ArrayList<>(operations.size());
-    this.refusals = new ErrorCode[operations.size()];
+    this.refusals = new Outcome.Refused[operations.size()];
     this.arrivedNanos = arrivedNanos;
     this.done = done;
     for (byte[] each : operations) {
       Command.Data write = Command.Data.read(new ByteReader(each));
       Operation operation = write.operation();
-      ErrorCode refused = refusal.apply(operation);
+      Outcome.Refused refused = refusal.apply(operation);
       refusals[decoded.size()] = refused;
       decoded.add(write);
       if (refused == null) {
@@ -121,11 +121,9 @@ final class PendingWrite implements QueuedCommands {
     List<Outcome> outcomes = new ArrayList<>(decoded.size());
     int next = 0;
     for (int i = 0; i < decoded.size(); i++) {
-      ErrorCode refusal = refusals[i];
+      Outcome.Refused refusal = refusals[i];
       outcomes.add(
-          refusal == null
-              ? ((CommandResult.Data) results.get(next++)).outcome()
-              : new Outcome.Refused(refusal));
+          refusal == null ? ((CommandResult.Data) results.get(next++)).outcome() : refusal);
     }
     return outcomes;
   }
@@ -141,7 +139,8 @@ final class PendingWrite implements QueuedCommands {
    * @param whyOverloaded the detail for operations that were rejected as overloaded
    */
   void allRefused(String whyOverloaded) {
-    if (Arrays.stream(refusals).allMatch(refusal -> refusal == ErrorCode.OVERLOADED)) {
+    if (Arrays.stream(refusals)
+        .allMatch(refusal -> refusal != null && refusal.code() == ErrorCode.OVERLOADED)) {
       failed(ErrorCode.OVERLOADED, whyOverloaded);
     } else {
       done.accept(new Reply.Results<>(outcomes(List.of())));

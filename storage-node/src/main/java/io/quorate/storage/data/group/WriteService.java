@@ -36,9 +36,11 @@ record WriteService(
   }
 
   /** Why a part of a transaction over several groups is not admitted; null if it is. */
-  @Nullable ErrorCode refusalOfPart(Operation part, int bytes, Admission rules) {
-    ErrorCode refused = refusals(rules, rules).apply(part);
-    return refused == null && !leaseMemory.admits(bytes, false) ? ErrorCode.OVERLOADED : refused;
+  Outcome.@Nullable Refused refusalOfPart(Operation part, int bytes, Admission rules) {
+    Outcome.Refused refused = refusals(rules, rules).apply(part);
+    return refused == null && !leaseMemory.admits(bytes, false)
+        ? new Outcome.Refused(ErrorCode.OVERLOADED)
+        : refused;
   }
 
   /**
@@ -62,13 +64,13 @@ record WriteService(
     }
     PendingWrite write;
     try {
-      Function<Operation, @Nullable ErrorCode> refusals = refusals(rules, formats);
+      Function<Operation, Outcome.@Nullable Refused> refusals = refusals(rules, formats);
       write =
           new PendingWrite(
               operations,
               operation ->
                   needsOtherGroups(operation)
-                      ? ErrorCode.CROSS_SHARD_TXN
+                      ? new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN)
                       : refusals.apply(operation),
               clock.nanoTime(),
               done);
@@ -94,21 +96,23 @@ record WriteService(
   }
 
   /** The admission check for the operations of one frame; it samples the disk state once. */
-  private Function<Operation, @Nullable ErrorCode> refusals(Admission rules, Admission formats) {
+  private Function<Operation, Outcome.@Nullable Refused> refusals(
+      Admission rules, Admission formats) {
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
       load.countWrite(operation);
       ErrorCode ofFormat = formats.refusalOfFormat(operation);
       if (ofFormat != null) {
-        return ofFormat;
+        return new Outcome.Refused(ofFormat);
       }
       if (machine.hasApplied(operation)) {
         // A retry only gets its first outcome, even if the first attempt used up a quota.
-        return rules.refusalOfRead(operation.tenantId());
+        ErrorCode ofRead = rules.refusalOfRead(operation.tenantId());
+        return ofRead == null ? null : new Outcome.Refused(ofRead);
       }
       return (isDiskFull && operation.adds())
               || (grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false))
-          ? ErrorCode.OVERLOADED
+          ? new Outcome.Refused(ErrorCode.OVERLOADED)
           : rules.refusalOfWrite(groupId, operation, machine);
     };
   }

@@ -11,6 +11,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadRoutes;
 import io.quorate.storage.data.apply.GroupStateMachine;
@@ -104,21 +105,24 @@ public final class TenantRules implements Admission {
   }
 
   @Override
-  public @Nullable ErrorCode refusalOfWrite(
+  public Outcome.@Nullable Refused refusalOfWrite(
       String groupId, Operation operation, GroupStateMachine machine) {
     int tenantId = operation.tenantId();
     TenantRecord tenant = tenant(tenantId);
     ErrorCode suspended = suspension(tenant);
     if (suspended != null) {
-      return suspended;
+      return new Outcome.Refused(suspended);
     } else if (LostShards.isDamaged(tenant) && touchesLostShard(operation, tenant)) {
-      return ErrorCode.SHARD_LOST;
+      return new Outcome.Refused(ErrorCode.SHARD_LOST);
     }
     int maxLeases = tenant.getRates().getLeases();
     if (maxLeases > 0
         && operation.plain() instanceof Operation.GrantLease
         && machine.leases(tenantId) >= maxLeases) {
-      return ErrorCode.TOO_MANY_LEASES;
+      return new Outcome.Refused(
+          ErrorCode.TOO_MANY_LEASES,
+          "the tenant has reached its limit of %s leases; revoke some, or ask an operator to raise the limit"
+              .formatted(maxLeases));
     }
     if (!tenant.hasStorageQuota()) {
       return null;
@@ -145,9 +149,11 @@ public final class TenantRules implements Admission {
             && machine.tenantRevision(tenantId).isTracked()
             && usage.bytes() - quota.getMaxBytes() < quota.getMaxBytes() / 100 * GROWTH_PERCENT;
     if (hasAllBytes && growth != UsageGrowth.NONE && !mayGrow) {
-      return ErrorCode.STORAGE_QUOTA_EXCEEDED;
+      return QuotaRefusals.ofBytes(usage.bytes(), quota.getMaxBytes(), 0);
     }
-    return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
+    return hasAllKeys && growth == UsageGrowth.KEYS
+        ? QuotaRefusals.ofKeys(usage.keys(), quota.getMaxKeys(), 0)
+        : null;
   }
 
   private static boolean touchesLostShard(Operation operation, TenantRecord tenant) {
@@ -179,7 +185,7 @@ public final class TenantRules implements Admission {
   }
 
   /** A block may be far larger than what is left of a quota, so it must fit as a whole. */
-  private static @Nullable ErrorCode refusalOfBlock(
+  private static Outcome.@Nullable Refused refusalOfBlock(
       Operation.Ingest ingest, TenantRecord tenant, Usage usage, GroupStateMachine machine) {
     StorageQuota quota = tenant.getStorageQuota();
     Usage most = new Usage(ingest.block().keys(), ingest.block().dataBytes());
@@ -189,12 +195,12 @@ public final class TenantRules implements Admission {
         : excess(quota, usage, evaluate(ingest, tenant, machine, UsageGrowth::addedBy));
   }
 
-  private static @Nullable ErrorCode excess(StorageQuota quota, Usage usage, Usage added) {
+  private static Outcome.@Nullable Refused excess(StorageQuota quota, Usage usage, Usage added) {
     if (added.bytes() > 0 && isExceeded(quota.getMaxBytes(), usage.bytes() + added.bytes())) {
-      return ErrorCode.STORAGE_QUOTA_EXCEEDED;
+      return QuotaRefusals.ofBytes(usage.bytes(), quota.getMaxBytes(), added.bytes());
     }
     return added.keys() > 0 && isExceeded(quota.getMaxKeys(), usage.keys() + added.keys())
-        ? ErrorCode.KEY_QUOTA_EXCEEDED
+        ? QuotaRefusals.ofKeys(usage.keys(), quota.getMaxKeys(), added.keys())
         : null;
   }
 

@@ -7,7 +7,6 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.CallFrames;
-import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
@@ -73,13 +72,13 @@ public final class DataService implements Service {
         (call, message) ->
             handler.handle(
                 CallFrames.reader(message),
-                call.hasHeader(DataFrame.TIMES_HEADER),
+                ReplyFormat.of(call::hasHeader),
                 reply -> call.reply(CallFrames.message(reply))));
   }
 
-  private void write(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
+  private void write(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
     PendingReply<Outcome> pending =
-        new PendingReply<>(writes, isTimed, out, WriteFrames::writeReply, 256);
+        new PendingReply<>(writes, format.hasTimes(), out, format.outcomeWriter(), 256);
     pending.run(
         () -> {
           WriteFrames.Request request = WriteFrames.readRequest(frame);
@@ -93,12 +92,12 @@ public final class DataService implements Service {
         });
   }
 
-  private void read(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
-    read(frame, new PendingReply<>(reads, isTimed, out, ReadFrames::writeReply, 4_096));
+  private void read(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
+    read(frame, new PendingReply<>(reads, format.hasTimes(), out, ReadFrames::writeReply, 4_096));
   }
 
-  private void watch(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
-    read(frame, new PendingReply<>(watches, isTimed, out, ReadFrames::writeReply, 512));
+  private void watch(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
+    read(frame, new PendingReply<>(watches, format.hasTimes(), out, ReadFrames::writeReply, 512));
   }
 
   private void read(ByteReader frame, PendingReply<ReadResult> pending) {

@@ -53,7 +53,7 @@ final class DataStream {
   private final Frames frames;
   private final FrameWriter writer;
   private final MemoryAccount memory;
-  private final boolean isTimed;
+  private final ReplyFormat format;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private final AtomicInteger unanswered = new AtomicInteger();
@@ -71,12 +71,7 @@ final class DataStream {
 
   /** Handles a request frame and replies once, from any thread. Never throws. */
   interface FrameHandler {
-    /**
-     * Starts to handle a frame.
-     *
-     * @param isTimed whether the reply includes timings
-     */
-    void handle(ByteReader frame, boolean isTimed, Consumer<ByteWriter> answer);
+    void handle(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> answer);
   }
 
   private DataStream(
@@ -84,7 +79,7 @@ final class DataStream {
     this.memory = budget.account(MemoryUse.RESPONSES);
     this.request = request;
     this.frames = frames;
-    this.isTimed = request.headers().contains(DataFrame.TIMES_HEADER);
+    this.format = ReplyFormat.of(request.headers()::contains);
     this.writer =
         new FrameWriter(
             context,
@@ -143,7 +138,7 @@ final class DataStream {
     AtomicBoolean answered = new AtomicBoolean();
     handler.handle(
         new ByteReader(bytes, offset, length),
-        isTimed,
+        format,
         reply -> {
           // Called twice only if the handler fails after it has replied.
           if (answered.compareAndSet(false, true)) {

@@ -55,6 +55,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Locks, lost messages, retries and changes of leader. */
 class TwoPhaseCommitTest {
+  private static final Outcome.Refused FULL =
+      new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED, "9 of 9 keys");
   private static final String AT_HOME = KEYS.get(0);
   private static final String IN_G2 = KEYS.get(1);
   private static final String IN_G3 = KEYS.get(3);
@@ -317,16 +319,15 @@ class TwoPhaseCommitTest {
         .admitBy(
             new Admission() {
               @Override
-              public ErrorCode refusalOfWrite(
+              public Outcome.Refused refusalOfWrite(
                   String groupId, Operation operation, GroupStateMachine machine) {
-                return ErrorCode.KEY_QUOTA_EXCEEDED;
+                return FULL;
               }
             });
     cluster.heal();
 
     assertThat(await(transfer)).isInstanceOf(Outcome.Committed.class);
-    assertThat(await(cluster.run(TRANSFER)))
-        .isEqualTo(new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED));
+    assertThat(await(cluster.run(TRANSFER))).isEqualTo(FULL);
     assertThat(cluster.value(AT_HOME)).isEqualTo("-1");
   }
 
@@ -337,9 +338,9 @@ class TwoPhaseCommitTest {
         .admitBy(
             new Admission() {
               @Override
-              public ErrorCode refusalOfWrite(
+              public Outcome.Refused refusalOfWrite(
                   String groupId, Operation operation, GroupStateMachine machine) {
-                return ErrorCode.KEY_QUOTA_EXCEEDED;
+                return FULL;
               }
             });
     CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();

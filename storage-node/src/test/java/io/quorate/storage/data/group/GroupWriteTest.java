@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GroupWriteTest {
+  private static final Outcome.Refused FULL =
+      new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED, "9 of 9 keys");
   private static final GroupLimits SMALL =
       new GroupLimits(2, 8, 4 << 10, 20, 64 << 10, 100, 4, 64 << 10, 1_000, 1_000);
 
@@ -53,7 +55,7 @@ class GroupWriteTest {
     PendingWrite write =
         new PendingWrite(
             List.of(GroupFixture.bytes(refused), accepted),
-            operation -> operation.tenantId() == 2 ? ErrorCode.TENANT_SUSPENDED : null,
+            operation -> operation.tenantId() == 2 ? FULL : null,
             0,
             reply -> {});
     Map<Integer, Long> bill = new HashMap<>();
@@ -220,15 +222,14 @@ class GroupWriteTest {
           }
 
           @Override
-          public @Nullable ErrorCode refusalOfWrite(
+          public Outcome.@Nullable Refused refusalOfWrite(
               String groupId, Operation operation, GroupStateMachine machine) {
-            return operation.adds() ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
+            return operation.adds() ? FULL : null;
           }
         });
-    Outcome refused = new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED);
     assertThat(fixture.write(put(0, "b", "1"), delete(0, "a")))
-        .containsExactly(refused, new Outcome.Deleted(1, 0, false));
-    assertThat(fixture.write(put(0, "b", "1"))).containsExactly(refused);
+        .containsExactly(FULL, new Outcome.Deleted(1, 0, false));
+    assertThat(fixture.write(put(0, "b", "1"))).containsExactly(FULL);
     assertThat(fixture.read(false, GroupFixture.get(0, "a")).results())
         .containsExactly(new ReadResult.Refused(ErrorCode.TENANT_SUSPENDED, ""));
   }
@@ -241,14 +242,14 @@ class GroupWriteTest {
     fixture.group.admitBy(
         new Admission() {
           @Override
-          public ErrorCode refusalOfWrite(
+          public Outcome.Refused refusalOfWrite(
               String groupId, Operation operation, GroupStateMachine machine) {
-            return ErrorCode.KEY_QUOTA_EXCEEDED;
+            return FULL;
           }
         });
     assertThat(fixture.write(once)).isEqualTo(first);
     assertThat(fixture.write(Operation.Idempotent.of(new RequestId(7, 9), put(0, "a", "1"))))
-        .containsExactly(new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED));
+        .containsExactly(FULL);
   }
 
   @Test

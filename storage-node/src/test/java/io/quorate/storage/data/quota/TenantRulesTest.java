@@ -19,6 +19,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
@@ -29,6 +30,7 @@ import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +75,13 @@ class TenantRulesTest {
   }
 
   private @Nullable ErrorCode refusal(Operation operation) {
-    return rules.refusalOfWrite("g1", operation, fixture.machine());
+    Outcome.Refused refused = rules.refusalOfWrite("g1", operation, fixture.machine());
+    return refused == null ? null : refused.code();
+  }
+
+  private String detail(Operation operation) {
+    return Objects.requireNonNull(rules.refusalOfWrite("g1", operation, fixture.machine()))
+        .detail();
   }
 
   @Test
@@ -120,6 +128,17 @@ class TenantRulesTest {
         .isNull();
     assertThat(refusal(new Operation.GrantLease(TENANT, 0, 1, 5, 1_000))).isNull();
     assertThat(rules.refusalOfRead(TENANT)).isNull();
+  }
+
+  @Test
+  void aRefusalNamesTheUsageAndTheLimit() {
+    limit(0, 2);
+    assertThat(detail(put("c", ""))).startsWith("the tenant uses 2 of 2 keys; delete keys");
+    limit(0, 4);
+    assertThat(detail(block(OVERWRITE, "", "c", "d", "e")))
+        .startsWith("the tenant uses 2 of 4 keys, and the write adds 3;");
+    limit(1, 0);
+    assertThat(detail(put("c", ""))).containsPattern("^the tenant uses \\d+ of 1 bytes;");
   }
 
   @Test

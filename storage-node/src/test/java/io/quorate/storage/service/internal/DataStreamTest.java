@@ -55,11 +55,11 @@ class DataStreamTest {
   void open() throws Exception {
     DataStream.Frames frames =
         new DataStream.Frames(
-            (frame, isTimed, answer) ->
+            (frame, format, answer) ->
                 asked.add(new Asked("write " + new String(frame.rest(), UTF_8), answer)),
-            (frame, isTimed, answer) ->
+            (frame, format, answer) ->
                 asked.add(new Asked("read " + new String(frame.rest(), UTF_8), answer)),
-            (frame, isTimed, answer) ->
+            (frame, format, answer) ->
                 asked.add(new Asked("watch " + new String(frame.rest(), UTF_8), answer)));
     GrpcServer grpc = GrpcServer.server(vertx);
     grpc.callHandler(

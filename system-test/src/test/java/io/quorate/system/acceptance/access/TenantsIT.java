@@ -94,7 +94,9 @@ final class TenantsIT {
       last = put(globex, "k/" + written, 1_000);
     }
     assertThat(written).isGreaterThanOrEqualTo(198);
-    assertThat(last.text()).contains("\"storage_quota_exceeded\"");
+    assertThat(last.text())
+        .contains("\"storage_quota_exceeded\"")
+        .containsPattern("uses [\\d,]+ of 200,000 bytes");
     // Its group knows at once; what all have together is a second old.
     Await.until(
         "it is said that the quota is reached",
