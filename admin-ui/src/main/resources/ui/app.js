@@ -164,7 +164,7 @@ class App extends LitElement {
 
   render() {
     if (!this.session.user) return html`<main class="alone" tabindex="-1">${this.stranger()}</main>`;
-    return html` <a class="skip" href="#main">Skip to the page</a>
+    return html` <a class="skip" href="#main">Skip to content</a>
       ${this.header()}
       <div class="frame ${localStorage.getItem(FOLDED_KEY) === 'yes' ? 'folded' : ''}">
         ${this.navigation()}
@@ -387,8 +387,8 @@ class App extends LitElement {
           return this.later('q-settings', html`<q-settings .overview=${overview} .session=${session}></q-settings>`);
       }
     }
-    const home = html`<a class="button" href=${ROOT + BASE}>Go to the first page</a>`;
-    return face('There is no such page', this.path, { action: home });
+    const home = html`<a class="button" href=${ROOT + BASE}>Go to the home page</a>`;
+    return face('Page not found', this.path, { action: home });
   }
 
   /** A page whose code may not be there yet. @param {string} element @param {unknown} page */
@@ -413,9 +413,9 @@ class App extends LitElement {
     const user = this.session.user;
     const out = html`<button class="primary" @click=${() => this.session.signOut()}>Sign in as someone else</button>`;
     return face(
-      'You may not see the cluster',
+      "You don't have access to the cluster",
       `You are signed in as ${user?.subject} of tenant ${user?.tenant}` +
-        ` (${user?.roles.join(', ') || 'no roles'}). This needs a staff role of the tenant system.`,
+        ` (${user?.roles.join(', ') || 'no roles'}). Ask an administrator for the role viewer, operator or admin in the tenant "system".`,
       { tone: 'warn', requestId: this.live.problem?.requestId, action: out },
     );
   }

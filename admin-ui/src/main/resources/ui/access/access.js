@@ -9,6 +9,8 @@ import { plainAction } from '../components/actions.js';
 import { count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
+import { createKeyAction } from './api-keys.js';
+import { rolesField } from './roles.js';
 import './etcd.js';
 
 /**
@@ -18,21 +20,10 @@ import './etcd.js';
 
 const PAGE_ROWS = 1_000;
 const MOST = 10_000;
-const TENANT_ROLES = [
-  ['owner', 'all keys, users and backups'],
-  ['writer', 'read and write all keys'],
-  ['reader', 'read all keys'],
-];
-const STAFF_ROLES = [
-  ['admin', 'everything'],
-  ['operator', 'nodes, groups and backups'],
-  ['viewer', 'view the cluster'],
-  ['backup', 'create backups'],
-];
 
 /** @param {Role['grants']} grants @returns {import('../components/change.js').Field} */
 const grantsField = (grants) => ({
-  label: 'Access and prefix',
+  label: 'Permissions',
   member: 'grants',
   kind: 'grants',
   value: JSON.stringify(grants),
@@ -142,7 +133,7 @@ class Access extends Page {
           warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
           fields: [
             { label: 'User name', member: 'username', required: true },
-            this.rolesField([]),
+            rolesField(this.tenant, this.roles),
             { label: 'Password', member: 'password', kind: 'password' },
             { label: 'Service account, which signs in with API keys', member: 'service_account', kind: 'check' },
           ],
@@ -162,14 +153,14 @@ class Access extends Page {
     this.open(
       plainAction(
         `Change the roles of ${user.username}`,
-        'They apply at once.',
+        'The change takes effect immediately.',
         'PATCH',
         this.path(`users/${encodeURIComponent(user.username)}`),
         `user update ${user.username} --role ROLE${this.of()}`,
         {
           done: `Roles of ${user.username} saved`,
           body: {},
-          fields: [this.rolesField(user.roles)],
+          fields: [rolesField(this.tenant, this.roles, user.roles)],
           warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
           shape: (members) => ({ roles: members.roles ?? [] }),
         },
@@ -192,8 +183,9 @@ class Access extends Page {
     const reset = () =>
       this.open(
         plainAction(
-          `New password for ${user.username}`,
-          'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.' + COPIES,
+          `Reset the password of ${user.username}`,
+          'You get a one-time password to pass on. The current password stops working, and the user is signed out.' +
+            COPIES,
           'POST',
           this.path(`${path}/password`),
           `user password ${user.username}${this.of()}`,
@@ -222,7 +214,9 @@ class Access extends Page {
     this.open(
       plainAction(
         `${turn} ${username}`,
-        disabled ? `The user is signed out everywhere, and can not sign in.${copies}` : 'The user can sign in again.',
+        disabled
+          ? `The user is signed out everywhere, and can't sign in until you enable the account again.${copies}`
+          : 'The user can sign in again.',
         'PATCH',
         this.path(`users/${encodeURIComponent(username)}`),
         `user ${turn.toLowerCase()} ${quoted(username)}${this.of()}`,
@@ -240,23 +234,11 @@ class Access extends Page {
     this.setDisabled(String(new FormData(event.currentTarget).get('user')).trim(), true);
   }
 
-  /** @param {string[]} chosen @returns {import('../components/change.js').Field} */
-  rolesField(chosen) {
-    const custom = this.roles.map((role) => [role.name, role.grants.map((grant) => grantText(grant)).join('; ')]);
-    return {
-      label: 'Roles',
-      member: 'roles',
-      kind: 'list',
-      value: chosen.join(),
-      choices: this.tenant === 'system' ? STAFF_ROLES : [...TENANT_ROLES, ...custom],
-    };
-  }
-
   addRole() {
     this.open(
       plainAction(
         'Create a role',
-        'A role gives access to the keys that begin with its prefixes.',
+        'A role grants read or write access to key prefixes.',
         'POST',
         this.path('roles'),
         `role create ROLE --read PREFIX${this.of()}`,
@@ -288,7 +270,7 @@ class Access extends Page {
     this.open(
       plainAction(
         `Delete ${name}`,
-        'Only a role that no user has can be deleted.',
+        'Remove the role from all users first.',
         'DELETE',
         this.path(`roles/${encodeURIComponent(name)}`),
         `role delete ${name}${this.of()}`,
@@ -298,31 +280,8 @@ class Access extends Page {
   }
 
   addKey() {
-    this.open(
-      plainAction(
-        'Create an API key',
-        'It is shown to you once, and has the rights of its user.',
-        'POST',
-        this.path('api-keys'),
-        `api-key create NAME --user USER${this.of()}`,
-        {
-          done: (key) => `API key ${key.name} created`,
-          body: {},
-          fields: [
-            { label: 'What it is for', member: 'name', required: true },
-            {
-              label: 'User',
-              member: 'username',
-              choices: this.users
-                ?.filter(({ username }) => !isExternal(username))
-                .map(({ username }) => [username, username]),
-              value: this.users?.find((user) => user.service_account)?.username ?? this.session.user?.subject,
-            },
-            { label: 'Expires in', member: 'expires_in', hint: '90d, or never' },
-          ],
-        },
-      ),
-    );
+    const users = (this.users ?? []).filter((user) => !isExternal(user.username) && !user.disabled);
+    this.open(createKeyAction(this, users, rolesField(this.tenant, this.roles)));
   }
 
   /** @param {Api['ApiKey']} key */
@@ -330,7 +289,7 @@ class Access extends Page {
     this.open(
       plainAction(
         `Revoke ${name}`,
-        'Programs that use it are signed out within five seconds.',
+        'Applications that use this key lose access within five seconds.',
         'DELETE',
         this.path(`api-keys/${id}`),
         `api-key revoke ${id}${this.of()}`,
@@ -387,12 +346,19 @@ class Access extends Page {
 
   /** @param {User[]} users */
   usersSection(users) {
-    const create = html`<button @click=${() => this.addUser()}>Create a user…</button>`;
+    // For staff, this section is only a part of the tenant's page.
+    const create = html`<button class=${this.tenant ? '' : 'primary'} @click=${() => this.addUser()}>
+      Create a user…
+    </button>`;
     const list = table(
       'users',
       [
         ['User', (user) => user.username],
-        ['Roles', (user) => (isExternal(user.username) ? 'by grants' : user.roles.join(', ') || 'none'), 'whole'],
+        [
+          'Roles',
+          (user) => (isExternal(user.username) ? 'from single sign-on' : user.roles.join(', ') || 'none'),
+          'whole',
+        ],
         ['State', userState],
         ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
         ['Actions', (user) => this.changing(this.userActions(user)), 'actions'],
@@ -407,8 +373,7 @@ class Access extends Page {
     const list = table(
       'grants',
       [
-        ['Value', (grant) => grant.value, 'whole'],
-        ['Claim', (grant) => grant.claim],
+        ['Users with', (grant) => `${grant.claim} = ${grant.value}`, 'whole'],
         ['Issuer', (grant) => grant.issuer],
         ['Roles', (grant) => grant.roles.join(', '), 'whole'],
       ],
@@ -416,7 +381,7 @@ class Access extends Page {
     );
     const form = html`<form class="inline" @submit=${this.disableByName}>
       <label
-        >User of an issuer
+        >Single sign-on user
         <input
           name="user"
           required
@@ -430,10 +395,10 @@ class Access extends Page {
       <button>Disable this user…</button>
     </form>`;
     const content = html`<p class="sub">
-        Users of these issuers have access without being listed above. Only the cluster's staff can change grants.
+        Users who match a grant can sign in without being listed above. Cluster administrators manage the grants.
       </p>
       ${list} ${this.changing(form)}`;
-    return this.section('grants', 'Grants of issuers', this.grants.length, nothing, content);
+    return this.section('grants', 'Single sign-on grants', this.grants.length, nothing, content);
   }
 
   rolesSection() {
@@ -450,14 +415,8 @@ class Access extends Page {
       ],
       this.roles,
     );
-    const none = html`<p class="empty">Only the built-in ones: owner, writer and reader.</p>`;
-    return this.section(
-      'roles',
-      'Roles of this tenant',
-      this.roles.length,
-      create,
-      this.roles.length > 0 ? list : none,
-    );
+    const none = html`<p class="empty">No custom roles. The built-in roles are owner, writer and reader.</p>`;
+    return this.section('roles', 'Custom roles', this.roles.length, create, this.roles.length > 0 ? list : none);
   }
 
   keysSection() {
@@ -465,7 +424,7 @@ class Access extends Page {
     const list = table(
       'api-keys',
       [
-        ['Key', (key) => key.name],
+        ['Name', (key) => key.name],
         ['User', (key) => key.username],
         ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
         ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
@@ -474,7 +433,7 @@ class Access extends Page {
       this.keys,
       { key: (key) => key.id },
     );
-    const none = html`<p class="empty">Programs sign in with API keys. There are no API keys yet.</p>`;
+    const none = html`<p class="empty">No API keys yet. Applications use them to sign in.</p>`;
     return this.section('api-keys', 'API keys', this.keys.length, create, this.keys.length > 0 ? list : none);
   }
 
@@ -483,7 +442,7 @@ class Access extends Page {
       'sessions',
       [
         ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
-        ['From', (one) => one.address ?? '–'],
+        ['Address', (one) => one.address ?? '–'],
         ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
         ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],
       ],
@@ -491,7 +450,13 @@ class Access extends Page {
       { key: (one) => one.id },
     );
     const none = html`<p class="empty">Nobody is signed in.</p>`;
-    return this.section('sessions', 'Signed in', this.sessions.length, nothing, this.sessions.length > 0 ? list : none);
+    return this.section(
+      'sessions',
+      'Active sessions',
+      this.sessions.length,
+      nothing,
+      this.sessions.length > 0 ? list : none,
+    );
   }
 
   /** @param {Api['Session']} one */

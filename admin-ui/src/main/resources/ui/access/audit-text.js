@@ -21,7 +21,7 @@ export const ACTIONS = {
   'group.scrub': 'Scrub %',
   'group.transfer_leader': 'Transfer the leadership of %',
   'issuer.delete': 'Delete the issuer %',
-  'issuer.put': 'Trust the issuer %',
+  'issuer.put': 'Save the issuer %',
   'issuer.update': 'Change the issuer %',
   'job.advance': 'Advance job %',
   'job.cancel': 'Cancel job %',
@@ -46,7 +46,7 @@ export const ACTIONS = {
   'role.create': 'Create the role %',
   'role.delete': 'Delete the role %',
   'role.update': 'Change the role %',
-  'session.end': 'End a session',
+  'session.end': 'Sign out',
   'session.start': 'Sign in',
   'session.switch': 'Switch to another tenant',
   'signing_key.rotate': 'Rotate the signing key',
@@ -79,7 +79,10 @@ export const ACTIONS = {
   'version_rule.set': 'Set a rule for keeping versions in %',
 };
 
-/** @param {string} action @param {string} [target] */
-export function actionText(action, target) {
-  return (ACTIONS[action] ?? `${action} %`).replace('%', () => target?.slice(target.indexOf('/') + 1) ?? '');
+/** @param {string} action @param {string} [target] @param {Record<string, unknown>} [details] */
+export function actionText(action, target = '', details = {}) {
+  // The target of an API key is its id.
+  const name =
+    target.startsWith('api-key/') && details.name ? `"${details.name}"` : target.slice(target.indexOf('/') + 1);
+  return (ACTIONS[action] ?? `${action} %`).replace('%', () => name);
 }

@@ -13,15 +13,17 @@ import { auditDetails } from './audit-details.js';
 import { ACTIONS, actionText } from './audit-text.js';
 
 const FILTERS = /** @type {const} */ ([
-  ['actor', 'Who', 'tenant/user'],
+  ['actor', 'User', 'tenant/user'],
   ['action', 'Action', 'backup.*'],
   ['target', 'Target', 'tenant/acme'],
   ['result', 'Result', 'ok'],
   ['since', 'Since', '2h'],
   ['until', 'Until', '2026-12-31 14:05'],
 ]);
-/** Any other result is an error's code. @type {Record<string, string>} */
-const TONES = { ok: 'ok', begun: 'off' };
+/** Any other result is an error's code. @type {Record<string, {tone: string, words: string}>} */
+const RESULTS = { ok: { tone: 'ok', words: 'Succeeded' }, begun: { tone: 'off', words: 'Started' } };
+/** What the cluster logs by itself while it runs a job. */
+const JOB_STEPS = 'job.advance,job.end';
 const PAGE_ROWS = 100;
 
 /** The API reads a + as a plus sign. @param {URLSearchParams} query */
@@ -59,8 +61,25 @@ class Audit extends Page {
     return new URLSearchParams(FILTERS.map(([name]) => [name, given.get(name) ?? '']).filter(([, text]) => text));
   }
 
+  /** A filter for an action or a job shows everything that it matches. */
+  needsSteps() {
+    const filters = this.filters();
+    return filters.has('action') || !!filters.get('target')?.startsWith('job/');
+  }
+
+  showsSteps() {
+    return this.needsSteps() || new URLSearchParams(this.query).has('steps');
+  }
+
+  /** @param {URLSearchParams} filters @param {boolean} withSteps */
+  show(filters, withSteps) {
+    if (withSteps) filters.set('steps', 'true');
+    navigate(this, `${ROOT}/ui/audit${filters.size > 0 ? `?${filters}` : ''}`);
+  }
+
   async load() {
     this.entries = null;
+    this.next = '';
     await this.more('');
     if (this.problem) return;
     this.head = (await this.attempt(() => request('GET', '/admin/v1/audit/head'))) ?? null;
@@ -71,6 +90,7 @@ class Audit extends Page {
     const turn = ++this.turn;
     const query = this.filters();
     query.set('limit', String(PAGE_ROWS));
+    if (!this.showsSteps()) query.set('exclude_actions', JOB_STEPS);
     if (token) query.set('page_token', token);
     const page = await this.attempt(() => request('GET', `/admin/v1/audit?${encoded(query)}`));
     if (!page || turn !== this.turn) return;
@@ -85,7 +105,7 @@ class Audit extends Page {
     const typed = (/** @type {string} */ name) =>
       (name === 'since' || name === 'until' ? zonedTime : String)(String(form.get(name)));
     const query = new URLSearchParams(FILTERS.map(([name]) => [name, typed(name)]).filter(([, text]) => text));
-    navigate(this, `${ROOT}/ui/audit${query.size > 0 ? `?${query}` : ''}`);
+    this.show(query, new URLSearchParams(this.query).has('steps'));
   }
 
   /** The lines as they are stored, each with the checksum of the one before. */
@@ -112,7 +132,7 @@ class Audit extends Page {
               >${label}
               <input
                 name=${name}
-                list=${name === 'action' ? 'actions' : nothing}
+                list=${name === 'action' || name === 'result' ? `${name}s` : nothing}
                 placeholder=${hint}
                 autocomplete="off"
                 autocapitalize="none"
@@ -120,22 +140,35 @@ class Audit extends Page {
                 .value=${given.get(name) ?? ''}
             /></label>`,
         )}
-        <button>${icon('search')}Filter</button>
+        <button class="primary">${icon('search')}Filter</button>
         <datalist id="actions">
-          ${Object.keys(ACTIONS).map((action) => html`<option value=${action}></option>`)}
+          ${Object.keys(ACTIONS)
+            .sort()
+            .map((action) => html`<option value=${action}></option>`)}
+        </datalist>
+        <datalist id="results">
+          ${['ok', 'begun', 'unauthenticated', 'permission_denied'].map((result) => html`<option value=${result}></option>`)}
         </datalist>
       </form>
-      ${this.notices()}
+      <label class="check"
+        ><input
+          type="checkbox"
+          .checked=${this.showsSteps()}
+          ?disabled=${this.needsSteps()}
+          @change=${() => this.show(this.filters(), !this.showsSteps())}
+        />
+        Show job steps</label
+      >
+      ${this.notices()} ${this.list()}
+      ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older entries</button>` : nothing}
       ${
         this.head
           ? html`<p class="facts-line">
-              ${count(this.head.sequence)} lines, each with the checksum of the one before. The last one's is
-              <code>${this.head.digest.slice(0, 16)}…</code>: <code>quorate audit verify</code> checks the chain.
+              Entries are chained by hashes, so <code>quorate audit verify</code> detects tampering. The latest is entry
+              ${count(this.head.sequence)}, with the hash <code>${this.head.digest.slice(0, 16)}…</code>
             </p>`
           : nothing
-      }
-      ${this.list()}
-      ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older entries</button>` : nothing}`;
+      }`;
   }
 
   list() {
@@ -150,18 +183,23 @@ class Audit extends Page {
       [
         ['Time', (entry) => dateTime(entry.time, true)],
         [
-          'Who',
+          'User',
           ({ actor }) =>
             html`<span class="name"
               >${actor.subject ? `${actor.tenant}/${actor.subject}` : (actor.address ?? 'unknown')}</span
             >`,
         ],
         [
-          'Request',
-          ({ action, target }) => html`${actionText(action, target)}<small class="sub">${action} ${target}</small>`,
+          'Action',
+          ({ action, target, details }) =>
+            html`${actionText(action, target, details)}<small class="sub">${action} ${target}</small>`,
           'whole',
         ],
-        ['Result', ({ result }) => html`<span class="badge ${TONES[result] ?? 'bad'}">${result}</span>`],
+        [
+          'Result',
+          ({ result }) =>
+            html`<span class="badge ${RESULTS[result]?.tone ?? 'bad'}">${RESULTS[result]?.words ?? result}</span>`,
+        ],
         ['Details', ({ details }) => auditDetails(details ?? {}), 'whole'],
       ],
       this.entries,

@@ -76,25 +76,25 @@ class Etcd extends Page {
   trust(present) {
     this.open(
       plainAction(
-        'Trust an authority',
-        'A certificate that it has issued signs in as the user that its common name names.',
+        'Add a client CA',
+        'Clients with a certificate from this certificate authority sign in as the user in its common name (CN).',
         'PUT',
         this.path('etcd/client-cas'),
         `etcd trust --add FILE${this.of()}`,
         {
-          done: 'Certificate authority added',
+          done: 'Client CA added',
           body: {},
           fields: [
             {
-              label: 'Its certificate in PEM form, without the private key',
+              label: 'CA certificate (PEM, without the private key)',
               member: 'pem',
               kind: 'lines',
               required: true,
             },
             this.session.isStaff()
-              ? { label: 'Take it over from a tenant that has removed it', member: 'take_over', kind: 'check' }
+              ? { label: 'Take over a CA that another tenant has removed', member: 'take_over', kind: 'check' }
               : {
-                  label: `Proof of its key: a certificate from it with the common name ${this.access?.proof_name}`,
+                  label: `Proof of ownership: a certificate from this CA with the common name ${this.access?.proof_name}`,
                   member: 'proof',
                   kind: 'lines',
                   required: true,
@@ -115,13 +115,13 @@ class Etcd extends Page {
     const pem = pemWithout(present, removed);
     this.open(
       plainAction(
-        'Remove the authority',
+        'Remove the client CA',
         `Clients with a certificate from ${removed.subject} lose their access at once.`,
         'PUT',
         this.path('etcd/client-cas'),
         `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`,
         {
-          done: 'Certificate authority removed',
+          done: 'Client CA removed',
           body: pem ? { pem } : {},
           send: () => this.replaceAuthorities((current) => pemWithout(current, removed)),
         },
@@ -133,12 +133,14 @@ class Etcd extends Page {
   turn(etcd) {
     this.open(
       plainAction(
-        `Turn etcd's API ${etcd ? 'on' : 'off'}`,
-        etcd ? 'The etcd port then serves this tenant.' : 'Its clients of that API lose their access. Its keys stay.',
+        `Turn the etcd API ${etcd ? 'on' : 'off'}`,
+        etcd
+          ? 'etcd clients can then connect to this tenant.'
+          : 'etcd clients lose access to this tenant. No keys are deleted.',
         'PATCH',
         `/admin/v1/tenants/${this.tenant}`,
         `tenant update ${this.tenant} --${etcd ? '' : 'no-'}etcd`,
-        { done: `etcd API ${etcd ? 'enabled' : 'disabled'}`, body: { etcd } },
+        { done: `etcd API turned ${etcd ? 'on' : 'off'}`, body: { etcd } },
       ),
     );
   }
@@ -172,7 +174,7 @@ class Etcd extends Page {
     const cas = access.client_cas;
     return html`<section>
         <div class="section-head">
-          <h2 id="etcd">Access by etcd's API</h2>
+          <h2 id="etcd">etcd API</h2>
           <span
             >${
               this.session.mayAdminister()
@@ -181,7 +183,7 @@ class Etcd extends Page {
                   </button>`
                 : nothing
             }
-            ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</span
+            ${isChanging ? html`<button @click=${() => this.trust(cas)}>Add a client CA…</button>` : nothing}</span
           >
         </div>
         ${this.notices()} ${this.usage(access)}
@@ -191,7 +193,7 @@ class Etcd extends Page {
             : table(
                 'etcd',
                 [
-                  ['Authority', (ca) => ca.subject],
+                  ['Client CA', (ca) => ca.subject],
                   ['Expires', (ca) => dateTime(ca.expires_at)],
                   ['SHA-256', (ca) => html`<code title=${ca.fingerprint}>${ca.fingerprint.slice(0, 16)}…</code>`],
                   [
@@ -219,10 +221,11 @@ class Etcd extends Page {
 
   /** @param {EtcdAccess} access */
   usage(access) {
-    if (!access.enabled) return html`<p class="empty">etcd's API is off for this tenant. Staff can turn it on.</p>`;
+    if (!access.enabled)
+      return html`<p class="empty">The etcd API is off for this tenant. A cluster administrator can turn it on.</p>`;
     if (access.port === null) {
       return html`<p class="empty">
-        This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.
+        This gateway does not serve the etcd API. An operator turns it on with <code>etcd.listen</code>.
       </p>`;
     }
     return html`${this.commands(access).map(
@@ -234,7 +237,7 @@ class Etcd extends Page {
       <p>
         ${
           access.tls
-            ? "CA_FILE holds the authority of the gateway's certificate."
+            ? "CA_FILE is the certificate of the CA that issued the gateway's certificate."
             : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'
         }
       </p>`;

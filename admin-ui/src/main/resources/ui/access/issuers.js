@@ -9,6 +9,7 @@ import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { filterField, table } from '../components/parts.js';
+import { rolesField } from './roles.js';
 
 /**
  * @typedef {Api['IssuerGrant']} IssuerGrant
@@ -34,22 +35,22 @@ const settingFields = (issuer) => [
     hint: 'https://login.example.com/realms/corp',
     required: true,
   },
-  { label: 'Audience (the client id)', member: 'audience', value: issuer?.audience ?? 'quorate', required: true },
+  { label: 'Client ID (audience)', member: 'audience', value: issuer?.audience ?? 'quorate', required: true },
   {
-    label: 'Claim with the user name',
+    label: 'User name claim',
     member: 'username_claim',
     value: issuer?.username_claim ?? 'sub',
     required: true,
   },
   {
-    label: 'Scopes besides openid',
+    label: 'Additional scopes',
     member: 'scopes',
     kind: 'list',
     value: issuer?.scopes?.join(', '),
     hint: 'Default: profile, email',
   },
   {
-    label: 'Offer it on the sign-in page',
+    label: 'Show on the sign-in page',
     member: 'single_sign_on',
     kind: 'check',
     value: !issuer || issuer.single_sign_on ? 'true' : '',
@@ -100,7 +101,7 @@ function editAction(issuer) {
     title: `Edit the issuer ${issuer.name}`,
     act: 'Save the issuer',
     done: `Issuer ${issuer.name} saved`,
-    effect: 'Its grants stay as they are.',
+    effect: 'The grants are kept.',
     method: 'PATCH',
     path,
     headers,
@@ -108,7 +109,7 @@ function editAction(issuer) {
     shape: settings,
     warning: ({ url }) =>
       url && url !== issuer.url && issuer.grants.length > 0
-        ? `The users of the new URL get ${plural(issuer.grants.length, 'grant')}.`
+        ? `Users of the new URL inherit ${plural(issuer.grants.length, 'grant')}.`
         : '',
     commands: (members) => ({
       cli: `quorate issuer update ${issuer.name} ${settingOptions(members)}${members.single_sign_on ? '' : ' --no-single-sign-on'}`,
@@ -117,27 +118,39 @@ function editAction(issuer) {
   };
 }
 
-/** @param {Issuer} issuer @returns {Action} */
-function grantAction({ name }) {
+/** @param {string} tenant empty until one is chosen */
+async function rolesOf(tenant) {
+  if (!tenant) return [];
+  const custom = tenant === 'system' ? [] : (await request('GET', `/admin/v1/roles?tenant=${tenant}`)).items;
+  return [rolesField(tenant, custom)];
+}
+
+/** @param {Issuer} issuer @param {string[]} tenants @returns {Action} */
+function grantAction({ name }, tenants) {
   const path = `${PATH}/${name}`;
   return {
     title: `Add a grant to ${name}`,
     act: 'Add the grant',
     done: `Grant added to ${name}`,
-    effect: 'Users get the roles in the tenant if their claim equals the value, or is a list that contains it.',
+    effect: 'Users get these roles if the claim in their token equals or contains the value, such as a group name.',
     method: 'PATCH',
     path,
     fields: [
       { label: 'Claim', member: 'claim', value: 'groups', required: true },
       { label: 'Value', member: 'value', hint: 'search-team', required: true },
-      { label: 'Tenant', member: 'tenant', required: true },
-      { label: 'Roles, with commas between them', member: 'roles', kind: 'list', value: 'reader', required: true },
+      {
+        label: 'Tenant',
+        member: 'tenant',
+        required: true,
+        choices: [
+          ['', 'Choose a tenant…'],
+          ...tenants.map((tenant) => [tenant, tenant === 'system' ? 'Whole cluster (system)' : tenant]),
+        ],
+        dependents: rolesOf,
+      },
     ],
     shape: (grant) => ({ add_grants: [grant] }),
-    warning: ({ tenant }) =>
-      tenant === 'system'
-        ? 'Roles in the tenant system apply to the whole cluster. They are admin, operator, viewer and backup.'
-        : '',
+    warning: ({ tenant }) => (tenant === 'system' ? 'These roles apply to the whole cluster.' : ''),
     commands: (members) => {
       const grant = { claim: 'CLAIM', value: 'VALUE', tenant: 'TENANT', roles: ['ROLE'], ...members };
       return {
@@ -172,6 +185,17 @@ function deleteAction({ name, grants, etag }) {
   );
 }
 
+/** @param {Issuer} issuer */
+function properties(issuer) {
+  return [
+    ['Issuer URL', issuer.url],
+    ['Client ID', issuer.audience],
+    ['User name claim', issuer.username_claim],
+    ['Scopes', ['openid', ...(issuer.scopes ?? ['profile', 'email'])].join(', ')],
+    ['Sign-in page', issuer.single_sign_on ? 'Shown' : 'Not shown'],
+  ];
+}
+
 class Issuers extends Page {
   static properties = { ...Page.properties, issuers: { state: true }, filter: { state: true } };
 
@@ -180,6 +204,8 @@ class Issuers extends Page {
     /** @type {Issuer[] | null} */
     this.issuers = null;
     this.filter = '';
+    /** @type {string[]} */
+    this.tenants = [];
   }
 
   connectedCallback() {
@@ -189,7 +215,9 @@ class Issuers extends Page {
 
   async load() {
     await this.attempt(async () => {
-      this.issuers = (await request('GET', PATH)).items;
+      const [issuers, tenants] = await Promise.all([request('GET', PATH), request('GET', '/admin/v1/tenants')]);
+      this.tenants = tenants.items.filter(({ state }) => state !== 'deleted').map(({ name }) => name);
+      this.issuers = issuers.items;
     });
   }
 
@@ -201,7 +229,7 @@ class Issuers extends Page {
           <h2>Single sign-on</h2>
           ${
             this.session.mayAdminister()
-              ? html`<button @click=${() => this.open(createAction())}>Add an issuer…</button>`
+              ? html`<button class="primary" @click=${() => this.open(createAction())}>Add an issuer…</button>`
               : nothing
           }
         </div>
@@ -215,7 +243,8 @@ class Issuers extends Page {
     if (!this.issuers) return this.loading('Loading the issuers', 2);
     if (this.issuers.length === 0) {
       return html`<p class="empty">
-        Users sign in with their passwords. Add an issuer to let them use your OpenID Connect provider.
+        Single sign-on is not set up. Add your OpenID Connect provider, such as Okta, Entra ID or Keycloak, as an
+        issuer.
       </p>`;
     }
     return this.issuers.map((issuer) => this.issuer(issuer));
@@ -230,25 +259,25 @@ class Issuers extends Page {
 
   /** @param {Issuer} issuer */
   issuer(issuer) {
-    const { name, scopes } = issuer;
+    const { name } = issuer;
     return html`<div class="issuer">
       <div class="section-head">
         <h3 id="issuer-${name}">${name}</h3>
         <div>
-          ${this.button('Add a grant', `Add a grant to ${name}`, () => grantAction(issuer))}
+          ${this.button('Add a grant', `Add a grant to ${name}`, () => grantAction(issuer, this.tenants))}
           ${this.button('Edit', `Edit ${name}`, () => editAction(issuer))}
           ${this.button('Delete', `Delete ${name}`, () => deleteAction(issuer))}
         </div>
       </div>
-      <p class="facts-line">
-        <code>${issuer.url}</code>, for the audience <code>${issuer.audience}</code>. The claim
-        <code>${issuer.username_claim}</code> names users.
-        ${
-          issuer.single_sign_on
-            ? `It is on the sign-in page, with the scopes openid, ${scopes?.join(', ') ?? 'profile, email'}.`
-            : 'It is not on the sign-in page.'
-        }
-      </p>
+      <dl class="properties">
+        ${properties(issuer).map(
+          ([term, value]) =>
+            html`<div>
+              <dt>${term}</dt>
+              <dd>${value}</dd>
+            </div>`,
+        )}
+      </dl>
       ${
         issuer.warning
           ? html`<p class="notice warn">${icon('warn')}<span>Its users can't sign in: ${issuer.warning}.</span></p>`
@@ -261,7 +290,7 @@ class Issuers extends Page {
   /** @param {Issuer} issuer */
   grants(issuer) {
     if (issuer.grants.length === 0) {
-      return html`<p class="empty">It has no grants, so none of its users can sign in.</p>`;
+      return html`<p class="empty">No grants yet. Add one so that users of this issuer can sign in.</p>`;
     }
     const words = this.filter.split(/\s+/);
     const matching = issuer.grants.filter((grant) =>

@@ -26,13 +26,12 @@ class FirstSteps extends Page {
   async load() {
     await this.attempt(async () => {
       const tenants = (await request('GET', '/admin/v1/tenants')).items;
-      const users = (await request('GET', '/admin/v1/users?tenant=system')).items;
       const schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
       const backups = await request('GET', '/admin/v1/backups').then((answer) => answer.items, storeMissing);
       const metrics = await request('GET', '/admin/v1/metrics?range=1m');
       this.steps = [
         {
-          done: users.filter((user) => user.roles.includes('admin')).length > 1,
+          done: await hasSecondAdministrator(),
           words: html`<a href="${ROOT}/ui/tenants/system">Create a second administrator</a>, so that a lost password
             locks nobody out`,
         },
@@ -44,15 +43,15 @@ class FirstSteps extends Page {
           ? { done: backups.length > 0, words: html`<a href="${ROOT}/ui/backups">Make a first backup</a>` }
           : {
               done: false,
-              words: html`Give the nodes a backup store: <code>backup.directory</code> in their configuration`,
+              words: html`Set up a backup store: add <code>backup.directory</code> to the configuration of each node`,
             },
         {
           done: schedules.some((schedule) => schedule.tenant === 'system'),
-          words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster`,
+          words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the whole cluster`,
         },
         {
           done: metrics.scraped_at !== null,
-          words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at
+          words: html`Have Prometheus scrape <code>/metrics</code> on each node and gateway, at the address in
             <a href="${ROOT}/ui/settings"><code>metrics_listen</code></a>`,
         },
       ];
@@ -82,6 +81,34 @@ class FirstSteps extends Page {
       </ol>
     </section>`;
   }
+}
+
+/** @param {string | null | undefined} time */
+const hasPassed = (time) => !!time && Date.parse(time) <= Date.now();
+
+/** Counts only administrators who can sign in: with a password, an API key, or single sign-on. */
+async function hasSecondAdministrator() {
+  const users = (await request('GET', '/admin/v1/users?tenant=system&limit=1000')).items;
+  const admins = users.filter((user) => user.roles.includes('admin') && !user.disabled);
+  const keys = admins.some((user) => user.service_account)
+    ? (await request('GET', '/admin/v1/api-keys?tenant=system&limit=1000')).items
+    : [];
+  const hasKey = (/** @type {string} */ username) =>
+    keys.some(
+      (key) =>
+        key.username === username &&
+        !hasPassed(key.expires_at) &&
+        (key.roles.length === 0 || key.roles.includes('admin')),
+    );
+  const able = admins.filter((user) =>
+    user.service_account ? hasKey(user.username) : !hasPassed(user.one_time_password_until),
+  );
+  if (able.length > 1) return true;
+  const issuers = (await request('GET', '/admin/v1/issuers')).items;
+  return issuers.some(
+    ({ warning, grants }) =>
+      !warning && grants.some(({ tenant, roles }) => tenant === 'system' && roles.includes('admin')),
+  );
 }
 
 /** @param {unknown} failure */

@@ -6,7 +6,7 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
 import { plainAction } from '../components/actions.js';
-import { count, dateTime } from '../components/format.js';
+import { count, dateTime, plural } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { badge, table } from '../components/parts.js';
 import '../access/issuers.js';
@@ -48,8 +48,8 @@ class Settings extends Page {
 
   /** @param {Api['SigningKey'][]} keys */
   sections(keys) {
-    return html`${this.signingKeys(keys)} ${this.certificates()} ${this.auditLogs()}
-    ${this.session.mayOperate() ? this.newNodes() : nothing} ${this.configuration()}`;
+    return html`${this.auditLogs()} ${this.session.mayOperate() ? this.newNodes() : nothing} ${this.certificates()}
+    ${this.signingKeys(keys)} ${this.configuration()}`;
   }
 
   /** @param {Api['SigningKey'][]} keys */
@@ -58,7 +58,7 @@ class Settings extends Page {
       this.open(
         plainAction(
           'Rotate the signing key',
-          'A new key is published now and signs in ten minutes. Nobody is signed out.',
+          'The new key starts to sign access tokens in ten minutes. Nobody is signed out.',
           'POST',
           '/admin/v1/signing-keys:rotate',
           'signing-key rotate',
@@ -67,16 +67,16 @@ class Settings extends Page {
       );
     return html`<section>
       <div class="section-head">
-        <h2 id="signing-keys">Keys that sign access tokens</h2>
+        <h2 id="signing-keys">Token signing keys</h2>
         ${this.session.mayOperate() ? html`<button @click=${rotate}>Rotate…</button>` : nothing}
       </div>
       ${table(
         'signing-keys',
         [
-          ['Key', (key) => html`<code>${key.key_id}</code>`],
+          ['Key ID', (key) => html`<code>${key.key_id}</code>`],
           ['State', (key) => badge(key.state)],
-          ['Signs from', (key) => dateTime(key.signs_from)],
-          ['Encrypted', (key) => (key.master_key ? `under ${key.master_key}` : 'no')],
+          ['Active from', (key) => dateTime(key.signs_from)],
+          ['Encrypted', (key) => (key.master_key ? `with master key ${key.master_key}` : 'no')],
         ],
         keys,
       )}
@@ -95,7 +95,7 @@ class Settings extends Page {
         this.overview.nodes,
       );
     return html`<section>
-      <div class="section-head"><h2 id="certificates">Certificates of nodes</h2></div>
+      <div class="section-head"><h2 id="certificates">Node certificates</h2></div>
       ${list}
     </section>`;
   }
@@ -104,7 +104,7 @@ class Settings extends Page {
     const { audit } = this;
     return html`<section>
       <div class="section-head">
-        <h2 id="audit">Audit logs</h2>
+        <h2 id="audit">Audit log retention</h2>
         ${
           audit && this.session.mayAdminister()
             ? html`<button @click=${() => this.changeAudit(audit)}>Change…</button>`
@@ -114,8 +114,8 @@ class Settings extends Page {
       ${
         audit
           ? html`<p>
-              Kept for ${audit.max_age}: up to ${count(audit.max_lines)} lines of the cluster's, and
-              ${count(audit.max_tenant_lines)} of each tenant's.
+              Entries are kept for ${audit.max_age.replace(/^(\d+)d$/, (_, days) => plural(Number(days), 'day'))}, up to
+              ${count(audit.max_lines)} for the cluster and ${count(audit.max_tenant_lines)} for each tenant.
             </p>`
           : nothing
       }
@@ -126,24 +126,25 @@ class Settings extends Page {
   changeAudit(audit) {
     this.open(
       plainAction(
-        'Keep audit logs',
-        'Older lines are deleted, a few at a time.',
+        'Change the audit log retention',
+        'Entries beyond these limits are deleted gradually, oldest first.',
         'PATCH',
         '/admin/v1/audit/settings',
         'audit settings --max-age 365d',
         {
+          act: 'Save',
           done: 'Audit log retention saved',
           body: {},
           fields: [
-            { label: 'For', member: 'max_age', value: audit.max_age },
+            { label: 'Maximum age', member: 'max_age', value: audit.max_age, hint: '365d' },
             {
-              label: "Lines of the cluster's log",
+              label: 'Maximum entries in the cluster log',
               member: 'max_lines',
               value: String(audit.max_lines),
               kind: 'number',
             },
             {
-              label: "Lines of each tenant's",
+              label: 'Maximum entries in each tenant log',
               member: 'max_tenant_lines',
               value: String(audit.max_tenant_lines),
               kind: 'number',
@@ -159,7 +160,7 @@ class Settings extends Page {
       this.open(
         plainAction(
           'Create a join token',
-          'It is shown to you once, and is valid for an hour.',
+          'New nodes can join the cluster with this token for one hour.',
           'POST',
           '/admin/v1/join-tokens',
           'cluster join-token',
@@ -168,24 +169,27 @@ class Settings extends Page {
       );
     return html`<section>
       <div class="section-head">
-        <h2 id="join">New nodes</h2>
+        <h2 id="join">Join tokens</h2>
         <button @click=${create}>Create a join token…</button>
       </div>
       <p>
-        A new node joins with a token. <a href="${ROOT}/ui/nodes">Add node</a> creates one, together with the whole
-        configuration.
+        A new node joins with a token. <a href="${ROOT}/ui/nodes">Add node</a> creates the token together with the
+        node's configuration file.
       </p>
     </section>`;
   }
 
   configuration() {
     return html`<section>
-      <div class="section-head"><h2 id="configuration">Configuration in force</h2></div>
-      <p>Of this gateway and the nodes that respond, from their files and environments, with defaults.</p>
+      <div class="section-head"><h2 id="configuration">Effective configuration</h2></div>
+      <p>
+        The settings of this gateway and all reachable nodes, including defaults. To change one, edit the configuration
+        file.
+      </p>
       ${table(
         'configuration',
         [
-          ['Key', ([key]) => html`<code>${key}</code>`],
+          ['Setting', ([key]) => html`<code>${key}</code>`],
           [
             'Value',
             ([, values]) =>
@@ -204,7 +208,7 @@ class Settings extends Page {
 /** @param {Api['Node']} node */
 function certificateExpiry(node) {
   if (node.certificate_expires_at) return dateTime(node.certificate_expires_at);
-  return node.state === 'unreachable' ? 'unknown' : 'without TLS';
+  return node.state === 'unreachable' ? 'unknown' : 'TLS is off';
 }
 
 /**

@@ -12,8 +12,7 @@ import { icon } from './icons.js';
 import { asCommands } from './parts.js';
 
 /**
- * @typedef {Partial<Api['Job'] & Api['MembershipPlan'] & Api['MovePlan'] & Pick<Api['User'], 'one_time_password'> &
- *   Pick<Api['ApiKey'], 'api_key'> & Pick<Api['JoinToken'], 'token'>>} ActionReply
+ * @typedef {Partial<Api['Job'] & Api['MembershipPlan'] & Api['MovePlan']> & import('./secrets.js').SecretReply} ActionReply
  *   the members that the response to an action may have
  * @typedef {CustomEvent<ActionReply | null>} DoneEvent
  * @typedef {{curl: string, cli: string}} Commands
@@ -58,7 +57,10 @@ import { asCommands } from './parts.js';
  * @property {'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
  * @property {boolean} [required]
  * @property {string[][]} [choices] pairs of a value and its words
+ * @property {(value: string) => Field[] | Promise<Field[]>} [dependents] the fields that follow a value of this one
  */
+
+/** @typedef {{value: string, fields: Field[] | null}} Dependents */
 
 /** A plan counts keys, so it is requested only after a pause in typing. */
 const PREVIEW_DELAY_MS = 300;
@@ -75,6 +77,7 @@ class ChangeDialog extends Dialog {
     previewing: { state: true },
     typed: { state: true },
     members: { state: true },
+    dependents: { state: true },
   };
 
   constructor() {
@@ -96,6 +99,8 @@ class ChangeDialog extends Dialog {
     this.typed = '';
     /** The values of the fields. @type {Record<string, any>} */
     this.members = {};
+    /** By the member that they follow; null while they are loaded. @type {Record<string, Dependents>} */
+    this.dependents = {};
     this.addEventListener('input', () => this.readFields());
   }
 
@@ -142,8 +147,28 @@ class ChangeDialog extends Dialog {
 
   readFields() {
     const form = new FormData(/** @type {HTMLFormElement} */ (this.querySelector('form')));
-    this.members = membersOf(this.action.fields ?? [], (field) => form.getAll(field.member).join());
+    for (const field of this.action.fields ?? []) this.loadDependents(field, String(form.get(field.member) ?? ''));
+    this.members = membersOf(this.fields(), (field) => form.getAll(field.member).join());
     this.foresee();
+  }
+
+  fields() {
+    return (this.action.fields ?? []).flatMap((field) => [field, ...(this.dependents[field.member]?.fields ?? [])]);
+  }
+
+  /** Replaces the fields that follow a field whose value has changed. @param {Field} field @param {string} value */
+  async loadDependents({ member, dependents }, value) {
+    if (!dependents || this.dependents[member]?.value === value) return;
+    const pending = { value, fields: null };
+    this.dependents = { ...this.dependents, [member]: pending };
+    this.problem = null;
+    try {
+      // The update removes the previous fields, so that their values do not carry over.
+      const [fields] = await Promise.all([dependents(value), this.updateComplete]);
+      if (this.dependents[member] === pending) this.dependents = { ...this.dependents, [member]: { value, fields } };
+    } catch (failure) {
+      if (this.dependents[member] === pending) this.problem = asApiError(failure);
+    }
   }
 
   async ask() {
@@ -214,12 +239,13 @@ class ChangeDialog extends Dialog {
     const { title, act, word, input, effect } = this.action;
     const isPlanned = !this.previewing && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
+    const isLoaded = Object.values(this.dependents).every(({ fields }) => fields);
     return this.frame(
       title,
       html`<div role="status">
         ${effect ? html`<div class="plan">${effect}${this.preview()}</div>` : this.plans()}
       </div>`,
-      html`<button class="primary" ?disabled=${this.busy || !isPlanned || !isTyped}>${act}</button>`,
+      html`<button class="primary" ?disabled=${this.busy || !isPlanned || !isTyped || !isLoaded}>${act}</button>`,
       () => this.submit(),
       this.form(),
     );
@@ -245,7 +271,7 @@ class ChangeDialog extends Dialog {
             </label>`
           : nothing
       }
-      ${(fields ?? []).map((field) => fieldInput(field))}
+      ${(fields ?? []).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(fieldInput))}
       <div role="status">
         ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
       </div>

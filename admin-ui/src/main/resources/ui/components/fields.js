@@ -47,7 +47,7 @@ export function fieldInput({ label: words, member, kind = 'text', value = '', hi
   if (choices) {
     return html`<label
       >${words}
-      <select name=${member}>
+      <select name=${member} ?required=${required}>
         ${choices.map(([choice, text]) => html`<option value=${choice} ?selected=${choice === value}>${text}</option>`)}
       </select></label
     >`;

@@ -8,6 +8,7 @@ import { jobWarning, restoredState } from './format.js';
 import { icon } from './icons.js';
 import { refusal, skeleton } from './parts.js';
 import { progressBar } from './progress.js';
+import { secretIn } from './secrets.js';
 import './change.js';
 
 /** @typedef {import('./change.js').Action} Action */
@@ -113,8 +114,8 @@ export class Page extends LitElement {
     const { title, done = `${title}: done` } = this.action ?? {};
     /** @type {ActionReply} */
     let answer = (reply?.moves ? reply.job : reply) ?? {};
-    const secret = answer.one_time_password ?? answer.api_key ?? answer.token;
-    if (secret) this.session.showSecret({ what: title ?? '', text: secret });
+    const secret = secretIn(answer);
+    if (secret) this.session.showSecret(secret);
     while (answer.job_id && !answer.ended_at && this.isConnected) {
       this.outcome = `${title}: job ${answer.job_id} is running.`;
       const id = answer.job_id;

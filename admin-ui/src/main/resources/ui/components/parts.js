@@ -276,8 +276,8 @@ export function filterField(words, filter) {
   /></label>`;
 }
 
-/** Browsers lend the clipboard to secure pages only. @param {string} what @param {string} text */
-export function copyButton(what, text) {
+/** Only secure pages can use the clipboard. @param {string} what @param {string} text @param {string} [classes] */
+export function copyButton(what, text, classes = 'quiet small') {
   if (!navigator.clipboard) return nothing;
   /** @param {Event & {currentTarget: HTMLButtonElement}} event */
   const copy = async (event) => {
@@ -286,11 +286,11 @@ export function copyButton(what, text) {
     const say = (words) => label && (label.textContent = words);
     await navigator.clipboard.writeText(text).then(
       () => say('Copied'),
-      () => say('Not allowed'),
+      () => say('Copy failed'),
     );
     setTimeout(() => say('Copy'), 1500);
   };
-  return html`<button type="button" class="quiet small" aria-label="Copy ${what}" @click=${copy}>
+  return html`<button type="button" class=${classes} aria-label="Copy ${what}" @click=${copy}>
     ${icon('copy')}<span>Copy</span>
   </button>`;
 }

@@ -25,7 +25,7 @@ class PasswordDialog extends Dialog {
   async submit(form) {
     const [current, chosen, repeated] = ['current', 'chosen', 'repeated'].map((name) => String(form.get(name)));
     const { user } = this.session;
-    if (chosen !== repeated) throw new ApiError(400, 'invalid_argument', 'The new passwords differ.', '');
+    if (chosen !== repeated) throw new ApiError(400, 'invalid_argument', "The new passwords don't match.", '');
     if (!user) return;
     try {
       await this.session.choosePassword(user.tenant, user.subject, current, chosen);
@@ -40,7 +40,7 @@ class PasswordDialog extends Dialog {
 
   render() {
     const status = this.isDone
-      ? html`<p class="notice ok">${icon('check')}<span>Your password is changed.</span></p>`
+      ? html`<p class="notice ok">${icon('check')}<span>Password changed.</span></p>`
       : html`<div class="plan">You stay signed in here. Your other sessions end, including those of the CLI.</div>`;
     return this.frame(
       'Change password',

@@ -10,9 +10,9 @@ const TENANT_KEY = 'quorate.tenant';
 
 /** @param {import('../api/api.js').ApiError} problem */
 function reasonOf({ code, status, message }) {
-  if (code === 'password_change_needed') return 'That was a one-time password. Choose one of your own.';
+  if (code === 'password_change_needed') return 'That was a one-time password. Choose a new password.';
   if (status === 401) return 'Tenant, user name or password is wrong.';
-  if (status === 429) return 'Too many sign-ins. Wait half a minute and try again.';
+  if (status === 429) return 'Too many sign-in attempts. Try again in 30 seconds.';
   return message;
 }
 
@@ -117,7 +117,9 @@ class SignIn extends LitElement {
         <h1 id=${again ? 'renewal-title' : 'sign-in-title'}>
           ${again ? 'Your session has ended' : 'Sign in to Quorate'}
         </h1>
-        <p>${again ? 'Sign in again to continue.' : "Enter your team's tenant. Operators use the tenant system."}</p>
+        <p>
+          ${again ? 'Sign in again to continue.' : 'Enter your team\'s tenant, or "system" to operate the cluster.'}
+        </p>
       </div>
       ${this.problem ? this.refusal(this.problem) : html`<div role="alert"></div>`} ${this.providers()}
       ${this.session.issuer() ? nothing : this.passwordFields()}

@@ -16,7 +16,7 @@ class SwitchTenant extends Dialog {
 
   render() {
     const { tenants, user } = this.session;
-    const content = html`<div class="plan">All tabs of this browser leave ${user?.tenant}. You stay signed in.</div>
+    const content = html`<div class="plan">This switches all tabs of this browser. You stay signed in.</div>
       <label
         >Tenant
         <select name="tenant">

@@ -62,7 +62,7 @@ final class AdminUiIT {
   @Test
   void aOneTimePasswordIsChangedInPlace() {
     screen = wide().open("/ui/").signIn("system", "novice", cluster.password());
-    screen.waitForText("Choose one of your own.");
+    screen.waitForText("Choose a new password.");
     assertThat(screen.axe()).isEmpty();
     screen.page.getByLabel("New password").fill("a staple for the horse");
     screen.button("Sign in").click();
@@ -89,7 +89,7 @@ final class AdminUiIT {
   @Test
   void whoHasNoRoleSeesWhyNot() {
     screen = wide().open("/ui/").signIn("system", "guest", FakeStorage.PASSWORD);
-    screen.heading("You may not see the cluster").waitFor();
+    screen.heading("You don't have access to the cluster").waitFor();
     screen.shoot("5-forbidden");
     assertThat(screen.axe()).isEmpty();
     assertThat(screen.page.getByText("Request").count()).isEqualTo(1);
@@ -323,7 +323,7 @@ final class AdminUiIT {
     screen = wide().open("/ui/groups/g99").signIn("system", cluster.username(), cluster.password());
     screen.heading("There is no group g99").waitFor();
     screen.open("/ui/nowhere");
-    screen.heading("There is no such page").waitFor();
+    screen.heading("Page not found").waitFor();
     assertThat(screen.axe()).isEmpty();
   }
 

@@ -84,6 +84,15 @@ final class AdminUiPagesIT {
       return boxes.filter((box, i) => boxes[i + 1]?.top !== box.top && edge - box.right > 2);
     }).length""";
 
+  /** The most primary buttons that the page, or one dialog above it, shows. */
+  private static final String PRIMARY_BUTTONS =
+      """
+    () => {
+      const places = [...document.querySelectorAll('.primary')]
+        .filter((button) => button.checkVisibility()).map((button) => button.closest('dialog'));
+      return Math.max(0, ...places.map((place) => places.filter((other) => other === place).length));
+    }""";
+
   /** Gives a chart one sample, and returns the opacity of the pixel where it belongs. */
   private static final String DRAW_ONE_SAMPLE =
       """
@@ -167,11 +176,11 @@ final class AdminUiPagesIT {
             "/nodes Uptime",
             "/nodes/n2 Maintenance",
             "/tenants Created",
-            "/tenants/default Signed in",
+            "/tenants/default Active sessions",
             "/backups Schedules",
             "/jobs Jobs",
             "/metrics Heap",
-            "/audit checksum of the one before")) {
+            "/audit chained by hashes")) {
       String path = page.substring(0, page.indexOf(' '));
       String words = page.substring(path.length() + 1);
       screen.open("/ui" + path).page.locator("main").getByText(words).first().waitFor();
@@ -206,7 +215,7 @@ final class AdminUiPagesIT {
     screen.waitForText("revision");
     assertThat(screen.page.locator("pre.value").innerText()).isEqualTo(MARKUP);
     check("keys" + suffix);
-    screen.open("/ui/access").waitForText("Signed in");
+    screen.open("/ui/access").waitForText("Active sessions");
     check("access" + suffix);
     screen.open("/ui/").waitForText("Next backup");
     check("home" + suffix);
@@ -235,6 +244,10 @@ final class AdminUiPagesIT {
   private void check(String name) {
     screen.shoot("page-" + name);
     pages.assertThat(screen.axe()).as(name).isEmpty();
+    pages
+        .assertThat((Integer) screen.page.evaluate(PRIMARY_BUTTONS))
+        .as(name + ": primary buttons")
+        .isLessThanOrEqualTo(1);
     pages.assertThat(screen.overflows()).as(name + " needs sideways scrolling").isFalse();
     pages
         .assertThat(screen.page.evaluate(TILE_HOLES))
@@ -468,7 +481,8 @@ final class AdminUiPagesIT {
     screen.button("Create a user").click();
     screen.page.getByRole(AriaRole.ROWHEADER, rowheader("bot")).waitFor();
     screen.button("Create an API key…").click();
-    fill("What it is for", "nightly bills");
+    fill("Key name", "nightly bills");
+    screen.page.locator("select[name=username]").selectOption("bot");
     screen.button("Create an API key").click();
     screen.waitForText("Copy this now");
     String key = screen.page.locator("code.secret").innerText();
@@ -525,22 +539,22 @@ final class AdminUiPagesIT {
     screen.button("Create a tenant").click();
     screen.page.getByRole(AriaRole.LINK, named("k8s")).click();
 
-    screen.button("Trust an authority…").click();
+    screen.button("Add a client CA…").click();
     fill(
-        "Its certificate in PEM form, without the private key",
+        "CA certificate (PEM, without the private key)",
         Files.readString(authority.certificateFile()));
-    screen.button("Trust an authority").click();
+    screen.button("Add a client CA").click();
 
     screen.page.locator("q-etcd tbody tr").waitFor();
     assertThat(screen.axe()).isEmpty();
     screen.shoot("flow-etcd");
     screen.page.locator("q-etcd tbody button").click();
-    screen.button("Remove the authority").click();
-    screen.waitForText("Certificate authority removed.");
+    screen.button("Remove the client CA").click();
+    screen.waitForText("Client CA removed.");
 
     screen.button("Turn off…").click();
-    screen.button("Turn etcd's API off").click();
-    screen.waitForText("etcd's API is off for this tenant.");
+    screen.button("Turn the etcd API off").click();
+    screen.waitForText("The etcd API is off for this tenant.");
   }
 
   private void fill(String label, String text) {

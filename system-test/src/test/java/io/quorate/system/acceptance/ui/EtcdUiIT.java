@@ -55,15 +55,15 @@ final class EtcdUiIT {
   private static void trustANewAuthority(Screen screen, Path directory) throws Exception {
     CertificateAuthority authority = new CertificateAuthority(Files.createDirectory(directory));
     authority.create();
-    screen.button("Trust an authority…").click();
+    screen.button("Add a client CA…").click();
     String name =
-        screen.page.getByText("Proof of its key").innerText().strip().replaceFirst(".* ", "");
+        screen.page.getByText("Proof of ownership").innerText().strip().replaceFirst(".* ", "");
     Path proof =
         authority.issue(CertificateKind.CLIENT, name, List.of(), List.of(), Duration.ofHours(1));
-    screen.page.getByLabel("Its certificate").fill(Files.readString(authority.certificateFile()));
-    screen.page.getByLabel("Proof of its key").fill(Files.readString(proof));
+    screen.page.getByLabel("CA certificate").fill(Files.readString(authority.certificateFile()));
+    screen.page.getByLabel("Proof of ownership").fill(Files.readString(proof));
     assertThat(screen.shoot("etcd-proof").axe()).isEmpty();
-    screen.button("Trust an authority").click();
-    screen.waitForText("Certificate authority added.");
+    screen.button("Add a client CA").click();
+    screen.waitForText("Client CA added.");
   }
 }

@@ -55,8 +55,9 @@ final class NoOverwriteUiIT {
 
     screen.button("Add a grant to corp").click();
     fill("Value", "search");
-    fill("Tenant", "default");
-    fill("Roles, with commas between them", "reader, writer");
+    screen.page.locator("select[name=tenant]").selectOption("default");
+    screen.page.locator("[value=reader]").check();
+    screen.page.locator("[value=writer]").check();
     assertThat(screen.shoot("issuer-grant").axe()).isEmpty();
     screen.button("Add the grant").click();
     screen.waitForText("groups = search");
@@ -96,13 +97,13 @@ final class NoOverwriteUiIT {
     createIssuer("edited", "dev");
     open("system", "/ui/settings").button("Edit edited").click();
     staff("issuer update edited --audience other --scope groups");
-    fill("Claim with the user name", "email");
+    fill("User name claim", "email");
     screen.button("Save the issuer").click();
     screen.waitForText("since it was read");
 
     screen.button("Edit edited").click();
-    fill("Claim with the user name", "email");
-    fill("Scopes besides openid", "");
+    fill("User name claim", "email");
+    fill("Additional scopes", "");
     screen.button("Save the issuer").click();
     screen.waitForText("Issuer edited saved.");
 

@@ -64,14 +64,14 @@ final class PasswordUiIT {
     screen.button("Change password…").click();
 
     change(OLD, "a typing error");
-    screen.waitForText("The new passwords differ.");
+    screen.waitForText("The new passwords don't match.");
     change("not the old one", NEW);
     screen.waitForText("The current password is wrong.");
     assertThat(screen.axe()).isEmpty();
     assertThat(screen.shoot("change-password").overflows()).isFalse();
     change(OLD, NEW);
 
-    screen.waitForText("Your password is changed.");
+    screen.waitForText("Password changed.");
     screen.open("/ui/").button("Sign out").waitFor();
   }
 
@@ -79,7 +79,8 @@ final class PasswordUiIT {
   void theEndOfTheSessionDoesNotCoverASecret() {
     signInAsNewUser("system", "sam", "admin", Screen.WIDE, "/ui/tenants/system");
     screen.button("Create an API key…").click();
-    screen.page.getByLabel("What it is for").fill("shown once");
+    screen.page.getByLabel("Key name").fill("shown once");
+    screen.page.locator("select[name=username]").selectOption("sam");
     screen.button("Create an API key").click();
     screen.waitForText("Copy this now");
 

@@ -247,7 +247,7 @@ final class SingleSignOnIT {
       other.waitForText("corp:mal/ü");
 
       signOn("/ui/access", "fay+leads");
-      screen.heading("Grants of issuers 2").waitFor();
+      screen.heading("Single sign-on grants 2").waitFor();
       screen.button("Disable corp:mal/ü").click();
       screen.page.locator("dialog button:text-is('Disable corp:mal/ü')").click();
       screen.button("Enable corp:mal/ü").waitFor();
