@@ -633,6 +633,22 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void unknownUsageIsNotPrintedAsZero() {
+    String usage =
+        "{\"name\":\"acme\",\"keys\":%s,\"bytes\":0,\"complete\":false,\"quota_state\":\"ok\"}";
+    gateway.staff("GET /admin/v1/tenants/acme/usage", usage.formatted(0));
+    assertThat(cli.run("tenant", "usage", "acme").out()).contains("is unknown").doesNotContain("0");
+
+    gateway.staff("GET /admin/v1/tenants/acme/usage", usage.formatted(3));
+    assertThat(cli.run("tenant", "usage", "acme").out()).contains("at least 3 keys");
+
+    gateway.staff(
+        "GET /admin/v1/groups",
+        "{\"items\":[{\"group_id\":\"g1\",\"state\":\"unreachable\",\"term\":0}]}");
+    assertThat(cli.run("cluster", "groups").out()).contains("unreachable").doesNotContain("0");
+  }
+
+  @Test
   void aWarningThresholdWithoutAQuotaIsReported() {
     String tenant = "{\"name\":\"acme\",\"tenant_id\":3,\"shards\":16,\"quota\":null}";
     gateway.staff("GET /admin/v1/tenants/acme", tenant);

@@ -112,15 +112,15 @@ public final class ClusterCommand extends CommandGroup {
             .text("GROUP", GroupInfo::groupId)
             .text("STATE", GroupInfo::state)
             .text("LEADER", GroupInfo::leader)
-            .number("TERM", GroupInfo::term)
-            .number("COMMITTED", GroupInfo::committedIndex)
-            .number("APPLIED", GroupInfo::appliedIndex)
-            .number("MAX LAG", GroupInfo::maxLagEntries)
-            .number("REVISION", GroupInfo::revision)
-            .number("COMPACTED", GroupInfo::compactRevision)
-            .number("KEYS", GroupInfo::keys)
-            .text("SIZE", group -> Units.bytes(group.sizeBytes()))
-            .text("LOG", group -> Units.bytes(group.logBytes()))
+            .number("TERM", ifReported(GroupInfo::term))
+            .number("COMMITTED", ifReported(GroupInfo::committedIndex))
+            .number("APPLIED", ifReported(GroupInfo::appliedIndex))
+            .number("MAX LAG", ifReported(GroupInfo::maxLagEntries))
+            .number("REVISION", ifReported(GroupInfo::revision))
+            .number("COMPACTED", ifReported(GroupInfo::compactRevision))
+            .number("KEYS", ifReported(GroupInfo::keys))
+            .text("SIZE", ifReported(group -> Units.bytes(group.sizeBytes())))
+            .text("LOG", ifReported(group -> Units.bytes(group.logBytes())))
             .text("USE", ClusterCommand::use);
     options.print(table, options.admin().groups());
   }
@@ -193,7 +193,7 @@ public final class ClusterCommand extends CommandGroup {
           Table.of(GroupInfo.class)
               .text("GROUP", GroupInfo::groupId)
               .text("LEADER", GroupInfo::leader)
-              .number("TERM", GroupInfo::term);
+              .number("TERM", ifReported(GroupInfo::term));
       options.print(table, options.admin().groups());
       return;
     }
@@ -281,6 +281,11 @@ public final class ClusterCommand extends CommandGroup {
   /** Yields null for an unreachable node, for which only catalog data is known. */
   private static <V> Function<NodeInfo, @Nullable V> ifReachable(Function<NodeInfo, V> value) {
     return node -> node.state().equals("unreachable") ? null : value.apply(node);
+  }
+
+  /** Yields null for a group of which no replica reports. */
+  private static <V> Function<GroupInfo, @Nullable V> ifReported(Function<GroupInfo, V> value) {
+    return group -> group.hasFigures() ? value.apply(group) : null;
   }
 
   /** Yields null for a replica that does not report its status. */

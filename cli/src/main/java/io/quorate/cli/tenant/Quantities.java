@@ -22,9 +22,14 @@ final class Quantities {
   }
 
   static String text(TenantUsage usage) {
-    return "%s has %s keys with %s; quota: %s%s%s"
+    if (!usage.complete() && usage.keys() == 0) {
+      return "the usage of %s is unknown, because a group has not reported it; quota: %s"
+          .formatted(usage.name(), text(usage.quota()));
+    }
+    return "%s has %s%s keys with %s; quota: %s%s%s"
         .formatted(
             usage.name(),
+            usage.complete() ? "" : "at least ",
             usage.keys(),
             Units.bytes(usage.bytes()),
             text(usage.quota()),

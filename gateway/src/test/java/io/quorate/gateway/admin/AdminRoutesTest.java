@@ -354,6 +354,16 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void usageIsIncompleteWhileAGroupOfTheTenantHasNotReported() {
+    nodes.groupsWithoutUsage.add("g9");
+    assertThat(get(TENANT + "/usage").body()).contains("\"complete\":true");
+
+    nodes.groupsWithoutUsage.add("g1");
+    assertThat(get(TENANT + "/usage").body()).contains("\"complete\":false");
+    assertThat(get("/admin/v1/tenant-activity").body()).contains("\"settled\":false");
+  }
+
+  @Test
   void aWindowThatCannotBeIsRefused() {
     HttpResponse<String> tooLong = patch("admin", "{\"history_window\":\"11m\"}");
     assertThat(tooLong.statusCode()).isEqualTo(422);

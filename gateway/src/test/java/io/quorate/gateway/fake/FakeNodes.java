@@ -69,6 +69,10 @@ public final class FakeNodes implements NodeClient {
 
   public final TestCluster cluster;
   public final Set<String> stalled = ConcurrentHashMap.newKeySet();
+
+  /** The groups that have not reported their usage. */
+  public final Set<String> groupsWithoutUsage = ConcurrentHashMap.newKeySet();
+
   public final Queue<String> calls = new ConcurrentLinkedQueue<>();
   public final Map<Method<?, ?>, Long> timeoutsMs = new ConcurrentHashMap<>();
   public final List<CatalogChange> changes = new CopyOnWriteArrayList<>();
@@ -289,8 +293,9 @@ public final class FakeNodes implements NodeClient {
         .build();
   }
 
-  private static UsageTotals usage(int tenantId) {
+  private UsageTotals usage(int tenantId) {
     return UsageTotals.newBuilder()
+        .addAllUnknownGroups(groupsWithoutUsage)
         .setSettled(true)
         .addTenants(TenantUsage.newBuilder().setTenantId(tenantId).setKeys(3).setBytes(90))
         .build();

@@ -11,4 +11,5 @@ public record TenantActivity(
         String quotaState,
     @Schema("Summed over all gateways, including rejected requests") long requestsPerSecond,
     long bytesPerSecond,
-    @Schema("False until all groups have reported their usage") boolean settled) {}
+    @Schema("False: a group has not reported, so `keys` and `bytes` are only lower bounds")
+        boolean settled) {}

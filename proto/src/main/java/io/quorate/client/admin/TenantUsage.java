@@ -7,7 +7,8 @@ public record TenantUsage(
     String name,
     long keys,
     @Schema("Bytes of keys and their current values") long bytes,
-    @Schema("Whether all groups have reported; if not, usage may be higher") boolean complete,
+    @Schema("False: a group has not reported, so `keys` and `bytes` are only lower bounds")
+        boolean complete,
     @Schema("null: no limits") @Nullable StorageQuota quota,
     @Schema(
             value = "`warning` once usage reaches `warn_percent` of either limit",

@@ -16,6 +16,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchRequest;
 import io.quorate.client.admin.MemberRequests.AddMember;
 import io.quorate.client.admin.MoveRequests.ShardRange;
+import io.quorate.client.admin.TenantUsage;
 import io.quorate.proto.watch.Positions;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
@@ -34,7 +35,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -207,6 +211,36 @@ final class MoveIT {
             .isBetween(1L, Instant.parse(page.required("as_of").asText()).toEpochMilli());
       }
     }
+  }
+
+  @Test
+  void theUsageStaysTheSameDuringAndAfterMoves() throws Exception {
+    create("counted");
+    putAll("v");
+    Admin admin = moves.staff().admin();
+    Await.untilTrue("the usage is reported", () -> admin.tenantUsage("counted").keys() == 40);
+    Set<Long> seen = ConcurrentHashMap.newKeySet();
+    try (ClientThreads reader = new ClientThreads("reader")) {
+      reader.start(
+          30_000,
+          () -> admin,
+          same -> {
+            TenantUsage usage = same.tenantUsage("counted");
+            return usage.complete() && seen.add(usage.keys());
+          },
+          ended -> {});
+      moves.move("counted", "g2");
+      moves.move("counted", "g3");
+      Await.untilTrue(
+          "the group names its new tenant",
+          () ->
+              Objects.requireNonNull(admin.group("g3").contents()).largest().stream()
+                  .anyMatch(share -> share.name().equals("counted")));
+      assertThat(seen).containsExactly(40L);
+      kv.put("last", bytes("v"));
+      Await.untilTrue("the new group reports", () -> seen.contains(41L));
+    }
+    assertThat(seen).containsExactlyInAnyOrder(40L, 41L);
   }
 
   @Test

@@ -85,21 +85,28 @@ public record TenantReports(
                 quotaState(tenant, usage),
                 traffic.getRequestsPerSecond(),
                 traffic.getBytesPerSecond(),
-                totals.getSettled()));
+                isComplete(tenant, totals)));
       }
     }
     all.sort(BUSIEST_FIRST);
     return all;
   }
 
-  private static TenantUsage usage(
+  /** Totals settle after a while even if a group never reports, so that quotas apply again. */
+  private boolean isComplete(TenantRecord tenant, UsageTotals totals) {
+    return totals.getSettled()
+        && catalogs.tenants().routes(tenant.getTenantId()).stream()
+            .noneMatch(route -> totals.getUnknownGroupsList().contains(route.getGroupId()));
+  }
+
+  private TenantUsage usage(
       TenantRecord tenant, UsageTotals totals, @Nullable RetainedHistory history) {
     var usage = totals.getTenantsCount() == 0 ? NO_USAGE : totals.getTenants(0);
     return new TenantUsage(
         tenant.getName(),
         usage.getKeys(),
         usage.getBytes(),
-        totals.getSettled(),
+        isComplete(tenant, totals),
         TenantActions.quota(tenant),
         quotaState(tenant, usage),
         history);

@@ -71,6 +71,11 @@ public record MovePlanner(TenantDirectory tenants, ObservedCluster observed, Usa
   }
 
   private void addWarnings(ShardMove move, TenantRecord tenant, Set<String> warnings) {
+    if (usage.getUnknownGroupsList().contains(move.getSource())) {
+      warnings.add(
+          "%s has not reported its usage yet, so more may be copied than this plan says"
+              .formatted(move.getSource()));
+    }
     int before = serving(move.getSource()).getFailuresTolerated();
     int after = serving(move.getTarget()).getFailuresTolerated();
     if (after < before) {

@@ -43,6 +43,8 @@ public record NodeReporter(
     replicas
         .led()
         .filter(group -> !group.isMeta())
+        // A new leader may still be replaying its log, and would report too little.
+        .filter(group -> group.leaderTerm() > 0)
         .forEach(group -> usages.put(group.groupId(), group.machine().shares()));
     return usages;
   }

@@ -17,6 +17,7 @@ import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.apply.state.UsageShare;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,7 +35,7 @@ public final class ClusterUsage {
   /** Tenants below a quarter of their quota are left out of replies: there may be many. */
   private static final int NEAR_FROM = 4;
 
-  /** A handover counts for this long after its driver's last step, if its groups don't report. */
+  /** A handover counts for this long after its driver's last step, and until its target reports. */
   static final long HANDOVER_MS = 60_000;
 
   // All guarded by this.
@@ -52,7 +53,7 @@ public final class ClusterUsage {
   /** By move id, the handovers that one of their groups may not have reported yet. */
   private final Map<Long, Transfer> transfers = new HashMap<>();
 
-  private record Told(String nodeId, Map<Integer, UsageShare> tenants) {}
+  private record Told(String nodeId, Map<Integer, UsageShare> tenants, long atMs) {}
 
   private record Transfer(ShardMove move, long epoch, VerifiedCopy copy, long notedMs) {}
 
@@ -98,13 +99,19 @@ public final class ClusterUsage {
             >= transfer.epoch();
   }
 
+  /** The target's last report may be from before the handover, however old it is. */
+  private boolean hasExpired(Transfer transfer, long nowMs) {
+    Told target = groups.get(transfer.move().getTarget());
+    return (target == null ? nowMs : target.atMs()) - transfer.notedMs() > HANDOVER_MS;
+  }
+
   private void dropOldTransfers(long nowMs) {
     transfers.values().forEach(transfer -> changed.add(transfer.move().getTenantId()));
     transfers
         .values()
         .removeIf(
             transfer ->
-                nowMs - transfer.notedMs() > HANDOVER_MS
+                hasExpired(transfer, nowMs)
                     || (hasReported(transfer.move().getSource(), transfer)
                         && hasReported(transfer.move().getTarget(), transfer)));
   }
@@ -120,7 +127,7 @@ public final class ClusterUsage {
     begin(leaderTerm, nowMs);
     UsageTotals.Builder answer = UsageTotals.newBuilder();
     for (GroupUsage group : report.getGroupsList()) {
-      if (!take(report.getNodeId(), group)) {
+      if (!take(report.getNodeId(), group, nowMs)) {
         answer.addUnknownGroups(group.getGroupId());
       }
     }
@@ -155,17 +162,17 @@ public final class ClusterUsage {
   }
 
   /** Applies a group's report; false if it is a delta without a full report from that node. */
-  private boolean take(String nodeId, GroupUsage group) {
+  private boolean take(String nodeId, GroupUsage group, long nowMs) {
     Told told = groups.get(group.getGroupId());
     if (group.getWhole()) {
       if (told != null) {
         told.tenants().forEach((tenantId, share) -> add(tenantId, share.usage(), Usage.NONE));
       }
-      told = new Told(nodeId, new HashMap<>());
-      groups.put(group.getGroupId(), told);
+      told = new Told(nodeId, new HashMap<>(), nowMs);
     } else if (told == null || !told.nodeId().equals(nodeId)) {
       return false;
     }
+    groups.put(group.getGroupId(), new Told(nodeId, told.tenants(), nowMs));
     for (TenantUsage tenant : group.getTenantsList()) {
       UsageShare after =
           new UsageShare(new Usage(tenant.getKeys(), tenant.getBytes()), tenant.getHandoverEpoch());
@@ -192,10 +199,14 @@ public final class ClusterUsage {
   }
 
   private boolean isSettled(CatalogView view, long nowMs) {
-    return nowMs - sinceMs >= PATIENCE_MS
-        || view.getGroupsList().stream()
-            .map(GroupRecord::getGroupId)
-            .allMatch(groupId -> groupId.equals(CatalogKeys.GROUP) || groups.containsKey(groupId));
+    return nowMs - sinceMs >= PATIENCE_MS || unreported(view).isEmpty();
+  }
+
+  private List<String> unreported(CatalogView view) {
+    return view.getGroupsList().stream()
+        .map(GroupRecord::getGroupId)
+        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP) && !groups.containsKey(groupId))
+        .toList();
   }
 
   private boolean isNearQuota(TenantRecord tenant) {
@@ -210,7 +221,7 @@ public final class ClusterUsage {
   }
 
   /**
-   * Returns a tenant's usage, and whether the totals have settled.
+   * Returns a tenant's usage, whether the totals have settled, and the groups that they lack.
    *
    * @param tenantId 0: all tenants that have data
    * @param leaderTerm as in {@link #report}
@@ -223,6 +234,7 @@ public final class ClusterUsage {
     }
     return UsageTotals.newBuilder()
         .setSettled(isSettled(view, nowMs))
+        .addAllUnknownGroups(unreported(view))
         .addAllTenants(asked.stream().map(this::message).toList())
         .build();
   }

@@ -114,6 +114,25 @@ class UsageExchangeTest {
     var report = one.report("n1", "leader", usage("g1", 40));
     assertThat(cluster.report(1, report, CATALOG, 0).getSettled()).isFalse();
     assertThat(cluster.of(1, 7, CATALOG, ClusterUsage.PATIENCE_MS).getSettled()).isTrue();
+    assertThat(cluster.of(1, 7, CATALOG, ClusterUsage.PATIENCE_MS).getUnknownGroupsList())
+        .containsExactly("g2");
+  }
+
+  @Test
+  void aHandoverCountsForAsLongAsItsTargetIsDown() {
+    tell(one, "n1", usage("g1", new UsageShare(new Usage(6, 60), 0)), 1);
+    tell(two, "n2", usage("g2", UsageShare.NONE), 1);
+    cluster.decided(
+        ShardMove.newBuilder().setMoveId(4).setTenantId(7).setSource("g1").setTarget("g2").build(),
+        new MoveOutcome.Committed(
+            5, new VerifiedCopy(MoveCodec.point(8, 0), MoveCodec.point(9, 0), 6, 60, 0)),
+        0);
+    long later = 2 * ClusterUsage.HANDOVER_MS;
+
+    var released = one.report("n1", "leader", usage("g1", new UsageShare(Usage.NONE, 5)));
+    assertThat(cluster.report(1, released, CATALOG, later).getUnknownGroupsList()).isEmpty();
+
+    assertThat(cluster.of(1, 7, CATALOG, later).getTenants(0).getKeys()).isEqualTo(6);
   }
 
   /** Leaders of groups and of meta change, reports and answers get lost; the end is the truth. */
