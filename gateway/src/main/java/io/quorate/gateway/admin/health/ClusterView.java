@@ -15,11 +15,8 @@ import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -150,7 +147,7 @@ public record ClusterView(
       List<GroupInfo> groups,
       TreeSet<String> versions) {
     FindingCollector findings = new FindingCollector();
-    nodes.forEach(node -> findings.addAll(node.findings()));
+    findings.addAll(RootCauses.of(nodes, groups));
     if (versions.size() > 1) {
       List<String> outdated =
           nodes.stream()
@@ -167,45 +164,8 @@ public record ClusterView(
     }
     findings.addAll(AgreementAssessment.assess(observation));
     findings.addAll(LossAssessment.assess(observation.catalog()));
-    findings.addAll(merged(groups));
+
     return findings.worstFirst();
-  }
-
-  /** A finding with the group that has it. */
-  private record OfGroup(String groupId, Finding finding) {
-
-    /** A key that is equal for the same problem in different groups. */
-    String kind() {
-      return finding.code() + "\n" + finding.message().replace(groupId, "");
-    }
-  }
-
-  /** Merges equal findings: a failed node affects all its groups, but is reported only once. */
-  private static List<Finding> merged(List<GroupInfo> groups) {
-    Map<String, List<OfGroup>> alike = new LinkedHashMap<>();
-    for (GroupInfo group : groups) {
-      for (Finding finding : group.findings()) {
-        OfGroup found = new OfGroup(group.groupId(), finding);
-        alike.computeIfAbsent(found.kind(), kind -> new ArrayList<>()).add(found);
-      }
-    }
-    return alike.values().stream().map(ClusterView::merge).toList();
-  }
-
-  private static Finding merge(List<OfGroup> alike) {
-    OfGroup first = alike.get(0);
-    Finding finding = first.finding();
-    if (alike.size() == 1) {
-      return finding;
-    }
-    return new Finding(
-        finding.severity(),
-        finding.code(),
-        named(alike.stream().map(found -> found.finding().subject()).toList()),
-        finding
-            .message()
-            .replace(first.groupId(), named(alike.stream().map(OfGroup::groupId).toList())),
-        finding.remedy());
   }
 
   static String named(List<String> names) {

@@ -20,6 +20,9 @@ final class GroupAssessment {
   /** Reported by a leader that has completed no read for a while. */
   static final String NOT_SERVING = "not_serving";
 
+  static final String QUORUM_AT_RISK = "quorum_at_risk";
+  static final String VOTER_DOWN = "voter_down";
+
   private final GroupRecord group;
   private final Remedies remedies;
   private final String groupId;
@@ -121,13 +124,13 @@ final class GroupAssessment {
               group, absent.stream().map(MemberInfo::nodeId).toList(), quorum - votersUp));
     } else if (votersUp < voters.size() && votersUp == quorum) {
       findings.error(
-          "quorum_at_risk",
+          QUORUM_AT_RISK,
           groupId,
           "One more loss stops " + groupId + ". Down: " + down,
           "Restart nothing else before that is fixed. " + startOrReplace());
     } else if (votersUp < voters.size()) {
       findings.warning(
-          "voter_down",
+          VOTER_DOWN,
           groupId,
           "A voter of %s is down; further failures tolerated: %s. Down: %s"
               .formatted(groupId, votersUp - quorum, down),

@@ -72,13 +72,14 @@ final class NodeAssessment {
     return findings;
   }
 
+  static boolean isDiskLow(NodeStatus status) {
+    return status.getDiskFreeBytes() < DISK_LOW * status.getDiskTotalBytes();
+  }
+
   private static void disk(String nodeId, NodeStatus status, List<Finding> findings) {
     boolean told = findings.stream().anyMatch(finding -> finding.code().startsWith("disk_"));
-    if (told || status.getDiskTotalBytes() <= 0) {
-      return;
-    }
-    double free = (double) status.getDiskFreeBytes() / status.getDiskTotalBytes();
-    if (free < DISK_LOW) {
+    if (!told && isDiskLow(status)) {
+      double free = (double) status.getDiskFreeBytes() / status.getDiskTotalBytes();
       String severity = free < DISK_VERY_LOW ? FindingCollector.ERROR : FindingCollector.WARNING;
       findings.add(
           new Finding(

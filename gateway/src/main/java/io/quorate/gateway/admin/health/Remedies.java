@@ -8,7 +8,6 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,20 +20,47 @@ record Remedies(ClusterObservation observation) {
 
   /** For a node that does not respond. */
   String unreachable(String nodeId) {
-    String advice =
-        isGivenUp(nodeId)
-            ? "Do not start %s with its old data: a group was recovered without it%s. Instead, "
-                .formatted(
-                    nodeId, hasSingleCopy() ? ", and has one replica until you add more" : "")
-            : "Start %s, or fix its network. If it is lost, ".formatted(nodeId);
+    if (isGivenUp(nodeId)) {
+      return "Do not start %s with its old data: a group was recovered without it%s. Instead, %s"
+          .formatted(
+              nodeId,
+              hasSingleCopy() ? ", and has one replica until you add more" : "",
+              removal(nodeId));
+    }
     CatalogView catalog = observation.catalog();
-    String autopilot =
-        Memberships.groupsOf(catalog, nodeId).isEmpty()
-            ? "No group depends on it any more. "
-            : "The autopilot may replace it (quorate cluster autopilot status). ";
-    return (catalog.getCluster().getAutopilot() && !isGivenUp(nodeId) ? autopilot : "")
-        + advice
-        + removal(nodeId);
+    List<GroupRecord> groups = Memberships.groupsOf(catalog, nodeId);
+    String context = "";
+    if (groups.isEmpty()) {
+      context = "No group depends on it any more. ";
+    } else if (catalog.getNodesList().stream()
+        .anyMatch(node -> node.getNodeId().equals(nodeId) && node.getMaintenance())) {
+      context = "It is in maintenance. ";
+    } else if (catalog.getCluster().getAutopilot()
+        && stopped(groups).isEmpty()
+        && groups.stream().anyMatch(this::isReplaceable)) {
+      context = "The autopilot may replace it (quorate cluster autopilot status). ";
+    }
+    return "%sStart %s, or fix its network. If it is lost, %s"
+        .formatted(context, nodeId, removal(nodeId));
+  }
+
+  /** Whether the autopilot has a node for a replica of the group, and no job is changing it. */
+  private boolean isReplaceable(GroupRecord group) {
+    return !group.hasChange()
+        && usableNodes()
+            .filter(
+                node -> !node.getDrained() && !group.getReplicasList().contains(node.getNodeId()))
+            .flatMap(node -> observation.statusOf(node.getNodeId()).stream())
+            .anyMatch(status -> !NodeAssessment.isDiskLow(status));
+  }
+
+  /** The first of these groups, or {@code meta}, that lacks a quorum and is not being recovered. */
+  private Optional<GroupRecord> stopped(List<GroupRecord> groups) {
+    return Stream.concat(
+            Memberships.group(observation.catalog(), CatalogKeys.GROUP).stream(), groups.stream())
+        .filter(
+            group -> group.getChange().getWanted().getSurvivor().isEmpty() && lacksQuorum(group))
+        .findFirst();
   }
 
   private boolean hasSingleCopy() {
@@ -96,18 +122,13 @@ record Remedies(ClusterObservation observation) {
   /** The next step towards a cluster without this node, as the end of a sentence. */
   private String removal(String nodeId) {
     List<GroupRecord> groups = Memberships.groupsOf(observation.catalog(), nodeId);
-    if (groups.isEmpty()) {
-      return "remove it: quorate cluster remove-node " + nodeId;
-    }
-    Optional<GroupRecord> stopped =
-        groups.stream()
-            .filter(
-                group ->
-                    group.getChange().getWanted().getSurvivor().isEmpty() && lacksQuorum(group))
-            .min(Comparator.comparing(group -> !group.getGroupId().equals(CatalogKeys.GROUP)));
+    Optional<GroupRecord> stopped = stopped(groups);
     if (stopped.isPresent()) {
       return "first restore the quorum of %s, as the finding no_quorum says."
           .formatted(stopped.get().getGroupId());
+    }
+    if (groups.isEmpty()) {
+      return "remove it: quorate cluster remove-node " + nodeId;
     }
     Optional<GroupRecord> changing = groups.stream().filter(GroupRecord::hasChange).findFirst();
     if (changing.isPresent()) {

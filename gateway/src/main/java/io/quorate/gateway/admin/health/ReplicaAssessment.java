@@ -19,6 +19,8 @@ import java.util.TreeSet;
 record ReplicaAssessment(
     GroupRecord group, ClusterObservation observation, FindingCollector findings) {
 
+  static final Set<String> LAGS = Set.of("replica_lagging", "apply_lagging");
+
   void check(List<MemberInfo> members) {
     members.forEach(this::member);
     checksums(members);

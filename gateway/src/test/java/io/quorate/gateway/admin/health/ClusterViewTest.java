@@ -48,12 +48,7 @@ final class ClusterViewTest {
           healthy("all is well", c -> {}, 1),
           new Row("five nodes", 5, c -> {}, HEALTHY, HEALTHY, 2),
           new Row("two nodes", 2, c -> {}, HEALTHY, HEALTHY, 0),
-          degraded(
-              "a silent follower of three",
-              c -> c.silence("n3"),
-              0,
-              "node_unreachable n3",
-              "quorum_at_risk meta, g1"),
+          degraded("a silent follower of three", c -> c.silence("n3"), 0, "node_unreachable n3"),
           new Row(
               "a silent follower of five",
               5,
@@ -61,8 +56,7 @@ final class ClusterViewTest {
               DEGRADED,
               DEGRADED,
               1,
-              "node_unreachable n5",
-              "voter_down meta, g1"),
+              "node_unreachable n5"),
           new Row(
               "a silent majority",
               3,
@@ -95,7 +89,6 @@ final class ClusterViewTest {
               "a failed replica",
               c -> c.replica("g1", "n3", r -> r.setRole("failed")),
               0,
-              "quorum_at_risk g1",
               "replica_failed g1@n3"),
           degraded(
               "a failed replica that says why",
@@ -105,19 +98,16 @@ final class ClusterViewTest {
                       "n3",
                       r -> r.setRole("failed").addFindings(finding("log_damaged", "error"))),
               0,
-              "quorum_at_risk g1",
               "log_damaged g1@n3"),
           degraded(
               "a replica that starts",
               c -> c.replica("g1", "n3", r -> r.setRole("starting")),
               0,
-              "quorum_at_risk g1",
               "replica_starting g1@n3"),
           degraded(
               "a voter that catches up",
               c -> c.replica("g1", "n3", r -> r.setCatchingUp(true)),
               0,
-              "quorum_at_risk g1",
               "replica_catching_up g1@n3"),
           degraded(
               "a voter of an earlier version that needs a snapshot",
@@ -126,13 +116,11 @@ final class ClusterViewTest {
                       .member("g1", "n2", 2, m -> m.setMatchIndex(56).setLagEntries(44))
                       .replica("g1", "n3", r -> r.setLogLastIndex(56)),
               0,
-              "quorum_at_risk g1",
               "replica_catching_up g1@n3"),
           degraded(
               "a lost replica",
               c -> c.node("n3", n -> n.removeReplicas(1)),
               0,
-              "quorum_at_risk g1",
               "replica_missing g1@n3"),
           degraded(
               "lag",
@@ -159,7 +147,6 @@ final class ClusterViewTest {
               "the leader does not hear a member",
               c -> c.member("g1", "n2", 0, m -> m.setAlive(false)),
               0,
-              "quorum_at_risk g1",
               "peer_unreachable g1@n1"),
           degraded(
               "a leader that has heard no member yet",
@@ -167,7 +154,6 @@ final class ClusterViewTest {
                   c.member("g1", "n2", 0, m -> m.setAlive(false))
                       .member("g1", "n2", 2, m -> m.setAlive(false)),
               0,
-              "quorum_at_risk g1",
               "peer_unreachable g1@n1",
               "peer_unreachable g1@n3"),
           outsideG1(
@@ -190,8 +176,7 @@ final class ClusterViewTest {
               "a learner is lost",
               c -> c.member("g1", "n2", 2, m -> m.setLearner(true)).silence("n3"),
               0,
-              "node_unreachable n3",
-              "quorum_at_risk meta"));
+              "node_unreachable n3"));
 
   private static Row healthy(String name, Consumer<TestCluster> change, int tolerated) {
     return new Row(name, 3, change, HEALTHY, HEALTHY, tolerated);

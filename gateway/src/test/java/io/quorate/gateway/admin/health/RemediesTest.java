@@ -6,6 +6,7 @@ import io.quorate.client.admin.Finding;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** A remedy fits the state of the cluster. */
@@ -14,7 +15,7 @@ final class RemediesTest {
   @Test
   void ofThreeNodesOneIsDrainedOnlyAfterANodeWasAdded() {
     assertThat(remedies(new TestCluster(3).silence("n3").view()))
-        .hasSize(2)
+        .hasSize(1)
         .allSatisfy(
             remedy -> assertThat(remedy).containsSubsequence("Start n3", "add a node", "drain n3"));
   }
@@ -22,7 +23,7 @@ final class RemediesTest {
   @Test
   void withASpareNodeOneIsDrainedAtOnce() {
     assertThat(remedies(withSpare().silence("n3").view()))
-        .hasSize(2)
+        .hasSize(1)
         .allSatisfy(remedy -> assertThat(remedy).endsWith("drain n3").doesNotContain("add a node"));
   }
 
@@ -32,8 +33,50 @@ final class RemediesTest {
         withSpare().silence("n3").view(catalog -> catalog.getNodesBuilder(3).setMaintenance(true));
 
     assertThat(remedies(view))
-        .hasSize(2)
+        .hasSize(1)
         .allSatisfy(remedy -> assertThat(remedy).contains("add a node"));
+  }
+
+  @Test
+  void theAutopilotIsNamedOnlyIfItCanReplaceTheNode() {
+    assertThat(namesAutopilot(withSpare(), catalog -> {})).isTrue();
+    assertThat(
+            namesAutopilot(withSpare(), catalog -> catalog.getClusterBuilder().setAutopilot(false)))
+        .as("it is off")
+        .isFalse();
+    assertThat(namesAutopilot(new TestCluster(3), catalog -> {})).as("no spare node").isFalse();
+    assertThat(namesAutopilot(withSpare().node("n4", n4 -> n4.setDiskFreeBytes(1)), catalog -> {}))
+        .as("the spare's disk is full")
+        .isFalse();
+    assertThat(namesAutopilot(withSpare(), catalog -> catalog.getNodesBuilder(3).setDrained(true)))
+        .as("the spare was drained")
+        .isFalse();
+    assertThat(
+            namesAutopilot(withSpare(), catalog -> catalog.getNodesBuilder(2).setMaintenance(true)))
+        .as("the node is in maintenance")
+        .isFalse();
+    assertThat(namesAutopilot(withSpare().silence("n2"), catalog -> {})).as("no quorum").isFalse();
+  }
+
+  /** With the autopilot on, and n3 down. */
+  private static boolean namesAutopilot(TestCluster cluster, Consumer<CatalogView.Builder> change) {
+    ClusterView view =
+        cluster
+            .silence("n3")
+            .view(
+                catalog -> {
+                  catalog.getClusterBuilder().setAutopilot(true);
+                  change.accept(catalog);
+                });
+    return remedies(view).stream().anyMatch(remedy -> remedy.contains("autopilot"));
+  }
+
+  @Test
+  void withoutTheQuorumOfMetaNoNodeOfAnotherGroupIsToBeDrained() {
+    ClusterView view = new TestCluster(6, 3, 3).silence("n2", "n3", "n6").view();
+
+    assertThat(view.node("n6").orElseThrow().findings().get(0).remedy())
+        .contains("first restore the quorum of meta");
   }
 
   @Test

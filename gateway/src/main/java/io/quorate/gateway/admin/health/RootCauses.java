@@ -1,0 +1,118 @@
+package io.quorate.gateway.admin.health;
+
+import io.quorate.client.admin.Finding;
+import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.MemberInfo;
+import io.quorate.client.admin.NodeInfo;
+import io.quorate.proto.health.GroupMembers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reduces the findings of all nodes and groups to one for each cause. Pure.
+ *
+ * <p>Equal findings of several groups are merged. A replica that is down is explained by its node's
+ * finding, or else by its own most specific one, and so is the voter that its group lacks. A lost
+ * quorum remains a finding of its own, because it has a remedy of its own.
+ */
+final class RootCauses {
+  /** Findings that any replica that is down can have. Each explains those after it. */
+  private static final List<String> SYMPTOMS =
+      List.of("replica_catching_up", "peer_unreachable", "replica_lagging", "apply_lagging");
+
+  private static final Set<String> MISSING_VOTER =
+      Set.of(GroupAssessment.QUORUM_AT_RISK, GroupAssessment.VOTER_DOWN);
+
+  /** By a key that is equal for the same problem in different groups. */
+  private final Map<String, Cause> causes = new LinkedHashMap<>();
+
+  /** By node id, the problem that takes all replicas of the node down. */
+  private final Map<String, Cause> outages = new HashMap<>();
+
+  private final Map<String, Cause> fullDisks = new HashMap<>();
+
+  private RootCauses() {}
+
+  static List<Finding> of(List<NodeInfo> nodes, List<GroupInfo> groups) {
+    RootCauses all = new RootCauses();
+    nodes.forEach(all::addNode);
+    groups.forEach(all::addGroup);
+    return all.causes.values().stream().map(Cause::finding).toList();
+  }
+
+  private void addNode(NodeInfo node) {
+    for (Finding finding : node.findings()) {
+      Cause cause = new Cause(finding);
+      causes.put(String.join("\n", finding.code(), node.nodeId(), finding.message()), cause);
+      if (!ClusterView.isReachable(node) || NodeAssessment.isRejected(finding)) {
+        outages.putIfAbsent(node.nodeId(), cause);
+      } else if (finding.code().equals("disk_full")) {
+        fullDisks.put(node.nodeId(), cause);
+      }
+    }
+  }
+
+  private void addGroup(GroupInfo group) {
+    List<Finding> open = new ArrayList<>(group.findings());
+    List<Optional<Cause>> absences = new ArrayList<>();
+    for (MemberInfo member : group.members()) {
+      if (!GroupMembers.isFollowing(member)) {
+        String subject = group.groupId() + "@" + member.nodeId();
+        List<Finding> own = open.stream().filter(found -> found.subject().equals(subject)).toList();
+        open.removeAll(own);
+        Optional<Cause> cause = explain(group, member.nodeId(), own);
+        if (!member.learner()) {
+          absences.add(cause);
+        }
+      }
+    }
+    boolean isExplained = !absences.isEmpty() && absences.stream().allMatch(Optional::isPresent);
+    for (Finding finding : open) {
+      if (isExplained && MISSING_VOTER.contains(finding.code())) {
+        absences.forEach(cause -> cause.orElseThrow().addConsequence(group, finding));
+      } else {
+        merge(group, finding);
+      }
+    }
+  }
+
+  /** Reports the findings of a replica that is down; returns why it is down, if that is known. */
+  private Optional<Cause> explain(GroupInfo group, String nodeId, List<Finding> findings) {
+    Cause outage = outages.get(nodeId);
+    Cause cause = outage;
+    if (cause == null && findings.stream().anyMatch(found -> found.code().equals("store_failed"))) {
+      cause = fullDisks.get(nodeId);
+    }
+    List<Finding> symptomsLast = new ArrayList<>(findings);
+    symptomsLast.sort(Comparator.comparingInt(finding -> SYMPTOMS.indexOf(finding.code())));
+    for (Finding finding : symptomsLast) {
+      if (cause == null) {
+        cause = merge(group, finding);
+      } else if (outage != null
+          || SYMPTOMS.contains(finding.code())
+          || (finding.code().equals("store_failed") && fullDisks.containsKey(nodeId))) {
+        cause.addConsequence(group, finding);
+      } else {
+        merge(group, finding);
+      }
+    }
+    return Optional.ofNullable(cause);
+  }
+
+  private Cause merge(GroupInfo group, Finding finding) {
+    // A slow node lags by another number in each of its groups.
+    String text =
+        ReplicaAssessment.LAGS.contains(finding.code()) ? finding.subject() : finding.message();
+    Cause cause =
+        causes.computeIfAbsent(
+            finding.code() + "\n" + text.replace(group.groupId(), ""), key -> new Cause(finding));
+    cause.addOccurrence(group.groupId(), finding);
+    return cause;
+  }
+}
