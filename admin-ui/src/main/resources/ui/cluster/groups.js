@@ -3,7 +3,7 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { byName, bytes, count, plural } from '../components/format.js';
+import { byName, bytes, count } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, stateOf, table } from '../components/parts.js';
 import { addGroupAction } from './actions.js';
@@ -69,6 +69,19 @@ class Groups extends LitElement {
     const current = (/** @type {boolean} */ isCurrent) => (isCurrent ? 'page' : nothing);
     return html`<div class="section-head">
         <h1 id="groups">Groups <span class="number">${count(this.overview.groups.length)}</span></h1>
+        ${
+          this.session.mayOperate()
+            ? html`<button class="primary" @click=${() => (this.action = addGroupAction())}>Add a group…</button>`
+            : nothing
+        }
+      </div>
+      <div class="section-head">
+        <nav class="segments" aria-label="Groups to show">
+          <a class="button" href="${ROOT}/ui/groups" aria-current=${current(!this.showsTroubled())}>All</a>
+          <a class="button" href="${ROOT}/ui/groups?show=attention" aria-current=${current(this.showsTroubled())}
+            >Need attention <span class="number">${count(troubled)}</span></a
+          >
+        </nav>
         <label class="search"
           >${icon('search')}<span class="sr">Filter by name, state, node or tenant</span>
           <input
@@ -81,18 +94,7 @@ class Groups extends LitElement {
               this.shown = PAGE;
             }}
         /></label>
-        ${
-          this.session.mayOperate()
-            ? html`<button class="primary" @click=${() => (this.action = addGroupAction())}>Add a group…</button>`
-            : nothing
-        }
       </div>
-      <nav class="segments views" aria-label="Groups to show">
-        <a class="button" href="${ROOT}/ui/groups" aria-current=${current(!this.showsTroubled())}>All</a>
-        <a class="button" href="${ROOT}/ui/groups?show=attention" aria-current=${current(this.showsTroubled())}
-          >Need attention <span class="number">${count(troubled)}</span></a
-        >
-      </nav>
       ${found.length > 0 ? groupTable(found.slice(0, this.shown)) : html`<p class="empty">${this.text ? 'No group matches the filter.' : 'No group needs attention.'}</p>`}
       ${
         found.length > this.shown
@@ -123,6 +125,18 @@ export function reported(group, value, format = count) {
   return group.term > 0 ? format(value) : '–';
 }
 
+/** The store files and keys of all groups, which are lower bounds while some don't report. @param {Group[]} groups */
+export function storeTotals(groups) {
+  const known = groups.filter((group) => group.term > 0);
+  const silent = groups.length - known.length;
+  if (known.length === 0) return '–';
+  const keys = known.reduce((sum, group) => sum + group.keys, 0);
+  const size = known.reduce((sum, group) => sum + group.size_bytes, 0);
+  return silent === 0
+    ? html`${bytes(size)}<small class="sub">${count(keys)} keys</small>`
+    : html`≥ ${bytes(size)}<small class="sub">${count(silent)} of ${count(groups.length)} groups unknown</small>`;
+}
+
 /** @param {Group[]} groups */
 export function groupTable(groups) {
   return table(
@@ -137,7 +151,6 @@ export function groupTable(groups) {
       ['Replicas', replicas],
       ['Tenants', contentsText, 'whole'],
       ['Term', (group) => reported(group, group.term), 'num'],
-      ['Commit index', (group) => reported(group, group.committed_index), 'num'],
       ['Max lag', (group) => reported(group, group.max_lag_entries), 'num'],
       ['Keys', (group) => reported(group, group.keys), 'num'],
       ['Store files', (group) => reported(group, group.size_bytes, bytes), 'num'],
@@ -165,7 +178,7 @@ function replicas(group) {
           ></span>`,
       )}</span
     >
-    ${up === group.members.length ? `${up} up` : `${up} of ${plural(group.members.length, 'replica')} up`}
+    ${up === group.members.length ? `${up} up` : `${up} of ${group.members.length} up`}
   </span>`;
 }
 

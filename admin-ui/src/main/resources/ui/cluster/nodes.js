@@ -6,7 +6,7 @@ import { ROOT } from '../api/address.js';
 import { byName, bytes, count, dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { badge, table } from '../components/parts.js';
+import { badge, table, withCode } from '../components/parts.js';
 import { drainAction, removeNodeAction, restartAction } from './actions.js';
 import './add-node.js';
 import './autopilot.js';
@@ -15,6 +15,8 @@ import './autopilot.js';
  * @typedef {Api['Node']} Node
  * @typedef {import('../api/live.js').Overview} Overview
  */
+
+const MAX_OUTAGES = 4;
 
 /** @param {Node[]} nodes */
 function nodeTable(nodes) {
@@ -76,28 +78,59 @@ export class OutagePage extends Page {
     return html`<button class=${kind} @click=${() => (this.isAdding = true)}>Add node…</button>`;
   }
 
+  /** The nodes that have a row of their own. @param {Overview} overview */
+  downNodes({ health, nodes }) {
+    return health.state === 'unreachable' ? [] : nodes.filter(({ state }) => state === 'unreachable');
+  }
+
+  /** The findings that no row of `outages` reports. @param {Overview} overview */
+  otherFindings(overview) {
+    const down = new Set(this.downNodes(overview).map((node) => node.node_id));
+    return overview.health.findings.filter(({ code, subject }) => code !== 'node_unreachable' || !down.has(subject));
+  }
+
   /** @param {Overview} overview */
   outages(overview) {
-    if (overview.health.state === 'unreachable') return nothing;
-    return overview.nodes
-      .filter(({ state }) => state === 'unreachable')
-      .map(({ node_id: id }) => {
-        const [advice, button] = this.remedy(overview, id);
-        return html`<div class="notice bad outage">
-          ${icon('stop')}<span
-            ><strong>Node ${id} is unreachable.</strong> ${lastContact(overview, id)}
-            <span class="sub">${advice}</span></span
-          >${this.session.mayOperate() ? button : nothing}
-        </div>`;
-      });
+    const rows = this.downNodes(overview).map((node) => this.outage(overview, node));
+    if (rows.length <= MAX_OUTAGES) return rows;
+    return html`${rows.slice(0, MAX_OUTAGES - 1)}
+      <details class="commands">
+        <summary>Show ${count(rows.length - MAX_OUTAGES + 1)} more unreachable nodes</summary>
+        ${rows.slice(MAX_OUTAGES - 1)}
+      </details>`;
+  }
+
+  /** @param {Overview} overview @param {Node} node */
+  outage(overview, { node_id: id, maintenance, findings }) {
+    const [advice, button] = this.remedy(overview, id);
+    return html`<div class="notice bad outage">
+      ${icon('stop')}
+      <div>
+        <strong>Node ${id} is unreachable${maintenance ? ', and in maintenance' : ''}.</strong>
+        ${lastContact(overview, id)}
+        <span class="sub">${advice}</span>
+        <details>
+          <summary>Details<span class="sr"> of ${id}</span></summary>
+          ${findings.map(
+            ({ message, remedy }) =>
+              html`<p>${message}.</p>
+                <p>${withCode(remedy)}</p>`,
+          )}
+        </details>
+      </div>
+      ${this.session.mayOperate() ? button : nothing}
+    </div>`;
   }
 
   /** @param {Overview} overview @param {string} id @returns {[advice: string, button?: unknown]} */
-  remedy({ health, nodes, groups, jobs }, id) {
+  remedy({ nodes, groups, jobs }, id) {
     const has = (/** @type {Api['Group']} */ group, /** @type {string} */ node) =>
       group.members.some((member) => member.node_id === node);
     const hosted = groups.filter((group) => has(group, id));
-    if (health.state === 'no_quorum') return ["Start it again. A group without a quorum can't replace its replicas."];
+    const isStopped = (/** @type {Api['Group']} */ group) => ['no_quorum', 'unreachable'].includes(group.state);
+    if (groups.some((group) => isStopped(group) && (group.group_id === 'meta' || has(group, id)))) {
+      return ["Start it again. Without a quorum, its replicas can't be replaced."];
+    }
     if (jobs.some((job) => job.target === `node/${id}`)) return ['Its replicas are being moved to other nodes.'];
     if (hosted.length === 0) {
       return [
@@ -105,7 +138,9 @@ export class OutagePage extends Page {
         html`<button @click=${() => this.open(removeNodeAction(id))}>Remove ${id}…</button>`,
       ];
     }
-    return hosted.every((group) => nodes.some((node) => node.state === 'up' && !has(group, node.node_id)))
+    return hosted.every((group) =>
+      nodes.some((node) => node.state === 'up' && !node.maintenance && !has(group, node.node_id)),
+    )
       ? [
           'Start it again. If it is lost, move its replicas to other nodes.',
           html`<button @click=${() => this.open({ ...drainAction(id), title: `Replace ${id}`, act: `Replace ${id}` })}>

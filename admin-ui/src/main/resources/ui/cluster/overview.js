@@ -4,9 +4,10 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
-import { bytes, clock, count, latency, list } from '../components/format.js';
+import { clock, count, latency, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { findingList, stateOf } from '../components/parts.js';
+import { storeTotals } from './groups.js';
 import { jobTable } from './jobs.js';
 import { OutagePage } from './nodes.js';
 import { tenantCharts } from '../charts/kinds.js';
@@ -63,6 +64,7 @@ class Overview extends OutagePage {
   render() {
     const overview = /** @type {OverviewData} */ (this.overview);
     const { health, jobs } = overview;
+    const findings = this.status === 'stale' ? health.findings : this.otherFindings(overview);
     return html` ${
         this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`
       }
@@ -84,10 +86,10 @@ class Overview extends OutagePage {
           : nothing
       }
       ${
-        health.findings.length > 0
+        findings.length > 0
           ? html`<section aria-labelledby="findings">
-              <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
-              ${findingList(health.findings)}
+              <h2 id="findings">Needs attention <span class="number">${findings.length}</span></h2>
+              ${findingList(findings)}
             </section>`
           : nothing
       }
@@ -153,7 +155,7 @@ function verdict({ cluster, health, groups }) {
     return `${names(lost)} can neither read nor write: too few voters are up.`;
   }
   const leaderless = groups.filter((group) => !group.leader);
-  const serving = leaderless.length > 0 ? `${names(leaderless)} waits for a leader` : 'Every group serves';
+  const serving = leaderless.length > 0 ? `There is no leader in ${names(leaderless)}` : 'Every group serves';
   if (tolerated === 0) {
     const weakest = groups.filter((group) => group.failures_tolerated === 0);
     return `${serving}. Losing one more voter stops ${names(weakest)}.`;
@@ -174,8 +176,6 @@ function figures({ cluster, groups }, series) {
     const value = series.find((one) => one.name === name)?.values.findLast((sample) => sample !== null);
     return value === undefined ? '–' : format(value);
   };
-  const keys = groups.reduce((sum, group) => sum + group.keys, 0);
-  const size = groups.reduce((sum, group) => sum + group.size_bytes, 0);
   return html`<dl class="figures">
     ${figure('Nodes up', html`${cluster.nodes_up}<small> of ${cluster.nodes}</small>`)}
     ${figure(
@@ -196,7 +196,7 @@ function figures({ cluster, groups }, series) {
       'Write latency, p99',
       latest('write_p99_ms', (ms) => latency(ms)),
     )}
-    ${figure('Store files', html`${bytes(size)}<small class="sub">${count(keys)} keys</small>`)}
+    ${figure('Store files', storeTotals(groups))}
   </dl>`;
 }
 

@@ -64,18 +64,20 @@ export function findingList(findings) {
               <span class="sr">${finding.severity === 'error' ? 'Error:' : 'Warning:'}</span>
               <strong>${sentence(finding.message)}</strong>
             </p>
-            ${
-              finding.remedy
-                ? html`<p class="remedy">
-                    ${finding.remedy.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}
-                  </p>`
-                : nothing
-            }
+            ${finding.remedy ? html`<p class="remedy">${withCode(finding.remedy)}</p>` : nothing}
             <p class="finding-foot">${finding.subject}<code>${finding.code}</code></p>
           </div>
         </li>`,
     )}
   </ul>`;
+}
+
+/** Text in backticks, or a command up to the end of its clause. Nodes of all versions write remedies as plain text. */
+const CODE = /(`[^`]+`|\bquorate (?:(?! and | there|\.(?: |$))[^,;()`])+)/;
+
+/** Sets the commands of a remedy as code. @param {string} remedy */
+export function withCode(remedy) {
+  return remedy.split(CODE).map((part, index) => (index % 2 ? html`<code>${part.replaceAll('`', '')}</code>` : part));
 }
 
 /** @param {string} text */
@@ -216,6 +218,7 @@ export function crumbs(above, here) {
  */
 export function meter(used, most, format) {
   const words = used === undefined ? '–' : format(used);
+  if (most && used === undefined) return html`<span>${words}<small> of ${format(most)}</small></span>`;
   return most
     ? html`<span class="meter"
         ><span>${words}<small> of ${format(most)}</small></span
@@ -225,7 +228,7 @@ export function meter(used, most, format) {
           low=${0.8 * most}
           high=${0.95 * most}
           optimum="0"
-          value=${used ?? 0}
+          value=${used}
           aria-hidden="true"
         ></meter
       ></span>`

@@ -209,7 +209,7 @@ final class AdminUiIT {
     cluster.stallNode("n3");
     try {
       screen.heading("Degraded").waitFor();
-      screen.waitForText("n3 does not respond");
+      screen.waitForText("Node n3 is unreachable");
       assertThat(screen.page.locator("dl.figures").textContent())
           .containsPattern("Groups serving\\s*[1-9]")
           .containsPattern("\\d+ healthy")

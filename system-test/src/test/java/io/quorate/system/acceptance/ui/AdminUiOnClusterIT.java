@@ -229,7 +229,7 @@ final class AdminUiOnClusterIT {
   void aKilledNodeIsToldAndItsReturnToo() throws IOException, InterruptedException {
     cluster.node("n3").kill();
     screen.heading("Degraded").waitFor();
-    screen.waitForText("n3 does not respond");
+    screen.waitForText("Node n3 is unreachable");
     screen.shoot("real-3-degraded");
     cluster.node("n3").restart();
     screen

@@ -105,6 +105,36 @@ final class ClusterMapUiIT {
     }
   }
 
+  @Test
+  void aDeadNodeIsReportedOnceAndUnknownFiguresAreNotZero() {
+    try (GatewayOnFakes cluster = new GatewayOnFakes(7, 3, (state, catalog) -> {});
+        Screen screen = signIn(cluster)) {
+      screen.heading("Healthy").waitFor();
+      cluster.killNode("n6");
+      screen.waitForText("Node n6 is unreachable.");
+      assertThat(screen.page.locator(".finding").count()).isZero();
+      assertThat(screen.link("g3 on n6: down").count()).isOne();
+      screen.page.locator(".outage summary").click();
+      assertThat(screen.page.locator(".outage code").allInnerTexts())
+          .containsExactly("quorate cluster drain n6");
+      assertThat(screen.shoot("dead-node").axe()).isEmpty();
+
+      cluster.killNode("n4");
+      cluster.killNode("n5");
+      screen.waitForText("1 of 4 groups unknown");
+      assertThat(screen.page.locator(".finding-foot code").allInnerTexts())
+          .containsOnly("no_quorum");
+      assertThat(screen.page.locator(".remedy code").allInnerTexts())
+          .contains("quorate cluster recover g3");
+      assertThat(screen.page.locator(".map-groups [data-group=g3]").innerText())
+          .contains("Size unknown");
+      screen.shoot("lost-quorum").open("/ui/groups").link("g3").waitFor();
+      assertThat(screen.page.locator("tr:has(a:text-is('g3')) td.num").allInnerTexts())
+          .containsOnly("–");
+      assertThat(screen.complaints()).isEmpty();
+    }
+  }
+
   private static Screen signIn(GatewayOnFakes cluster) {
     return new Screen(chromium.browser(), cluster.url(), ColorScheme.LIGHT, Screen.WIDE)
         .open("/ui/")
