@@ -2,8 +2,9 @@
 // The storage nodes, and what to do about those that are down.
 
 import { html, nothing } from '../vendor/lit/index.js';
+import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { ROOT } from '../api/address.js';
-import { byName, bytes, count, dateTime, duration } from '../components/format.js';
+import { byName, bytes, count, dateTime, duration, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { badge, table, withCode } from '../components/parts.js';
@@ -16,7 +17,7 @@ import './autopilot.js';
  * @typedef {import('../api/live.js').Overview} Overview
  */
 
-const MAX_OUTAGES = 4;
+const MAX_OUTAGES = 3;
 
 /** @param {Node[]} nodes */
 function nodeTable(nodes) {
@@ -91,13 +92,22 @@ export class OutagePage extends Page {
 
   /** @param {Overview} overview */
   outages(overview) {
-    const rows = this.downNodes(overview).map((node) => this.outage(overview, node));
-    if (rows.length <= MAX_OUTAGES) return rows;
-    return html`${rows.slice(0, MAX_OUTAGES - 1)}
-      <details class="commands">
-        <summary>Show ${count(rows.length - MAX_OUTAGES + 1)} more unreachable nodes</summary>
-        ${rows.slice(MAX_OUTAGES - 1)}
-      </details>`;
+    const down = this.downNodes(overview);
+    const rows = (/** @type {Node[]} */ nodes) =>
+      repeat(
+        nodes,
+        (node) => node.node_id,
+        (node) => this.outage(overview, node),
+      );
+    const more = down.slice(MAX_OUTAGES);
+    return html`${rows(down.slice(0, MAX_OUTAGES))}${
+      more.length > 0
+        ? html`<details class="commands">
+            <summary>Show ${plural(more.length, 'more unreachable node')}</summary>
+            ${rows(more)}
+          </details>`
+        : nothing
+    }`;
   }
 
   /** @param {Overview} overview @param {Node} node */

@@ -83,7 +83,8 @@ final class GroupOccupancy {
           .forEach(largest::add);
     }
     // A node of an early version reports keys, but not their bytes.
-    boolean hasBytes = best.getTerm() > 0 && (best.getDataBytes() > 0 || best.getKeys() == 0);
+    boolean hasBytes =
+        best.getTerm() > 0 && (best.getDataBytes() > 0 || best.getKeys() == 0 || tenants == 0);
     return new GroupContents(
         tenants,
         hasBytes ? best.getDataBytes() : null,

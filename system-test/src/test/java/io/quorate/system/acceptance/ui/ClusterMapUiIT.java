@@ -113,6 +113,7 @@ final class ClusterMapUiIT {
       cluster.killNode("n6");
       screen.waitForText("Node n6 is unreachable.");
       assertThat(screen.page.locator(".finding").count()).isZero();
+      assertThat(screen.page.locator(".map-groups").innerText()).doesNotContain("unknown");
       assertThat(screen.link("g3 on n6: down").count()).isOne();
       screen.page.locator(".outage summary").click();
       assertThat(screen.page.locator(".outage code").allInnerTexts())
