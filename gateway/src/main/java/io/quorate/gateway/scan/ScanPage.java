@@ -30,13 +30,14 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
         chunk.more() && !rows.isEmpty() ? scanner.pageToken() : null);
   }
 
-  Buffer json(Scanner scanner, Listing listing, @Nullable String warning) {
+  Buffer json(
+      Scanner scanner, Listing listing, @Nullable PageDetails details, @Nullable String warning) {
     Instant asOf = scanner.asOf().orElse(null);
     return JsonWriter.write(
         256 + 128 * rows.size(),
         (out, json) -> {
           json.writeStartObject();
-          writeRows(out, json, listing, scanner.keysOnly());
+          writeRows(out, json, listing, details, scanner.keysOnly());
           if (listing.counts()) {
             json.writeNumberField("count", matched);
           }
@@ -62,14 +63,24 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
         });
   }
 
-  private void writeRows(JsonWriter out, JsonGenerator json, Listing listing, boolean keysOnly)
+  private void writeRows(
+      JsonWriter out,
+      JsonGenerator json,
+      Listing listing,
+      @Nullable PageDetails details,
+      boolean keysOnly)
       throws IOException {
     List<byte[]> folders = new ArrayList<>();
     json.writeArrayFieldStart("items");
     for (Entry row : rows) {
       byte[] folder = listing.folders().of(row.key());
       if (folder == null) {
-        out.object(row, !keysOnly);
+        json.writeStartObject();
+        out.record(row, !keysOnly);
+        if (details != null) {
+          details.writeKey(out, json, row.key());
+        }
+        json.writeEndObject();
       } else {
         folders.add(folder);
       }
@@ -80,6 +91,9 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
       for (byte[] folder : folders) {
         json.writeStartObject();
         out.bytes("prefix", folder);
+        if (details != null) {
+          details.writeFolder(json, folder);
+        }
         json.writeEndObject();
       }
       json.writeEndArray();

@@ -41,7 +41,8 @@ public final class ScanRoute {
           "consistency",
           "delimiter",
           "contains",
-          "count");
+          "count",
+          "details");
 
   private static final String AS_OF = "Quorate-As-Of";
   private static final String POSITION = "Quorate-Position";
@@ -78,6 +79,7 @@ public final class ScanRoute {
       int tenantId,
       ScanRange range,
       Listing listing,
+      boolean hasDetails,
       int limit,
       @Nullable PageToken token,
       @Nullable ReadPoint point,
@@ -92,8 +94,12 @@ public final class ScanRoute {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
     RawQuery query = exchange.query(PARAMETERS);
     Listing listing = Listing.of(query);
-    ScanRange range =
-        range(query, query.flag("keys_only") || listing.isSearch(), query.flag("reverse"));
+    boolean hasDetails = query.flag("details");
+    if (hasDetails && (query.flag("keys_only") || query.flag("reverse") || listing.counts())) {
+      throw invalidField("details", "can't be combined with keys_only, reverse or count");
+    }
+    boolean keysOnly = query.flag("keys_only") || listing.isSearch() || hasDetails;
+    ScanRange range = range(query, keysOnly, query.flag("reverse"));
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
     ReadPoint point = readPoint(query);
@@ -104,13 +110,15 @@ public final class ScanRoute {
             caller.tenantId(),
             range,
             listing,
+            hasDetails,
             (int) query.number("limit", 1, Limits.MAX_SCAN_ROWS, DEFAULT_LIMIT),
             token == null ? null : PageToken.decode(token, caller.tenantId(), fingerprint),
             point,
             plane.deadline());
     if (MediaTypes.accepts(exchange.request(), MediaTypes.NDJSON)) {
-      if (!listing.isPlain()) {
-        throw invalid("delimiter, contains and count have no NDJSON form; accept application/json");
+      if (!listing.isPlain() || hasDetails) {
+        throw invalid(
+            "delimiter, contains, count and details have no NDJSON form; accept application/json");
       }
       Scanner scanner = scanner(page);
       Runnable stillMay =
@@ -169,7 +177,14 @@ public final class ScanRoute {
       return;
     }
     Future.succeededFuture()
-        .compose(now -> read(page, reserved))
+        .compose(
+            now ->
+                page.hasDetails()
+                    // A move between the rows and their details makes both be read again.
+                    ? plane
+                        .dispatcher()
+                        .retryStale(page.deadlineNanos(), () -> read(page, reserved))
+                    : read(page, reserved))
         .onComplete(sent -> buffers.release(reserved))
         .onFailure(page.exchange()::fail);
   }
@@ -190,7 +205,26 @@ public final class ScanRoute {
       rows.onComplete(
           read -> plane.rateLimit().more(page.tenantId(), scanner.rounds() / ROUNDS_PER_REQUEST));
     }
-    return rows.compose(read -> send(page, scanner, read));
+    return rows.compose(
+        read ->
+            page.hasDetails()
+                ? sendWithDetails(page, scanner, read, reserved)
+                : send(page, scanner, read, null));
+  }
+
+  private Future<Void> sendWithDetails(Page page, Scanner scanner, ScanPage read, long reserved) {
+    long now = plane.nanoTime();
+    long leftNanos = page.deadlineNanos() - now;
+    long endNanos = now + Math.min(PAGE_NANOS, leftNanos / 2);
+    PageDetails details =
+        new PageDetails(
+            scanner,
+            new Scanner.Budget(page.limit(), reserved, endNanos, leftNanos),
+            plane::nanoTime);
+    return details
+        .read(read.rows(), page.listing())
+        .onComplete(done -> plane.rateLimit().more(page.tenantId(), details.requests()))
+        .compose(done -> send(page, scanner, read, details));
   }
 
   /** Queues a page until buffer space frees up, usually in milliseconds. All share one timer. */
@@ -218,7 +252,8 @@ public final class ScanRoute {
   }
 
   /** Sends a page; completes when it is written or the client has disconnected. */
-  private static Future<Void> send(Page page, Scanner scanner, ScanPage read) {
+  private static Future<Void> send(
+      Page page, Scanner scanner, ScanPage read, @Nullable PageDetails details) {
     Exchange exchange = page.exchange();
     if (!exchange.open()) {
       return Future.succeededFuture();
@@ -226,7 +261,7 @@ public final class ScanRoute {
     exchange.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
     statePoint(exchange, scanner);
     String warning = exchange.response().headers().get(RawQuery.WARNING_HEADER);
-    return exchange.json(read.json(scanner, page.listing(), warning)).otherwiseEmpty();
+    return exchange.json(read.json(scanner, page.listing(), details, warning)).otherwiseEmpty();
   }
 
   private static void statePoint(Exchange exchange, Scanner scanner) {

@@ -18,6 +18,7 @@ import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.ToLongFunction;
@@ -110,6 +111,31 @@ public final class Scanner {
     this.point = token == null ? point : null;
     this.stale = stale;
     route();
+  }
+
+  private Scanner(Scanner whole, ScanRange part) {
+    this.dispatcher = whole.dispatcher;
+    this.tenantId = whole.tenantId;
+    this.range = part;
+    this.token = null;
+    this.folders = Folders.NONE;
+    this.fingerprint = part.fingerprint();
+    this.keysOnly = part.keysOnly();
+    this.stale = whole.stale;
+    this.routeEpoch = whole.routeEpoch;
+    this.layout = whole.layout;
+    this.merge = new MergedScan(tenantId, layout, part, folders);
+    this.hasBegun = true;
+    SortedMap<String, Long> revisions = whole.revisions();
+    merge.pin(groupId -> Objects.requireNonNull(revisions.get(groupId)));
+  }
+
+  /**
+   * Starts a scan of a part of this one's range at the same revisions, after this one's first
+   * chunk. It fails with STALE_EPOCH if the shards have moved since.
+   */
+  Scanner within(ScanRange part) {
+    return new Scanner(this, part);
   }
 
   private void route() {

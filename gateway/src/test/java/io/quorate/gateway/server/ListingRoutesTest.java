@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.RawHttp;
+import io.quorate.proto.op.Limits;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scans that list folders, search names and count. */
 final class ListingRoutesTest {
@@ -139,5 +142,76 @@ final class ListingRoutesTest {
 
   private static int sum(List<JsonObject> pages, String name) {
     return pages.stream().mapToInt(page -> page.getInteger(name)).sum();
+  }
+
+  @Test
+  void detailsHaveTheSizeAndStartOfValuesAndBoundedCountsOfFolders() {
+    put(IntStream.range(0, 1_000).mapToObj(i -> "d/full/" + i));
+    put(IntStream.range(0, 1_000).mapToObj(i -> "d/over/" + i));
+    put(Stream.of("d/over/x", "d/few/1", "d/few/deep/2", "d/z"));
+    put("d/a", "");
+    put("d/b", "a" + "ö".repeat(5_000));
+    put("d/g", "between folders");
+
+    for (int limit : List.of(2, 100)) {
+      List<JsonObject> pages = pages("prefix=d/&delimiter=/&details=true&limit=" + limit);
+      assertThat(members(pages, "items", "size")).containsExactly(0, 10_001, 15, 1);
+      assertThat(members(pages, "items", "value_start"))
+          .containsExactly("", "a" + "ö".repeat(63), "between folders", "v");
+      assertThat(members(pages, "items", "value")).containsOnlyNulls();
+      assertThat(members(pages, "folders", "count")).containsExactly(2, 1_000, 1_000);
+      assertThat(members(pages, "folders", "more")).containsExactly(false, false, true);
+    }
+    assertThat(members(pages("prefix=d/&contains=w&details=true"), "items", "value_start"))
+        .containsExactly("v", "v");
+  }
+
+  @Test
+  void theLongestKeyHasDetails() {
+    put(Stream.of("longest/" + "x".repeat(Limits.MAX_KEY_BYTES - 8)));
+    assertThat(members(pages("prefix=longest/&details=true"), "items", "size")).containsExactly(1);
+  }
+
+  @Test
+  void detailsAreOfTheRevisionsOfTheirPage() {
+    put(Stream.of("past/a", "past/b", "past/c/1"));
+    String query = "prefix=past/&delimiter=/&details=true&limit=";
+    String token = pages(query + 1).get(0).getString("next_page_token");
+    put("past/b", "later");
+    put("past/c/2", "later");
+
+    List<JsonObject> rest = List.of(new JsonObject(get(query + "9&page_token=" + token).text()));
+    assertThat(members(rest, "items", "value_start")).containsExactly("v");
+    assertThat(members(rest, "folders", "count")).containsExactly(1);
+  }
+
+  @Test
+  void largeValuesEndTheDetailsButNotThePage() {
+    IntStream.range(10, 50).forEach(i -> put("large/" + i, "x".repeat(512 << 10)));
+
+    RawHttp.Answer page = get("prefix=large/&details=true");
+    assertThat(page.text()).hasSizeLessThan(20_000);
+    assertThat(members(List.of(new JsonObject(page.text())), "items", "size"))
+        .hasSize(40)
+        .startsWith(512 << 10)
+        .endsWith((Object) null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"keys_only", "reverse", "count"})
+  void detailsExclude(String other) {
+    assertThat(get("details=true&" + other + "=true").status()).isEqualTo(400);
+  }
+
+  private static void put(String key, String value) {
+    assertThat(
+            RawHttp.once(
+                    edge.port(),
+                    "PUT",
+                    "/v1/kv/" + key,
+                    EdgeFixture.OWNER,
+                    value.getBytes(StandardCharsets.UTF_8))
+                .status())
+        .isBetween(200, 204);
   }
 }
