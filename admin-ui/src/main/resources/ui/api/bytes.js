@@ -61,10 +61,16 @@ export function codePoint(char) {
   return `⟨U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}⟩`;
 }
 
+/** A line with codes in place of its invisible characters. @param {string} text */
+export function visibleText(text) {
+  return text.replace(INVISIBLE, codePoint);
+}
+
 /** A key for people to read. Only a single space within a name stays a space. @param {Uint8Array} bytes */
 export function label(bytes) {
   const spaces = /(?<=^|[/ ]) | (?=$|[/ ])/g;
-  return textOf(bytes)?.replace(INVISIBLE, codePoint).replace(spaces, '␠') ?? `0x${hexOf(bytes)}`;
+  const text = textOf(bytes);
+  return text === null ? `0x${hexOf(bytes)}` : visibleText(text).replace(spaces, '␠');
 }
 
 /** Bytes as the API has them in JSON. @param {Uint8Array} bytes @returns {Text} */

@@ -49,8 +49,9 @@ export function duration(ms) {
   const s = Math.floor(ms / 1000);
   if (s < 60) return `${s} s`;
   if (s < 3600) return `${Math.floor(s / 60)} min`;
-  if (s < 86400) return `${Math.floor(s / 3600)} h ${Math.floor((s % 3600) / 60)} min`;
-  return `${Math.floor(s / 86400)} d ${Math.floor((s % 86400) / 3600)} h`;
+  const rest = (/** @type {number} */ n, /** @type {string} */ unit) => (n < 1 ? '' : ` ${Math.floor(n)} ${unit}`);
+  if (s < 86400) return `${Math.floor(s / 3600)} h${rest((s % 3600) / 60, 'min')}`;
+  return `${Math.floor(s / 86400)} d${rest((s % 86400) / 3600, 'h')}`;
 }
 
 /** @returns {'local' | 'UTC'} */

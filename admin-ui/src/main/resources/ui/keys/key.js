@@ -1,51 +1,37 @@
 // @ts-check
-// One key: its value, and an editor that saves only if nobody else has changed the key. Each key gets a new element.
+// One key: its current value, and writes that succeed only if nobody else has changed the key. Each key gets a new
+// element.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { navigate } from '../api/address.js';
-import { ApiError, asApiError, request } from '../api/api.js';
+import { ApiError, asApiError, isPassing, jsonOf, request } from '../api/api.js';
 import { argument, bytesOf, encodedText, escaped, label, textOf } from '../api/bytes.js';
 import { curl } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { download } from '../components/download.js';
-import { bytes, count, dateTime, duration } from '../components/format.js';
+import { bytes, count, dateTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { asCommands, skeleton } from '../components/parts.js';
 import { byAuthor } from './author.js';
-import { single, ttlOf } from './kv.js';
-import { difference, indented, syntaxError, syntaxOf, valueView } from './values.js';
-import './value-editor.js';
+import { Draft, drafts, remainingTtl, whyNotEditable } from './draft.js';
+import { single } from './kv.js';
+import { expiryOf } from './times.js';
+import { syntaxChoice, syntaxOf, valueView } from './values.js';
+import './key-editor.js';
 import './versions.js';
 
-/**
- * @typedef {import('./kv.js').Row} Row
- * @typedef {import('./values.js').Syntax} Syntax
- * @typedef {{current: Row, mine: Uint8Array}} Conflict
- */
+/** @typedef {import('./draft.js').Stored} Stored */
 
-/**
- * Unsaved texts, each with the version that it was made from.
- * @type {Map<string, {draft: string, stored: Row | null}>}
- */
-const drafts = new Map();
-const MAX_DRAFTS = 20;
-const MAX_EDITED = 256 << 10;
-
-window.addEventListener('beforeunload', (event) => {
-  if (drafts.size > 0) event.preventDefault();
-});
-
-/** Emits `saved` after each change. */
-class Key extends Page {
+/** Emits `saved` after each change, and `editing` with whether the editor is shown. */
+export class Key extends Page {
   static properties = {
     ...Page.properties,
     mayWrite: { attribute: false },
     stored: { state: true },
+    ending: { state: true },
     syntax: { state: true },
     draft: { state: true },
-    invalid: { state: true },
-    conflict: { state: true },
     showsHistory: { state: true },
     busy: { state: true },
   };
@@ -61,33 +47,39 @@ class Key extends Page {
     /** The address of that folder, with a key open or none. @type {(key?: Uint8Array) => string} */
     this.address;
     this.mayWrite = false;
-    /** Null if the key does not exist. @type {Row | null | undefined} */
+    /** The latest version; null if the key does not exist. @type {Stored | null | undefined} */
     this.stored = undefined;
-    /** Null until it is chosen or detected. @type {Syntax | null} */
+    /** How the key has disappeared while it was shown. */
+    this.ending = '';
+    /** Null until the user chooses one. @type {import('./values.js').Syntax | null} */
     this.syntax = null;
-    /** @type {string | null} */
+    /** @type {Draft | null} */
     this.draft = null;
-    /** The syntax error that the last attempt to save has found. */
-    this.invalid = '';
-    /** @type {Conflict | null} */
-    this.conflict = null;
     this.showsHistory = false;
     this.busy = false;
+    /** Reads run one after the other, so that an older version never replaces a newer one. @type {Promise<unknown>} */
+    this.lastRead = Promise.resolve();
+    /** The revision that this page has last written. */
+    this.savedRevision = 0;
+    /** Kept, because each change in the folder renders this again. @type {{stored: Stored, syntax: string, view: unknown} | null} */
+    this.highlighted = null;
   }
 
   willUpdate() {
-    if (!this.hasUpdated) {
-      Object.assign(
-        this,
-        drafts.get(this.place()) ?? (this.key.length === 0 && this.mayWrite ? { draft: '', stored: null } : {}),
-      );
-      if (this.stored === undefined) this.load();
-    }
-    if (this.stored) this.syntax ??= syntaxOf(label(this.key), this.text());
+    if (this.hasUpdated) return;
+    const isNew = this.key.length === 0;
+    this.draft = drafts.get(this.place()) ?? (isNew && this.mayWrite ? new Draft(this.place(), null, null) : null);
+    if (isNew) this.stored = null;
+    else this.load();
   }
 
   firstUpdated() {
-    /** @type {HTMLElement} */ (this.querySelector('[name=key]') ?? this.querySelector('h2')).focus();
+    this.querySelector('h2')?.focus();
+  }
+
+  /** @param {Map<string, unknown>} changed */
+  updated(changed) {
+    if (changed.has('draft')) this.dispatchEvent(new CustomEvent('editing', { detail: !!this.draft }));
   }
 
   /** Nobody else who signs in to this window sees a draft. */
@@ -95,74 +87,85 @@ class Key extends Page {
     return `${this.session.user?.tenant} ${this.session.user?.subject} ${escaped(this.key)}`;
   }
 
-  /** The stored value; null if it is binary. */
-  text() {
-    return this.stored ? textOf(bytesOf(this.stored.value)) : '';
-  }
-
-  /** @param {string | null} draft null closes the editor */
-  edit(draft) {
-    this.draft = draft;
-    this.invalid = '';
-    drafts.delete(this.place());
-    if (draft !== null && draft !== this.text()?.replaceAll('\r\n', '\n')) {
-      drafts.set(this.place(), { draft, stored: this.stored ?? null });
-    }
-    if (drafts.size > MAX_DRAFTS) drafts.delete(/** @type {string} */ (drafts.keys().next().value));
-  }
-
   async load() {
-    // A draft of the old value must not get the revision of the new one.
-    this.stored = undefined;
-    this.stored = await this.attempt(() => this.read());
+    await this.attempt(() => this.reread());
+  }
+
+  /** Reads the key again, unless its first read was denied. */
+  async catchUp() {
+    if (this.stored !== undefined || !this.problem || isPassing(this.problem)) await this.reread();
+  }
+
+  /** Shows the key's current version. A draft stays as it is. */
+  async reread() {
+    if (this.key.length === 0) return;
+    const read = this.lastRead.then(() => this.read());
+    this.lastRead = Promise.allSettled([read]);
+    await read;
   }
 
   async read() {
-    const result = await single(this.exchange, { get: { key: encodedText(this.key) } }, 'not_found');
-    return result.code ? null : result;
+    const get = (keysOnly = false) =>
+      single(this.exchange, { get: { key: encodedText(this.key), keys_only: keysOnly } }, 'not_found');
+    const shown = this.stored;
+    // The value is downloaded only if it has changed.
+    const head = shown && (await get(true));
+    if (head && !head.code && head.mod_revision === shown.mod_revision) return;
+    const result = head?.code ? head : await get();
+    if (shown === undefined) this.problem = null;
+    if (result.code) {
+      if (this.stored === null) return;
+      this.stored = null;
+      if (!shown) return;
+      this.outcome = '';
+      this.ending = 'This key was deleted, or has expired.';
+      this.ending = (await this.readEnding()) || this.ending;
+    } else {
+      if (result.mod_revision !== this.savedRevision) this.outcome = '';
+      this.stored = { ...result, expiresAt: expiryOf(result) };
+      this.ending = '';
+    }
+  }
+
+  async readEnding() {
+    const response = await this.exchange('GET', `/v1/history?key=${escaped(this.key)}&limit=1`);
+    const [last] = /** @type {Reply<'GET', '/v1/history'>} */ (await jsonOf(response)).items;
+    if (!last || last.record || !last.modified_by) return '';
+    return last.modified_by.expiry ? 'This key has expired.' : `This key was deleted${byAuthor(last.modified_by)}.`;
   }
 
   /**
-   * Writes a value if the key is still as it was read.
-   * @param {Uint8Array} key @param {Uint8Array} value @param {string | undefined} ttl
+   * Writes a value if the key is still at a version.
+   * @param {Uint8Array} key @param {Uint8Array} value @param {string | undefined} ttl @param {Stored | null | undefined} base
    * @returns {Promise<boolean>} whether the value was written
    */
-  async write(key, value, ttl) {
-    const { stored } = this;
-    const condition = stored ? { if_match: [stored.mod_revision] } : { if_absent: true };
-    const put = { key: encodedText(key), value: encodedText(value), ttl, lease: stored?.lease, ...condition };
+  async write(key, value, ttl, base) {
+    const condition = base ? { if_match: [base.mod_revision] } : { if_absent: true };
+    const put = { key: encodedText(key), value: encodedText(value), ttl, lease: base?.lease, ...condition };
+    const isNew = this.key.length === 0;
     this.busy = true;
     this.outcome = '';
     const revision = await this.attempt(async () => {
       const result = await single(this.exchange, { put }, 'precondition_failed');
-      return result.code ? this.conflicted(value) : result.mod_revision;
+      if (!result.code) return result.mod_revision;
+      await this.reread();
+      const reason = isNew ? 'A key with that name already exists.' : 'Nothing was saved, because the key has changed.';
+      throw new ApiError(412, result.code, reason, '');
     });
     if (revision) {
-      this.edit(null);
-      this.conflict = null;
-      this.dispatchEvent(new Event('saved'));
-      if (this.key.length === 0) navigate(this, this.address(key));
+      this.savedRevision = revision;
+      this.draft?.discard();
+      this.draft = null;
+      if (isNew) navigate(this, this.address(key));
       else await this.load();
       this.outcome = `Saved as revision ${revision}.`;
+      this.dispatchEvent(new Event('saved'));
     }
     this.busy = false;
     return !!revision;
   }
 
-  /** @param {Uint8Array} mine */
-  async conflicted(mine) {
-    if (this.key.length === 0) {
-      throw new ApiError(412, 'precondition_failed', 'A key with that name already exists.', '');
-    }
-    const current = await this.read();
-    if (!current) {
-      this.stored = null;
-      throw new ApiError(412, 'precondition_failed', 'The key was deleted meanwhile. Save again to create it.', '');
-    }
-    this.conflict = { current, mine };
-  }
-
-  /** Writes an older version again, between two lines of the audit log. @param {Row} version */
+  /** Writes an older version again, between two lines of the audit log. @param {import('./kv.js').Row} version */
   async restore(version) {
     const report = (/** @type {string} */ result) =>
       request('POST', '/admin/v1/audit/reverts', {
@@ -171,37 +174,23 @@ class Key extends Page {
         result,
       });
     if (this.busy) return;
+    const { stored } = this;
     this.busy = true;
     const begun = await this.attempt(() => report('begun').then(() => true));
     this.busy = false;
     if (!begun) return;
-    const written = await this.write(this.key, bytesOf(version.value), ttlOf(this.stored ?? {}));
+    const written = await this.write(this.key, bytesOf(version.value), remainingTtl(stored), stored);
     await report(written ? 'ok' : 'failed').catch((failure) => (this.problem ??= asApiError(failure)));
   }
 
-  /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
-  async save(event) {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const key = form.has('key') ? bytesOf(String(form.get('key'))) : this.key;
-    const text = this.draft ?? '';
-    const syntax = this.syntax ?? syntaxOf(label(key), text);
-    const error = event.submitter?.dataset.anyway === undefined ? syntaxError(text, syntax) : '';
-    this.invalid = error && `The value is not valid ${syntax}, and was not saved: ${error}`;
-    if (error || this.busy) return;
-    // The editor has no carriage returns.
-    const value = this.text()?.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text;
-    await this.write(key, bytesOf(value), String(form.get('ttl')).trim() || undefined);
-  }
-
-  async discard() {
-    this.edit(null);
-    this.conflict = null;
+  discard() {
+    this.draft?.discard();
+    this.draft = null;
+    this.problem = null;
     if (this.key.length === 0) navigate(this, this.address());
-    else await this.load();
   }
 
-  /** @param {Row} stored */
+  /** @param {Stored} stored */
   askToDelete({ key, mod_revision: revision }) {
     this.open(
       plainAction(
@@ -219,9 +208,10 @@ class Key extends Page {
   }
 
   async done() {
-    this.dispatchEvent(new Event('saved'));
-    this.stored = null;
+    await this.load();
+    this.ending = '';
     this.outcome = 'Deleted.';
+    this.dispatchEvent(new Event('saved'));
   }
 
   render() {
@@ -233,24 +223,21 @@ class Key extends Page {
         <a href=${this.address()}>Close</a>
       </div>
       ${this.notices()} ${stored === undefined && !this.problem ? skeleton('Loading the value', 2) : nothing}
+      <div role="status">
+        ${this.ending ? html`<p class="notice warn">${icon('warn')}<span>${this.ending}</span></p>` : nothing}
+      </div>
+      ${stored ? summary(stored) : nothing}
+      ${stored === null && !isNew && !this.ending ? html`<p class="facts-line">This key does not exist.</p>` : nothing}
+      ${draft ? this.editor(draft) : stored ? this.viewer(stored) : nothing}
       ${
-        stored
-          ? summary(stored)
-          : stored === null && !isNew
-            ? html`<p class="facts-line">This key does not exist.</p>`
-            : nothing
-      }
-      ${this.conflict ? this.compare(this.conflict) : nothing}
-      ${draft !== null ? this.editor(draft, isNew) : stored ? this.viewer(stored) : nothing}
-      ${
-        !isNew && draft === null && (stored === null || (stored && this.showsHistory))
+        !isNew && !draft && (stored === null || (stored && this.showsHistory))
           ? html`<q-versions
               .session=${this.session}
               .key=${this.key}
               .exchange=${this.exchange}
               .current=${stored}
               .mayRestore=${this.mayWrite}
-              @restore=${(/** @type {CustomEvent<Row>} */ event) => this.restore(event.detail)}
+              @restore=${(/** @type {CustomEvent<Stored>} */ event) => this.restore(event.detail)}
             ></q-versions>`
           : nothing
       }
@@ -258,61 +245,52 @@ class Key extends Page {
     </section>`;
   }
 
-  /** @param {Syntax[]} offered @param {Syntax} chosen */
-  syntaxes(offered, chosen) {
-    return html`<div class="segments" role="group" aria-label="Syntax">
-      ${offered.map(
-        (syntax) =>
-          html`<button
-            type="button"
-            class="small"
-            aria-pressed=${syntax === chosen}
-            @click=${() => (this.syntax = syntax)}
-          >
-            ${syntax}
-          </button>`,
-      )}
-    </div>`;
+  /** @param {Draft} draft */
+  editor(draft) {
+    return html`<q-key-editor
+      .draft=${draft}
+      .key=${this.key}
+      .folder=${this.folder}
+      .current=${this.stored}
+      .busy=${this.busy}
+      @save=${(/** @type {CustomEvent<Uint8Array>} */ event) => this.write(event.detail, draft.value(), draft.savedTtl(), draft.base)}
+      @discard=${() => this.discard()}
+    ></q-key-editor>`;
   }
 
-  /** @param {Row} stored */
+  /** @param {Stored} stored */
   viewer(stored) {
     const value = bytesOf(stored.value);
     const text = textOf(value);
-    const syntax = text === null ? 'Hex' : (this.syntax ?? 'Text');
-    // The editor would change line ends that are not all alike.
-    const isEditable =
-      text !== null && value.length <= MAX_EDITED && !(text.includes('\r') && /(^|[^\r])\n|\r(?!\n)/.test(text));
+    const syntax = text === null ? 'Hex' : (this.syntax ?? syntaxOf(label(this.key), text));
+    const obstacle = whyNotEditable(value);
+    if (this.highlighted?.stored !== stored || this.highlighted.syntax !== syntax) {
+      this.highlighted = { stored, syntax, view: valueView(value, syntax) };
+    }
+    const edit = () => {
+      this.outcome = '';
+      this.draft = new Draft(this.place(), stored, syntax);
+    };
     return html`<div class="section-head">
-        ${this.syntaxes(text === null ? ['Hex'] : ['Text', 'JSON', 'YAML', 'Hex'], syntax)}
+        ${syntaxChoice(text === null ? ['Hex'] : ['Text', 'JSON', 'YAML', 'Hex'], syntax, (chosen) => (this.syntax = chosen))}
         <div class="maker">
-          ${
-            this.mayWrite && isEditable
-              ? html`<button
-                  class="small primary"
-                  ?disabled=${this.busy}
-                  @click=${() => this.edit(text.replaceAll('\r\n', '\n'))}
-                >
-                  Edit
-                </button>`
-              : nothing
-          }
+          ${this.mayWrite && !obstacle ? html`<button class="small" ?disabled=${this.busy} @click=${edit}>Edit</button>` : nothing}
           <button
-            class="small"
+            class="small quiet"
             aria-expanded=${this.showsHistory}
             @click=${() => (this.showsHistory = !this.showsHistory)}
           >
             History
           </button>
           <button
-            class="small"
+            class="small quiet"
             @click=${() => download(label(this.key).split('/').pop() || 'value', new Blob([value]))}
           >
             Download
           </button>
           ${
             this.mayWrite
-              ? html`<button class="small" @click=${() => this.askToDelete(stored)}>Delete…</button>`
+              ? html`<button class="small quiet" @click=${() => this.askToDelete(stored)}>Delete…</button>`
               : nothing
           }
         </div>
@@ -320,7 +298,7 @@ class Key extends Page {
       ${
         this.showsHistory
           ? nothing
-          : html`${valueView(value, syntax)}
+          : html`${this.whyNoEdit(obstacle)} ${this.highlighted.view}
             ${
               this.session.isStaff()
                 ? nothing
@@ -332,87 +310,32 @@ class Key extends Page {
       }`;
   }
 
-  /** @param {string} draft @param {boolean} isNew */
-  editor(draft, isNew) {
-    const syntax = this.syntax ?? syntaxOf('', draft);
-    const format = () => {
-      const error = syntaxError(draft, 'JSON');
-      if (error) this.invalid = `The value is not valid JSON: ${error}`;
-      else this.edit(indented(draft));
-    };
-    return html`<form class="editor" ?inert=${this.busy} @submit=${this.save}>
-      ${
-        isNew
-          ? html`<label
-              >Key
-              <input
-                name="key"
-                required
-                autocomplete="off"
-                autocapitalize="none"
-                spellcheck="false"
-                .defaultValue=${textOf(this.folder) ?? ''}
-            /></label>`
-          : nothing
-      }
-      <div class="section-head">
-        ${this.syntaxes(['Text', 'JSON', 'YAML'], syntax)}
-        ${syntax === 'JSON' ? html`<button type="button" class="small" @click=${format}>Format</button>` : nothing}
-      </div>
-      <q-value-editor
-        .text=${draft}
-        .syntax=${syntax}
-        ?data-focus=${!isNew}
-        @edited=${(/** @type {CustomEvent<string>} */ event) => this.edit(event.detail)}
-      ></q-value-editor>
-      <label
-        >Time to live
-        <input
-          name="ttl"
-          autocomplete="off"
-          placeholder="Such as 30m; empty for no expiry"
-          .defaultValue=${ttlOf(this.stored ?? {}) ?? ''}
-      /></label>
-      ${
-        this.invalid
-          ? html`<p role="alert" class="notice warn">${icon('warn')}<span>${this.invalid}</span></p>`
-          : nothing
-      }
-      <div class="maker">
-        <button class="primary" ?disabled=${this.busy}>Save</button>
-        <button type="button" @click=${() => this.discard()}>Cancel</button>
-        ${this.invalid ? html`<button data-anyway>Save anyway</button>` : nothing}
-      </div>
-    </form>`;
-  }
-
-  /** @param {Conflict} conflict */
-  compare({ current, mine }) {
-    const keep = () => {
-      this.stored = current;
-      this.conflict = null;
-      this.edit(this.draft);
-    };
-    return html`<div role="alert" class="notice warn">
-        ${icon('warn')}<span
-          >Somebody else has changed this key meanwhile, to revision ${current.mod_revision}. Nothing was overwritten.
-          Your value would change theirs as follows.</span
-        >
-      </div>
-      ${difference(bytesOf(current.value), mine)}
-      <div class="buttons">
-        <button @click=${() => this.discard()}>Discard my changes</button>
-        ${this.draft === null ? nothing : html`<button @click=${keep}>Keep my changes</button>`}
-      </div>`;
+  /** @param {string} obstacle */
+  whyNoEdit(obstacle) {
+    if (this.mayWrite && !obstacle) return nothing;
+    let reason;
+    if (this.mayWrite) {
+      reason = html`This value can't be edited here, because ${obstacle}. Download it, and write the changed file with
+        <code>quorate kv put ${argument(this.key)} @FILE</code>.`;
+    } else if (this.session.isStaff()) {
+      reason = "The cluster's staff can read a tenant's keys, but not change them.";
+    } else {
+      reason = this.session.isReadOnly()
+        ? 'This browser is read-only.'
+        : 'Your roles do not allow you to change this key.';
+    }
+    return html`<p class="facts-line">${reason}</p>`;
   }
 }
 
-/** @param {Row} stored */
+/** @param {Stored} stored */
 function summary(stored) {
   return html`<p class="facts-line">
     ${bytes(bytesOf(stored.value).length)} · revision ${stored.mod_revision} · version ${count(stored.version)}
     ${
-      stored.expires_in_ms === undefined ? '' : ` · expires in ${duration(stored.expires_in_ms)}`
+      stored.expiresAt === undefined
+        ? ''
+        : html` · expires in <q-relative-time left .at=${stored.expiresAt}></q-relative-time>`
     }${stored.lease ? ` · lease ${stored.lease}` : ''}
     ${stored.modified_at ? html`<br />Last changed ${dateTime(stored.modified_at)}${byAuthor(stored.modified_by)}` : nothing}
   </p>`;

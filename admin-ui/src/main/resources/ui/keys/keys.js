@@ -5,13 +5,16 @@ import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { ROOT, navigate } from '../api/address.js';
 import { asApiError, exchange, exchangeBy, request } from '../api/api.js';
-import { bytesOf, differs, escaped, folderOf, label, parameter, textOf } from '../api/bytes.js';
+import { bytesOf, escaped, folderOf, label, parameter, startsWith, textOf } from '../api/bytes.js';
 import { grantedParts, isGranted, ownGrants, rangeOf } from '../api/rights.js';
 import { count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { crumbs } from '../components/parts.js';
-import { LISTED_ROWS, listedPages } from './listing.js';
+import { entryTable } from './entry-table.js';
+import { Follower } from './follower.js';
+import { liveMark, staleNotice } from './freshness.js';
+import { LISTED_ROWS, Listing, rangeQuery } from './listing.js';
 import './folder-dialogs.js';
 import './key.js';
 import './revert.js';
@@ -19,17 +22,20 @@ import './watch.js';
 
 /** @typedef {'' | 'delete' | 'copy' | 'export' | 'import' | 'revert'} Task */
 
-/** A search pauses after this time, so that a forgotten page does not read a whole tenant. */
-const SEARCH_MS = 10_000;
+/** Each token with which staff read is audited, so a forgotten page must not keep renewing it. */
+const STAFF_IDLE_MS = 5 * 60_000;
+const HIDES_VALUES_KEY = 'quorate.hides-values';
+
+/** Whether this browser leaves the values out of lists, as for a shared screen. */
+const hidesValues = () => localStorage.getItem(HIDES_VALUES_KEY) === 'yes';
 
 class Keys extends Page {
   static properties = {
     ...Page.properties,
     query: { attribute: false },
     grants: { state: true },
-    entries: { state: true },
-    scanned: { state: true },
-    isListing: { state: true },
+    listing: { state: true },
+    isEditing: { state: true },
     watching: { state: true },
     task: { state: true },
     deletion: { state: true },
@@ -40,13 +46,14 @@ class Keys extends Page {
     this.query = '';
     /** @type {Api['KeyGrant'][] | null} */
     this.grants = null;
-    /** @type {import('./listing.js').Entry[] | null} */
-    this.entries = null;
-    /** The rest of the listing; null at its end. @type {ReturnType<typeof listedPages> | null} */
-    this.rest = null;
-    this.scanned = 0;
-    this.isListing = false;
-    this.pauseAt = 0;
+    /** @type {Listing | null} */
+    this.listing = null;
+    /** @type {Follower | null} */
+    this.follower = null;
+    /** The query of the follower's last watch. */
+    this.watchedLast = '';
+    /** Whether the open key's editor is shown, which then has the primary button. */
+    this.isEditing = false;
     /** The address of what is listed. */
     this.listed = '';
     this.watching = false;
@@ -58,8 +65,12 @@ class Keys extends Page {
     this.exchange = exchange;
     /** The tenant whose keys the cluster's staff reads; empty for the user's own. */
     this.tenant = '';
-    /** Counts the changes of whole folders, after which the open key is read again. */
-    this.changes = 0;
+  }
+
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.follower?.stop();
+    this.listing?.pause();
   }
 
   folder() {
@@ -80,44 +91,101 @@ class Keys extends Page {
         async () => (await request('POST', `/admin/v1/tenants/${encodeURIComponent(tenant)}:read`)).access_token,
       );
     }
-    if (this.listed === this.here()) return;
+    if (this.listed === this.here()) {
+      if (this.watched() !== this.watchedLast) this.follower?.readNow();
+      return;
+    }
     this.listed = this.here();
-    this.entries = null;
     // The browser's Back button works behind a dialog, which must not act on another folder than it has shown.
     this.task = '';
     this.load();
   }
 
   async load() {
+    this.listing?.pause();
+    this.listing = null;
+    this.follower?.stop();
     this.grants ??= (await this.attempt(() => ownGrants(this.session))) ?? null;
-    if (!this.grants) return;
-    this.rest = listedPages(this.exchange, this.grants, this.folder(), this.search());
-    this.scanned = 0;
-    await this.more([], Math.max(LISTED_ROWS, this.entries?.length ?? 0));
+    const { grants } = this;
+    if (!grants || !this.isConnected) return;
+    this.follower?.stop(); // Another call may have started one meanwhile.
+    this.follower = new Follower({
+      exchange: this.exchange,
+      watched: () => (this.watchedLast = this.watched()),
+      read: () => Promise.all([this.readList(grants), this.openKey()?.catchUp()]),
+      onStatus: () => this.requestUpdate(),
+      idleMs: this.tenant ? STAFF_IDLE_MS : Infinity,
+    });
   }
 
-  /**
-   * @param {import('./listing.js').Entry[]} entries those listed so far
-   * @param {number} wanted their number afterwards
-   */
-  async more(entries, wanted) {
-    const { rest } = this;
-    this.isListing = true;
-    this.problem = null;
-    this.pauseAt = performance.now() + SEARCH_MS;
-    try {
-      while (rest && this.rest && entries.length < wanted && performance.now() < this.pauseAt && this.isConnected) {
-        const { value: page } = await rest.next();
-        if (rest !== this.rest) return;
-        this.entries = entries = [...entries, ...(page?.entries ?? [])];
-        this.scanned += page?.scanned ?? 0;
-        if (!page || page.isLast) this.rest = null;
-      }
-    } catch (failure) {
-      if (rest !== this.rest) return; // Another listing has replaced this one.
-      this.problem = asApiError(failure);
+  openKey() {
+    return /** @type {import('./key.js').Key | null} */ (this.querySelector('q-key'));
+  }
+
+  /** A tab has at most one watch. The page polls if the feed has it, or if one would not cover all that is shown. */
+  watched() {
+    const parts = grantedParts(this.grants ?? [], 'read', rangeOf(this.folder()));
+    const key = parameter(this.query, 'key');
+    const isKeyOutside = key && key.length > 0 && !startsWith(key, this.folder());
+    return parts.length !== 1 || isKeyOutside || this.hasFeed() ? '' : rangeQuery(parts[0]);
+  }
+
+  hasFeed() {
+    return this.watching && this.may('read', rangeOf(this.folder()));
+  }
+
+  switchFeed() {
+    this.watching = !this.watching;
+    this.follower?.readNow();
+  }
+
+  /** Shows the first listing page by page, and later ones only when they are complete. @param {Api['KeyGrant'][]} grants */
+  async readList(grants) {
+    const shown = this.listing;
+    const fresh = new Listing(this.exchange, grants, this.folder(), this.search());
+    if (!shown) {
+      this.listing = fresh;
+      this.more(fresh); // A long search must not hold up the open key.
+      return;
     }
-    this.isListing = false;
+    if (shown.isTooLargeToFollow()) return;
+    fresh.wanted = shown.wanted;
+    await fresh.read(() => {
+      fresh.wanted = shown.wanted;
+      if (this.listing !== shown || !this.isConnected || (fresh.scanned > 0 && fresh.isTooLargeToFollow()))
+        fresh.pause();
+    });
+    if (this.listing !== shown) return;
+    shown.pause();
+    this.listing = fresh;
+    this.problem = null;
+  }
+
+  /** After the user's own change, even a large list is read again. */
+  refreshList() {
+    if (this.listing?.isTooLargeToFollow()) this.readAgain();
+    else this.follower?.readNow();
+  }
+
+  readAgain() {
+    const wanted = this.listing?.wanted ?? LISTED_ROWS;
+    this.listing?.pause();
+    this.listing = new Listing(this.exchange, this.grants ?? [], this.folder(), this.search());
+    this.listing.wanted = wanted;
+    this.more(this.listing);
+  }
+
+  /** @param {Listing} listing */
+  async more(listing) {
+    this.problem = null;
+    this.requestUpdate();
+    try {
+      await listing.read(() => this.requestUpdate());
+    } catch (failure) {
+      const problem = asApiError(failure);
+      if (listing === this.listing) this.problem = problem;
+    }
+    this.requestUpdate();
   }
 
   /** @param {Uint8Array} prefix @param {string} [search] @param {Uint8Array} [key] */
@@ -156,26 +224,37 @@ class Keys extends Page {
     const prefix = this.folder();
     const key = parameter(this.query, 'key');
     const { tenant, deletion } = this;
+    const follower = this.problem ? null : this.follower;
     const mayRead = this.may('read', rangeOf(prefix));
     return html`<div class="section-head">
-        <h1 id="keys">Keys of ${tenant || this.session.user?.tenant}</h1>
+        <div class="title">
+          <h1 id="keys">Keys of ${tenant || this.session.user?.tenant}</h1>
+          ${follower ? liveMark(follower, this.listing, this.hasFeed()) : nothing}
+        </div>
         <div class="maker">
           ${
             mayRead
-              ? html`<button @click=${() => (this.watching = !this.watching)}>
+              ? html`<button @click=${() => this.switchFeed()}>
                   ${icon(this.watching ? 'pause' : 'play')}${this.watching ? 'Stop watching' : 'Watch changes'}
                 </button>`
               : nothing
           }
-          ${this.mayCreate() ? html`<a class="button" href=${this.here(new Uint8Array())}>New key…</a>` : nothing}
+          ${this.mayCreate() ? html`<a class="button ${key && this.isEditing ? '' : 'primary'}" href=${this.here(new Uint8Array())}>New key…</a>` : nothing}
         </div>
       </div>
       ${tenant ? html`<p class="facts-line">The tenant's audit log records that you have read its keys.</p>` : nothing}
       <div class="section-head folder-bar">
-        ${this.path(prefix)}${mayRead && !this.search() ? this.tasks(prefix) : nothing}
+        ${this.path(prefix)}
+        <div class="maker" role="group" aria-label="Folder">
+          <button class="small quiet" @click=${() => this.switchValues()}>
+            ${hidesValues() ? 'Show' : 'Hide'} values
+          </button>
+          ${mayRead && !this.search() ? this.tasks(prefix) : nothing}
+        </div>
       </div>
       ${this.notices()}
       <div role="status">
+        ${follower ? staleNotice(follower, this.listing, () => this.readAgain()) : nothing}
         ${
           deletion
             ? html`<p class="notice ok">
@@ -185,7 +264,7 @@ class Keys extends Page {
             : nothing
         }
       </div>
-      ${this.watching && mayRead ? html`<q-watch .folder=${prefix} .exchange=${this.exchange}></q-watch>` : nothing}
+      ${this.hasFeed() ? html`<q-watch .folder=${prefix} .exchange=${this.exchange} @changed=${() => this.follower?.readSoon()}></q-watch>` : nothing}
       <div class="browser">
         <div class="listing">
           <form class="search" role="search" @submit=${this.find}>
@@ -209,15 +288,16 @@ class Keys extends Page {
           key && this.grants
             ? repeat(
                 [key],
-                () => `${this.changes} ${this.here(key)}`,
+                () => this.here(key),
                 () =>
                   html`<q-key
                     .session=${this.session}
                     .exchange=${this.exchange}
                     .address=${this.here.bind(this)}
                     .key=${key}
+                    @editing=${(/** @type {CustomEvent<boolean>} */ event) => (this.isEditing = event.detail)}
                     .folder=${prefix}
-                    @saved=${() => this.load()}
+                    @saved=${() => this.refreshList()}
                     .mayWrite=${
                       key.length === 0
                         ? this.mayCreate()
@@ -233,23 +313,20 @@ class Keys extends Page {
 
   /** @param {CustomEvent<import('./folder-dialogs.js').Deletion | null>} event */
   folderChanged({ detail }) {
-    this.changes++;
     if (detail) this.deletion = detail;
-    this.load();
+    this.refreshList();
   }
 
   /** @param {Uint8Array} prefix */
   tasks(prefix) {
     const button = (/** @type {Task} */ task, /** @type {string} */ words) =>
-      html`<button class="small" @click=${() => (this.task = task)}>${words}…</button>`;
+      html`<button class="small quiet" @click=${() => (this.task = task)}>${words}…</button>`;
     const mayWrite = this.may('write', rangeOf(prefix));
     const mayCopy = !this.session.isReadOnly() && this.grants?.some((grant) => grant.verbs.includes('write'));
-    return html`<div class="maker" role="group" aria-label="Folder">
-      ${button('export', 'Export')}
-      ${mayWrite ? html`${button('import', 'Import')}${button('revert', 'Revert')}` : nothing}
-      ${mayCopy && prefix.length > 0 ? button('copy', 'Copy folder') : nothing}
-      ${mayWrite && prefix.length > 0 ? button('delete', 'Delete folder') : nothing}
-    </div>`;
+    return html`${button('export', 'Export')}
+    ${mayWrite ? html`${button('import', 'Import')}${button('revert', 'Revert')}` : nothing}
+    ${mayCopy && prefix.length > 0 ? button('copy', 'Copy folder') : nothing}
+    ${mayWrite && prefix.length > 0 ? button('delete', 'Delete folder') : nothing}`;
   }
 
   /** @param {Uint8Array} prefix */
@@ -299,21 +376,20 @@ class Keys extends Page {
 
   /** @param {Uint8Array} prefix @param {Uint8Array | null} open */
   entryList(prefix, open) {
-    const { entries } = this;
+    const entries = this.listing?.entries;
     if (!entries) return this.loading('Loading the keys');
-    if (entries.length === 0) return this.rest ? nothing : html`<p class="empty">${this.whyEmpty(prefix)}</p>`;
-    return html`<ul class="tree" aria-labelledby="keys">
-      ${entries.map(
-        ({ key, isFolder }) =>
-          html`<li>
-            <a
-              href=${isFolder ? this.address(key) : this.here(key)}
-              aria-current=${open && !isFolder && !differs(open, key) ? 'true' : nothing}
-              >${icon(isFolder ? 'folder' : 'key')}<span>${label(key.slice(prefix.length)) || label(key)}</span></a
-            >
-          </li>`,
-      )}
-    </ul>`;
+    if (entries.length === 0) return this.listing?.rest ? nothing : html`<p class="empty">${this.whyEmpty(prefix)}</p>`;
+    return entryTable(entries, {
+      folder: prefix,
+      open,
+      showsValues: !hidesValues(),
+      address: ({ key, isFolder }) => (isFolder ? this.address(key) : this.here(key)),
+    });
+  }
+
+  switchValues() {
+    localStorage.setItem(HIDES_VALUES_KEY, hidesValues() ? 'no' : 'yes');
+    this.requestUpdate();
   }
 
   /** @param {Uint8Array} prefix */
@@ -327,22 +403,25 @@ class Keys extends Page {
 
   /** @param {Uint8Array} prefix */
   footer(prefix) {
-    /** @type {import('./listing.js').Entry[]} */
-    const entries = this.entries ?? [];
+    const { listing } = this;
     const search = this.search();
     const typed = Uint8Array.from([...prefix, ...bytesOf(search)]);
     if (this.problem) return html`<button @click=${() => this.load()}>Try again</button>`;
-    const proceed = () => (this.isListing ? (this.pauseAt = 0) : this.more(entries, entries.length + LISTED_ROWS));
+    const proceed = () => {
+      if (!listing || listing.isReading) return listing?.pause();
+      listing.wanted = (listing.entries?.length ?? 0) + LISTED_ROWS;
+      return this.more(listing);
+    };
     return html`<p role="status" class="facts-line">
         ${
-          search && this.entries
-            ? `Found ${count(entries.length)} among ${plural(this.scanned, 'key')}${this.rest ? ' so far' : ''}.`
+          search && listing?.entries
+            ? `Found ${count(listing.entries.length)} among ${plural(listing.scanned, 'key')}${listing.rest ? ' so far' : ''}.`
             : ''
         }
       </p>
       ${
-        this.rest && this.entries
-          ? html`<button @click=${proceed}>${this.isListing ? 'Stop' : 'Show more'}</button>`
+        listing?.rest && listing.entries
+          ? html`<button @click=${proceed}>${listing.isReading ? 'Stop' : 'Show more'}</button>`
           : nothing
       }
       ${

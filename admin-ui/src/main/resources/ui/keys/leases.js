@@ -3,13 +3,14 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
-import { request } from '../api/api.js';
+import { asApiError, request } from '../api/api.js';
 import { bytesOf, escaped, label } from '../api/bytes.js';
 import { plainAction } from '../components/actions.js';
 import { count, dateTime, duration } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
 import { authorText } from './author.js';
+import { timeLeft } from './times.js';
 
 /**
  * @typedef {Reply<'GET', '/v1/leases'>['items'][number]} Lease
@@ -58,6 +59,22 @@ function sinceCell({ since }) {
   return html`${duration(Math.max(0, Date.now() - Date.parse(since)))}<small class="sub">${dateTime(since)}</small>`;
 }
 
+/** Opens a key beside the others of its folder. @param {Uint8Array} key */
+function addressOf(key) {
+  return `${ROOT}/ui/keys?prefix=${escaped(key.slice(0, key.lastIndexOf('/'.charCodeAt(0)) + 1))}&key=${escaped(key)}`;
+}
+
+/** @param {Lease} lease @param {Queue[]} queues */
+function leaseCell({ id }, queues) {
+  const held = queues.filter(({ holder }) => holder.lease === id);
+  if (held.length === 0) return id;
+  const { kind, name } = held[0];
+  return html`${id}<small class="sub"
+      >${kind === 'Lock' ? 'holds the lock' : 'leads the election'}
+      ${label(bytesOf(name))}${held.length > 1 ? ` and ${count(held.length - 1)} more` : ''}</small
+    >`;
+}
+
 class Leases extends Page {
   static properties = { ...Page.properties, read: { state: true }, attached: { state: true } };
 
@@ -65,7 +82,7 @@ class Leases extends Page {
     super();
     /** @type {{queues: Queue[], isPartial: boolean, leases: Lease[], next?: string} | undefined} */
     this.read = undefined;
-    /** The keys of one lease. @type {Reply<'GET', `/v1/leases/${string}`> | undefined} */
+    /** The keys of one lease. @type {Pick<Reply<'GET', `/v1/leases/${string}`>, 'id' | 'keys'> | undefined} */
     this.attached = undefined;
     this.token = '';
     this.refreshMs = REFRESH_MS;
@@ -84,7 +101,22 @@ class Leases extends Page {
       ]);
       return { ...queues, leases: page.items, next: page.next_page_token };
     });
-    if (token === this.token) this.read = read;
+    if (token !== this.token) return;
+    this.read = read;
+    const shown = read?.leases.find(({ id }) => id === this.attached?.id);
+    if (shown) await this.showKeys(shown.id, true);
+  }
+
+  /** @param {string} id @param {boolean} [isRefresh] */
+  async showKeys(id, isRefresh) {
+    const attached = await this.attempt(() =>
+      request('GET', `/v1/leases/${id}?keys=true`).catch((failure) => {
+        // A lease that has just ended has no keys, and leaves the list with the next refresh.
+        if (asApiError(failure).status === 404) return { id, keys: [] };
+        throw failure;
+      }),
+    );
+    if (!isRefresh || this.attached?.id === id) this.attached = attached;
   }
 
   /** @param {string} id */
@@ -109,15 +141,16 @@ class Leases extends Page {
 
   /** @param {Lease} lease */
   keysOf({ id }) {
-    const show = async () => (this.attached = await this.attempt(() => request('GET', `/v1/leases/${id}?keys=true`)));
     if (this.attached?.id !== id) {
-      return html`<button class="link" aria-label="Show keys of ${id}" @click=${show}>Show keys</button>`;
+      return html`<button class="link" aria-label="Show keys of ${id}" @click=${() => this.showKeys(id)}>
+        Show keys
+      </button>`;
     }
     const keys = (this.attached.keys ?? []).map((key) => bytesOf(key));
     if (keys.length === 0) return 'None';
     return html`${keys
       .slice(0, SHOWN_KEYS)
-      .map((key) => html`<div><a href="${ROOT}/ui/keys?key=${escaped(key)}">${label(key)}</a></div>`)}${
+      .map((key) => html`<div><a href=${addressOf(key)}>${label(key)}</a></div>`)}${
       keys.length > SHOWN_KEYS ? 'and more' : ''
     }`;
   }
@@ -162,18 +195,19 @@ class Leases extends Page {
     </section>`;
   }
 
-  /** @param {{leases: Lease[], next?: string}} read */
-  leases({ leases, next }) {
+  /** @param {{leases: Lease[], queues: Queue[], next?: string}} read */
+  leases({ leases, queues, next }) {
     const list = table(
       'leases',
       [
-        ['Lease', ({ id }) => id],
+        ['Lease', (lease) => leaseCell(lease, queues)],
         ['TTL', (lease) => duration(lease.ttl_ms), 'num'],
-        ['Expires in', (lease) => duration(lease.remaining_ms), 'num'],
+        ['Expires in', (lease) => timeLeft(lease.remaining_ms), 'num'],
         ['Keys', (lease) => this.keysOf(lease), 'whole'],
         ['Actions', ({ id }) => this.revokeButton(id), 'actions'],
       ],
       leases,
+      { key: ({ id }) => id },
     );
     return html`<section>
       <div class="section-head">

@@ -43,8 +43,13 @@ class RevertDialog extends Dialog {
     this.revert = null;
     /** The position before the deletion that this dialog undoes; empty if the user chooses a time. */
     this.undoes = '';
+    /** Whether the dialog now undoes the revert that it has just made. */
+    this.undoesRevert = false;
     this.addEventListener('input', () => (this.plan = null));
-    this.addEventListener('closed', () => this.revert?.job.state === 'ok' && this.emit('undone'));
+    this.addEventListener(
+      'closed',
+      () => (this.undoesRevert || this.revert?.job.state === 'ok') && this.emit('undone'),
+    );
   }
 
   firstUpdated() {
@@ -81,6 +86,15 @@ class RevertDialog extends Dialog {
     });
   }
 
+  /** @param {string} position before the revert */
+  async undo(position) {
+    this.revert = null;
+    this.undoesRevert = true;
+    await this.preview(position, false);
+    await this.updateComplete;
+    if (this.isConnected) this.focusCancel();
+  }
+
   /** @param {object} body */
   async start(body) {
     await this.attempt(async () => {
@@ -103,9 +117,10 @@ class RevertDialog extends Dialog {
       (sum, [effect, { keys }]) => sum + (effect === 'skip' ? 0 : keys),
       0,
     );
-    const chooses = !revert && !this.undoes;
+    const chooses = !revert && !this.undoes && !this.undoesRevert;
+    const verb = this.undoesRevert ? 'Undo the revert of' : this.undoes ? 'Undo the deletion of' : 'Revert';
     return this.frame(
-      `${this.undoes ? 'Undo the deletion of' : 'Revert'} ${label(this.folder) || 'all keys'}`,
+      `${verb} ${label(this.folder) || 'all keys'}`,
       html` ${
           chooses
             ? html`<label
@@ -124,7 +139,7 @@ class RevertDialog extends Dialog {
             : nothing
         }
         <div role="status">
-          ${revert ? outcome(revert) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
+          ${revert ? outcome(revert, (position) => this.undo(position)) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
         </div>
         ${
           plan && body && !revert
@@ -153,7 +168,8 @@ class RevertDialog extends Dialog {
   differences() {
     const { plan } = this;
     if (!plan) return nothing;
-    const state = this.undoes ? 'just before the deletion' : plan.asOf ? dateTime(plan.asOf) : plan.position;
+    const undone = this.undoesRevert ? 'revert' : this.undoes && 'deletion';
+    const state = undone ? `just before the ${undone}` : plan.asOf ? dateTime(plan.asOf) : plan.position;
     if (plan.effects.size === 0 && !plan.isPartial) {
       return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
     }
@@ -175,8 +191,8 @@ class RevertDialog extends Dialog {
   }
 }
 
-/** @param {Revert} revert */
-function outcome({ job, restored, deleted, skipped, undo_position: undo }) {
+/** @param {Revert} revert @param {(position: string) => void} undo */
+function outcome({ job, restored, deleted, skipped, undo_position: position }, undo) {
   if (!job.ended_at) return html`<p>Job ${job.job_id} is ${job.progress}. It continues if you close this dialog.</p>`;
   if (job.state !== 'ok') {
     return html`<p role="alert" class="notice bad">
@@ -184,10 +200,8 @@ function outcome({ job, restored, deleted, skipped, undo_position: undo }) {
     </p>`;
   }
   return html`<p class="notice ok">
-    ${icon('check')}<span
-      >${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)} skipped. To undo this, revert to
-      <code>${undo}</code>.</span
-    >
+    ${icon('check')}<span>${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)} skipped.</span>
+    ${position && restored + deleted > 0 ? html`<button type="button" class="small" @click=${() => undo(position)}>Undo the revert…</button>` : nothing}
   </p>`;
 }
 

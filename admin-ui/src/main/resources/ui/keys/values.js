@@ -60,10 +60,22 @@ export function syntaxOf(name, text) {
 }
 
 /**
+ * The usual ways to lay out JSON. The first is the one that the UI shows.
+ * @type {{words: string, indent?: string, space: string}[]}
+ */
+export const LAYOUTS = [
+  { words: 'indented by two spaces', indent: '  ', space: ' ' },
+  { words: 'on one line', space: '' },
+  { words: 'on one line', space: ' ' },
+  { words: 'indented by four spaces', indent: '    ', space: ' ' },
+  { words: 'indented by tabs', indent: '\t', space: ' ' },
+];
+
+/**
  * Changes only the white space of valid JSON. Parsing would round numbers, and reorder or drop members.
  * @param {string} text
  */
-export function indented(text) {
+export function formatted(text, { indent, space } = LAYOUTS[0]) {
   if (syntaxError(text, 'JSON')) return text;
   let result = '';
   let depth = 0;
@@ -72,8 +84,9 @@ export function indented(text) {
     const hasOpened = last === '{' || last === '[';
     const closes = token === '}' || token === ']';
     depth += Number(hasOpened) - Number(closes);
-    if (last === ',' || hasOpened !== closes) result += `\n${'  '.repeat(Math.min(depth, MAX_INDENT))}`;
-    result += token === ':' ? ': ' : token;
+    if (indent === undefined) result += last === ',' ? space : '';
+    else if (last === ',' || hasOpened !== closes) result += `\n${indent.repeat(Math.min(depth, MAX_INDENT))}`;
+    result += token === ':' ? `:${space}` : token;
     last = token;
   }
   return result;
@@ -98,7 +111,7 @@ function hex(value) {
 function excerpt(value, syntax) {
   const text = syntax === 'Hex' ? null : textOf(value);
   if (text === null) return { text: hex(value.subarray(0, MAX_SHOWN)), isCut: value.length > MAX_SHOWN };
-  const whole = syntax === 'JSON' && text.length <= 4 * MAX_SHOWN ? indented(text) : text;
+  const whole = syntax === 'JSON' && text.length <= 4 * MAX_SHOWN ? formatted(text) : text;
   return { text: whole.slice(0, MAX_SHOWN), isCut: whole.length > MAX_SHOWN };
 }
 
@@ -155,4 +168,16 @@ export function difference(from, to) {
   });
   return html`<pre class="differences" tabindex="0" role="group" aria-label="Differences">${parts}</pre>
     ${cut}`;
+}
+
+/** The buttons that choose a syntax. @param {Syntax[]} offered @param {Syntax} chosen @param {(syntax: Syntax) => void} choose */
+export function syntaxChoice(offered, chosen, choose) {
+  return html`<div class="segments" role="group" aria-label="Syntax">
+    ${offered.map(
+      (syntax) =>
+        html`<button type="button" class="small" aria-pressed=${syntax === chosen} @click=${() => choose(syntax)}>
+          ${syntax}
+        </button>`,
+    )}
+  </div>`;
 }

@@ -74,9 +74,14 @@ class Versions extends Page {
       async () => /** @type {History} */ (await jsonOf(await this.exchange('GET', path))),
     );
     if (!page || current !== this.current || (token && token !== this.next)) return;
+    const open = this.versions?.[this.opened];
     this.versions = [...((token && this.versions) || []), .../** @type {Version[]} */ (page.items)];
     this.next = page.next_page_token ?? '';
-    if (!token) this.show(current ? -1 : this.versions.findIndex((version) => version.record));
+    if (token) return;
+    // The version that the user looks at stays open when the key changes.
+    const same = this.versions.findIndex(({ revision, kept }) => revision === open?.revision && kept === open.kept);
+    if (current && same >= 0) this.opened = same;
+    else this.show(current ? -1 : this.versions.findIndex((version) => version.record));
   }
 
   /** @param {number} index */

@@ -21,12 +21,14 @@ function changesOf(event) {
   return data.changes;
 }
 
+/** Emits `changed` when it has connected, and after each change. */
 class Watch extends LitElement {
   static properties = {
     folder: { attribute: false },
     exchange: { attribute: false },
     changes: { state: true },
     problem: { state: true },
+    hasBegun: { state: true },
   };
 
   constructor() {
@@ -42,6 +44,7 @@ class Watch extends LitElement {
     this.reading = null;
     /** @type {string | null} */
     this.watched = null;
+    this.hasBegun = false;
   }
 
   createRenderRoot() {
@@ -65,6 +68,7 @@ class Watch extends LitElement {
     const reading = new AbortController();
     this.reading = reading;
     this.changes = [];
+    this.hasBegun = false;
     this.problem = null;
     const position = { id: '' };
     while (!reading.signal.aborted) {
@@ -94,6 +98,8 @@ class Watch extends LitElement {
     const headers = position.id ? { 'Last-Event-ID': position.id } : {};
     const response = await this.exchange('GET', `/v1/watch?prefix=${escaped(this.folder)}`, { signal, headers });
     this.problem = null;
+    this.hasBegun = true;
+    this.dispatchEvent(new Event('changed'));
     const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     while (reader) {
@@ -106,7 +112,9 @@ class Watch extends LitElement {
         .filter((event) => /^event: change$/m.test(event))
         .flatMap((event) => changesOf(event))
         .map((change) => ({ at: new Date(change.modified_at ?? Date.now()), ...change }));
-      if (fresh.length > 0) this.changes = [...fresh.reverse(), ...this.changes].slice(0, SHOWN);
+      if (fresh.length === 0) continue;
+      this.changes = [...fresh.reverse(), ...this.changes].slice(0, SHOWN);
+      this.dispatchEvent(new Event('changed'));
     }
   }
 
@@ -116,7 +124,7 @@ class Watch extends LitElement {
       ${this.problem ? refusal(this.problem) : nothing}
       ${
         this.changes.length === 0
-          ? html`<p class="empty">None since you began to watch.</p>`
+          ? html`<p class="empty">${this.hasBegun ? 'None since you began to watch.' : 'Connecting…'}</p>`
           : html`<ol class="changes">
               ${this.changes.map(
                 (change) =>

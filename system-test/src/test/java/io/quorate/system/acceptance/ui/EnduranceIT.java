@@ -262,8 +262,8 @@ final class EnduranceIT {
     // A reloaded page has to find out when its token expires, and to retry a refresh before that.
     screen.failNext(REFRESH);
     screen.page.reload();
-    screen.page.waitForResponse(
-        response -> response.url().contains("/v1/watch"), screen.button("Watch changes")::click);
+    screen.button("Watch changes").click();
+    screen.waitForText("None since you began to watch.");
     screen.page.evaluate(RECORD_ALERTS);
     return () -> {
       screen.waitForText("quiet/key");

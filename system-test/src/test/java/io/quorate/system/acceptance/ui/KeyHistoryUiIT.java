@@ -151,7 +151,8 @@ final class KeyHistoryUiIT {
 
     try (KvApi ada = as("default", "ada")) {
       screen.open("/ui/keys?prefix=secrets/");
-      screen.page.waitForResponse("**/v1/watch*", screen.button("Watch changes")::click);
+      screen.button("Watch changes").click();
+      screen.waitForText("None since you began to watch.");
       ada.put("secrets/token", "by mistake");
       assertThat(screen.page.locator(".changes li").innerText()).contains("written", "by ada");
       screen.shoot("watch-authors");

@@ -110,7 +110,9 @@ final class TeamPagesIT {
     assertThat(shown).hasLineCount(9).isEqualToIgnoringWhitespace(json);
 
     screen.button("Edit").click();
+    screen.enterValue(json);
     screen.button("Format").click();
+    screen.page.getByLabel("Store it on one line").uncheck();
     screen.button("Save").click();
     screen.waitForText("Saved as revision");
     assertThat(kv.scan("syntax/json")).containsValue(shown);
