@@ -111,7 +111,7 @@ export class Page extends LitElement {
 
   /** Shows an action's outcome, and follows its job to the end. @param {ActionReply | null} reply */
   async follow(reply) {
-    const { title, done = `${title}: done` } = this.action ?? {};
+    const { title, done = 'Done' } = this.action ?? {};
     /** @type {ActionReply} */
     let answer = (reply?.moves ? reply.job : reply) ?? {};
     const secret = secretIn(answer);

@@ -131,6 +131,7 @@ class Leases extends Page {
         this.open(
           plainAction(`Revoke lease ${id}`, effect, 'DELETE', `/v1/leases/${id}`, `lease revoke ${id}`, {
             act: 'Revoke the lease',
+            done: `Lease ${id} revoked`,
             word: 'revoke',
           }),
         )}

@@ -65,6 +65,7 @@ export function setRuleAction(tenant, fixed, versions = USUAL_VERSIONS) {
   return {
     title: fixed ? `Keep versions of ${keysText(fixed)}` : 'Keep versions',
     act: 'Set the rule',
+    done: 'Rule saved',
     effect:
       "From each key's next write on, its last versions outlive the history window and its deletion. They count towards the storage quota. The number includes the current version, and 0 exempts the keys from the rule of a shorter prefix.",
     method: 'PUT',
@@ -113,7 +114,7 @@ class VersionRules extends Page {
         'DELETE',
         `${pathOf(this.tenant)}?prefix=${escaped(prefix)}`,
         command('delete', this.tenant, prefix),
-        { act: 'Remove the rule' },
+        { act: 'Remove the rule', done: 'Rule removed' },
       ),
     );
   }

@@ -100,7 +100,13 @@ class Versions extends Page {
         'POST',
         '/v1/compact',
         `kv purge ${argument(this.key)}`,
-        { act: 'Purge the versions', word: 'purge', body: { key: encodedText(this.key) }, fields: [] },
+        {
+          act: 'Purge the versions',
+          done: 'Earlier versions purged',
+          word: 'purge',
+          body: { key: encodedText(this.key) },
+          fields: [],
+        },
       ),
     );
   }

@@ -146,7 +146,7 @@ final class KeyHistoryUiIT {
     screen.button("Edit the rule for keys that begin with secrets/").click();
     screen.page.locator("[name=versions]").fill("3");
     screen.button("Set the rule").click();
-    screen.waitForText("Keep versions of keys that begin with secrets/: done.");
+    screen.waitForText("Rule saved.");
     assertThat(screen.shoot("rules").axe()).isEmpty();
 
     try (KvApi ada = as("default", "ada")) {
@@ -177,7 +177,7 @@ final class KeyHistoryUiIT {
     screen.open("/ui/tenants/default").signIn("system", "admin", cluster.password());
     screen.button("Remove the rule for keys that begin with secrets/").click();
     screen.button("Remove the rule").click();
-    screen.waitForText("secrets/: done.");
+    screen.waitForText("Rule removed.");
     assertThat(
             cluster
                 .admin()
