@@ -23,6 +23,7 @@ import io.quorate.client.admin.BackupRequests.DeleteBackup;
 import io.quorate.client.admin.BackupRequests.GetBackup;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.ListBackups;
+import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -86,13 +88,16 @@ public final class BackupCommand extends CommandGroup {
   private record Created<T>(String id, List<T> items) {}
 
   private static Table<BackupInfo> table() {
+    return manifests().text("SCHEDULED", backup -> backup.scheduled() ? "yes" : "no");
+  }
+
+  private static Table<BackupInfo> manifests() {
     return Table.of(BackupInfo.class)
         .text("BACKUP", BackupInfo::backupId)
         .text("OF", backup -> backup.group() == null ? backup.tenant() : backup.group())
         .number("KEYS", BackupInfo::keys)
         .text("SIZE", backup -> Units.bytes(backup.sizeBytes()))
-        .text("CREATED", BackupInfo::createdAt)
-        .text("SCHEDULED", backup -> backup.scheduled() ? "yes" : "no");
+        .text("CREATED", BackupInfo::createdAt);
   }
 
   @Command(
@@ -136,9 +141,18 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "list",
       header = "List the backups, newest first.",
+      description = "KIND and TESTED come from the last 1,000 jobs, so they need a cluster.",
       footer = "  quorate backup list")
   void list(@Mixin ResultOptions options, @Mixin StoreOptions store) {
-    options.print(table(), store.readOrCall(StoredBackups::list, options, new ListBackups()));
+    Optional<StoredBackups> stored = store.open();
+    if (stored.isPresent()) {
+      options.print(table(), stored.get().list());
+      return;
+    }
+    Admin admin = options.admin();
+    List<BackupInfo> backups = admin.call(new ListBackups());
+    BackupStates states = new BackupStates(admin.call(new ListRestores()));
+    options.print(manifests().text("KIND", states::kind).text("TESTED", states::tested), backups);
   }
 
   @Command(
