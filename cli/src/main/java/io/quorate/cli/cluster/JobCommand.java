@@ -74,7 +74,7 @@ public final class JobCommand extends CommandGroup {
       @Parameters(paramLabel = "JOB", description = "Its number.") String job) {
     JobInfo found = options.admin().call(new GetJob(job));
     options.print(table(), List.of(found));
-    JobWait.warn(shell, found);
+    JobWait.comment(shell, found);
   }
 
   @Command(

@@ -8,6 +8,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
+import io.quorate.client.admin.RestoreChanges;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import java.util.Objects;
@@ -38,11 +39,16 @@ public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   int report(ResultOptions options, Table<JobInfo> table, JobInfo begun, boolean waits) {
     JobInfo job = waits ? untilEnded(begun) : begun;
     options.print(table, List.of(job));
-    warn(shell, job);
+    comment(shell, job);
     return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  static void warn(Shell shell, JobInfo job) {
+  /** Says what a job's row lacks: the counts of a restore in place, and a warning. */
+  static void comment(Shell shell, JobInfo job) {
+    RestoreChanges changes = job.changes();
+    if (changes != null) {
+      shell.say("Keys: " + RestoreChangesText.result(changes));
+    }
     if (job.warning() != null) {
       shell.say("warning: " + job.warning());
     }

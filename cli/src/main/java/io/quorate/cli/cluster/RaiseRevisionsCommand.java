@@ -40,7 +40,7 @@ final class RaiseRevisionsCommand extends ResultCommand {
     if (dryRun) {
       JobInfo planned = admin.call(new RaiseRevisions(true, above));
       print(planned, job -> String.valueOf(job.progress()));
-      JobWait.warn(shell, planned);
+      JobWait.comment(shell, planned);
       return ExitCode.OK;
     }
     confirmation.ask(

@@ -65,7 +65,8 @@ public final class RestoreCommand extends CommandGroup {
       header = "Show what a restore would do, and change nothing.",
       description = {
         "By default, a tenant's backup is restored into a new tenant, a group's in place, and a",
-        "cluster's into a new cluster. The estimated duration assumes a busy cluster."
+        "cluster's into a new cluster. The estimated duration assumes a busy cluster. The plan of a",
+        "restore in place counts the keys that would change, and names them to the tenant's owners."
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
@@ -260,13 +261,19 @@ public final class RestoreCommand extends CommandGroup {
     }
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
+    String consequences =
+        confirmation.isSkipped()
+            ? ""
+            : RestorePlanText.consequences(
+                admin.call(new PlanRestore(backup, null, null, target, run.at(), prefix)));
     confirmation.ask(
         shell,
-        "This replaces the keys of %s%s by those of %s."
+        "This replaces the keys of %s%s by those of %s.%s"
             .formatted(
                 target,
                 prefix == null ? "" : " that begin with " + prefix,
-                run.time == null ? found.createdAt() : run.time.absolute()),
+                run.time == null ? found.createdAt() : run.time.absolute(),
+                consequences.isEmpty() ? "" : consequences + "\n"),
         target);
     JobInfo begun =
         admin.call(new RestoreInPlace(backup, target, run.at(), prefix, run.priority.name));

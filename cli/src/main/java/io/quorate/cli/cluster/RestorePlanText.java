@@ -5,6 +5,7 @@ import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.Units;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.RestoreComparison;
 import io.quorate.client.admin.RestorePlan;
 
 /** Prints the plan of a restore, as a sentence or with all members of its backup. */
@@ -14,10 +15,14 @@ final class RestorePlanText {
   static void print(ResultOptions options, BackupInfo found, RestorePlan plan) {
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     result.setAll((ObjectNode) JsonOutput.tree(plan));
-    options.print(
-        result,
-        unused ->
-            text(plan, found) + (plan.warning() == null ? "" : "\nwarning: " + plan.warning()));
+    options.print(result, unused -> text(plan, found) + consequences(plan));
+  }
+
+  /** The lines about the changed keys and about possible damage, each after a line break. */
+  static String consequences(RestorePlan plan) {
+    RestoreComparison comparison = plan.comparison();
+    return (comparison == null ? "" : "\n" + RestoreChangesText.preview(comparison))
+        + (plan.warning() == null ? "" : "\nwarning: " + plan.warning());
   }
 
   private static String text(RestorePlan plan, BackupInfo backup) {

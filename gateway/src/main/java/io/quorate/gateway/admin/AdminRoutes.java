@@ -35,7 +35,6 @@ import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.metrics.GatewayHistory;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
@@ -63,7 +62,6 @@ public record AdminRoutes(
     CatalogSource catalogs,
     CatalogClient client,
     NodeClient nodes,
-    KeyCounter keys,
     Clock clock,
     GatewayHistory history,
     Map<String, String> settings,
@@ -91,7 +89,7 @@ public record AdminRoutes(
     RestoreRanges ranges = new RestoreRanges(backups, nodes);
     ranges.mount(routes);
     new RestoreActions(backups, ranges, client, this::view).mount(routes);
-    new RestorePreview(backups, client, keys, this::view).mount(routes);
+    new RestorePreview(backups, client, this::view).mount(routes);
 
     new AutopilotActions(catalogs, client).mount(routes);
     new IssuerActions(catalogs, client, issuers).mount(routes);

@@ -22,7 +22,9 @@ import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.LookupUserRequest;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.PreviewRestoreRequest;
 import io.quorate.internal.v1.RecordEventsRequest;
+import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
@@ -60,6 +62,9 @@ public final class CatalogClient {
 
   /** A large backup takes minutes to delete. */
   private static final long BACKUP_TIMEOUT_MS = 600_000;
+
+  /** Above the time after which the nodes return an incomplete preview. */
+  private static final long PREVIEW_TIMEOUT_MS = 7_000;
 
   private static final long ELECTION_PAUSE_MS = 100;
 
@@ -236,6 +241,14 @@ public final class CatalogClient {
         .recover(
             failure -> atOtherNodes(asked, failure, catalogs.current().getNodesList().iterator()))
         .map(CatalogClient::parse);
+  }
+
+  /** Compares a backup with the current keys. That is costly, so a timeout is not retried. */
+  public Future<RestoreDifferences> previewRestore(PreviewRestoreRequest request) {
+    return ask(
+        new Asked<>(Methods.NODE_PREVIEW_RESTORE, request, PREVIEW_TIMEOUT_MS, false),
+        metaReplicas(),
+        0);
   }
 
   /** Repeats a request at the next node while it fails because nodes have no backup store. */

@@ -7,7 +7,6 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.scan.RevertScans;
 import io.quorate.gateway.upstream.NodeClient;
 import io.vertx.core.Vertx;
@@ -30,7 +29,6 @@ public interface GatewayModules {
       CatalogSource catalog,
       CatalogClient client,
       NodeClient nodes,
-      KeyCounter keys,
       RevertScans reverts) {}
 
   Authenticator authenticator(Parts parts);

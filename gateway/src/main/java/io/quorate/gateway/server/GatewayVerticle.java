@@ -11,7 +11,6 @@ import io.quorate.gateway.quota.RateExchange;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
-import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.scan.RevertScans;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -112,7 +111,6 @@ final class GatewayVerticle extends VerticleBase {
             new CatalogClient(
                 client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
             client,
-            KeyCounter.scanning(dispatcher),
             new RevertScans(dispatcher, shared.meters(), config.limits().requestTimeoutMs()));
     Access access = new Access(modules.authenticator(parts));
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);

@@ -76,7 +76,6 @@ final class Modules implements GatewayModules {
             parts.catalog(),
             parts.client(),
             parts.nodes(),
-            parts.keys(),
             clock,
             scrapes.history(),
             parts.config().settings(),

@@ -17,16 +17,19 @@ import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
+import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Role;
+import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -464,11 +467,13 @@ final class AdminRoutesTest {
             {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",\
             "created_at":"2026-12-31T00:00:00Z","keys":1,"size_bytes":9,"replaced_keys":0,\
             "estimated_seconds":1,"at":"latest","prefix":null,"replaced_keys_upper_bound":false,\
-            "warning":null}""");
+            "warning":null,"comparison":null}""");
+    nodes.differences = RestoreDifferences.newBuilder().setCurrentKeys(1).build();
     assertThat(restorePlan("viewer", "target", "default", null))
         .contains("\"replaced_keys\":3,", "upper_bound\":false");
     assertThat(restorePlan("admin", "target", "default", "users/"))
         .contains("\"replaced_keys\":1,", "\"latest\",\"prefix\":\"users/\"", "bound\":false");
+    nodes.differences = nodes.differences.toBuilder().setIncomplete("no time").build();
     assertThat(restorePlan("admin", "target", "default", "u"))
         .as("too many keys to count")
         .contains("\"replaced_keys\":3,", "upper_bound\":true");
@@ -477,6 +482,33 @@ final class AdminRoutesTest {
         .contains("\"replaced_keys\":3,", "upper_bound\":true");
     nodes.backups.set(0, backup("system", 0, "g1"));
     assertThat(restorePlan("viewer", "target", "g1", null)).contains("\"replaced_keys\":5,");
+  }
+
+  @Test
+  void staffGetTheCountsOfARestoreButNoNames() {
+    addBackup("default", 16);
+    RestoreTally tally = new RestoreTally();
+    tally.add(new byte[] {'k'}, RevertEffect.DELETE);
+    nodes.differences = tally.result();
+    assertThat(restorePlan("admin", "target", "default", null))
+        .contains("\"deleted\":1,\"skipped\":0},\"keys\":null,\"incomplete\":null");
+    assertThat(restorePlan("operator", "target", "default", null)).contains("\"comparison\":null");
+    assertThat(nodes.count(Methods.NODE_PREVIEW_RESTORE)).isOne();
+
+    nodes.differences = tally.result().toBuilder().setFailure("a gap").build();
+    assertThat(restorePlan("admin", "target", "default", null))
+        .contains("\"changes\":null", "\"failure\":\"a gap\"");
+  }
+
+  @Test
+  void aRestoreIsPlannedWhileNodesLackThePreview() {
+    addBackup("default", 16);
+    nodes.failures.put(Methods.NODE_PREVIEW_RESTORE, ErrorCode.METHOD_NOT_ALLOWED);
+    assertThat(restorePlan("admin", "target", "default", "users/"))
+        .contains(
+            "\"replaced_keys\":3,",
+            "upper_bound\":true",
+            "\"incomplete\":\"the storage nodes did not");
   }
 
   @Test

@@ -26,6 +26,7 @@ import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
+import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.SnapshotInfo;
@@ -50,7 +51,6 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,6 +83,9 @@ public final class FakeNodes implements NodeClient {
   /** The file of every snapshot. */
   public volatile byte[] file = {};
 
+  /** The preview of every restore in place. */
+  public volatile RestoreDifferences differences = RestoreDifferences.getDefaultInstance();
+
   /** What calls of a method fail with. */
   public final Map<Method<?, ?>, ErrorCode> failures = new ConcurrentHashMap<>();
 
@@ -105,6 +108,7 @@ public final class FakeNodes implements NodeClient {
     on(Methods.NODE_LIST_BACKUPS, (node, request) -> backups());
     on(Methods.NODE_DELETE_BACKUP, (node, request) -> backups());
     on(Methods.NODE_MEASURE_HISTORY, this::measureHistory);
+    on(Methods.NODE_PREVIEW_RESTORE, (node, request) -> differences);
     on(Methods.NODE_SCRUB, this::scrub);
     on(Methods.NODE_COMPACT, (node, request) -> compact(request.getRevision()));
     on(Methods.CATALOG_LIST, this::list);
@@ -131,7 +135,7 @@ public final class FakeNodes implements NodeClient {
         .toList();
   }
 
-  /** Serves the admin routes in front of these nodes. Only prefixes over one byte are counted. */
+  /** Serves the admin routes in front of these nodes. */
   public HttpServer startGateway(Vertx vertx, CatalogSource catalogs, Authenticator callers) {
     return RoutedServer.start(
         vertx,
@@ -142,9 +146,6 @@ public final class FakeNodes implements NodeClient {
             catalogs,
             new CatalogClient(this, catalogs, 3_000),
             this,
-            (tenantId, prefix) ->
-                Future.succeededFuture(
-                    prefix.length > 1 ? OptionalLong.of(1) : OptionalLong.empty()),
             Clock.systemUTC(),
             new GatewayHistory(new GatewayMetrics(new SimpleMeterRegistry())),
             Map.of(),

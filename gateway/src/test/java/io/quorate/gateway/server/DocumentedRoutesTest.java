@@ -145,13 +145,8 @@ final class DocumentedRoutesTest {
     NodeClient nodes = new SilentNodes();
     GatewayModules.Parts parts =
         new GatewayModules.Parts(
-            vertx,
-            config,
-            catalog,
-            new CatalogClient(nodes, catalog, 3_000),
-            nodes,
-            (tenantId, prefix) -> Future.failedFuture("not counted"),
-            null);
+            vertx, config, catalog, new CatalogClient(nodes, catalog, 3_000), nodes, null);
+
     for (RouteModule module : new Modules(vertx, config).routes(parts, nobody)) {
       module.mount(router);
     }

@@ -207,7 +207,7 @@ public interface BackupRequests {
       description =
           "Changes nothing. Without `target`, a tenant backup is restored into a new"
               + " tenant, a group backup into that group, and a cluster backup without `source`"
-              + " into a new cluster.")
+              + " into a new cluster. A restore in place is compared with the current keys, for at most five seconds.")
   record PlanRestore(
       @Schema(example = "default-20261231-0-1") String backup,
       @Schema("The new tenant") @Nullable String into,

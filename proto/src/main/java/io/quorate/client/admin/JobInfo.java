@@ -37,7 +37,10 @@ public record JobInfo(
     @Schema("The bytes that a running job copies, once they are known")
         @Nullable JobTransfer transfer,
     @Schema("What it does, in words that may change") String description,
-    @Schema("Whether it is a test restore, whose tenant is deleted afterwards") boolean trial) {
+    @Schema("Whether it is a test restore, whose tenant is deleted afterwards") boolean trial,
+    @Schema(
+            "What a successful restore in place has changed; null if an earlier version did a part of it")
+        @Nullable RestoreChanges changes) {
   public static final String LOW = "low";
   public static final String NORMAL = "normal";
   public static final String HIGH = "high";
@@ -51,6 +54,48 @@ public record JobInfo(
   public JobInfo {
     priority = Objects.requireNonNullElse(priority, NORMAL);
     description = Objects.requireNonNullElse(description, kind + " " + target);
+  }
+
+  /** Creates a job without the counts of a restore in place. */
+  public JobInfo(
+      String jobId,
+      String kind,
+      String target,
+      String state,
+      String subject,
+      String startedAt,
+      @Nullable String endedAt,
+      @Nullable String progress,
+      @Nullable String restart,
+      @Nullable String error,
+      @Nullable String tenant,
+      @Nullable String savedAs,
+      @Nullable String reachedAt,
+      @Nullable String warning,
+      String priority,
+      @Nullable JobTransfer transfer,
+      String description,
+      boolean trial) {
+    this(
+        jobId,
+        kind,
+        target,
+        state,
+        subject,
+        startedAt,
+        endedAt,
+        progress,
+        restart,
+        error,
+        tenant,
+        savedAs,
+        reachedAt,
+        warning,
+        priority,
+        transfer,
+        description,
+        trial,
+        null);
   }
 
   /** Creates a job that is described by its kind and target. */
@@ -170,7 +215,8 @@ public record JobInfo(
         priority,
         bytes,
         description,
-        trial);
+        trial,
+        changes);
   }
 
   public boolean isSame(JobInfo other) {

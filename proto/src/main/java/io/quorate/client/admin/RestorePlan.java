@@ -24,7 +24,40 @@ public record RestorePlan(
     @Schema(
             "Whether `replaced_keys` is only an upper bound, because the keys with the prefix were not counted")
         boolean replacedKeysUpperBound,
-    @Schema("What the restore can damage; null: nothing") @Nullable String warning) {
+    @Schema("What the restore can damage; null: nothing") @Nullable String warning,
+    @Schema("Of a restore in place, for callers who may start it; otherwise null")
+        @Nullable RestoreComparison comparison) {
+  /** Creates a plan without a comparison. */
+  public RestorePlan(
+      String backupId,
+      String kind,
+      @Nullable String source,
+      @Nullable String target,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      long replacedKeys,
+      long estimatedSeconds,
+      @Nullable String at,
+      @Nullable String prefix,
+      boolean replacedKeysUpperBound,
+      @Nullable String warning) {
+    this(
+        backupId,
+        kind,
+        source,
+        target,
+        createdAt,
+        keys,
+        sizeBytes,
+        replacedKeys,
+        estimatedSeconds,
+        at,
+        prefix,
+        replacedKeysUpperBound,
+        warning,
+        null);
+  }
 
   /** Creates a plan without a warning. */
   public RestorePlan(

@@ -10,11 +10,12 @@ public record RevertPreview(
     @Schema("That state's revision in each group") String position,
     List<RevertedKey> items,
     @Schema("Where the next page starts; null at the end") byte @Nullable [] nextStart) {
-  /** What a revert would do to a key. */
+  /** What a revert or a restore in place would do to a key. */
   public record RevertedKey(
       byte[] key,
       @Schema(
-              value = "`skip`: the key has a lease, or its earlier version had a TTL or a lease",
+              value =
+                  "`skip`: the key has a lease, or its earlier version had a lease or, in a revert, a TTL",
               values = {"undelete", "overwrite", "delete", "skip"})
           String effect) {}
 }

@@ -161,6 +161,7 @@ public final class StorageNode {
         new ReplicaService(replicas, local.archives),
         new ScrubService(replicas, local.scrubber),
         new BackupService(controller.backups.store(), feed),
+        controller.backups.previews(),
         new PlanService(),
         controller.autopilot,
         local.raft.transport()::bind);

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.RestoreChanges;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeVersionRuleRequest;
+import io.quorate.internal.v1.CompareRestoreRequest;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
@@ -22,6 +24,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -620,6 +623,36 @@ class ClusterBackupTest extends BackupCalls {
   }
 
   @Test
+  void aPreviewThatRunsOutOfTimeSaysSoAndOneOfAbsentShardsFails() throws Exception {
+    var unused = createTenant("previewed", 1);
+    ShardRangeRecord route =
+        TestCluster.eventually(20_000, "routes", () -> routes(tenant("previewed")).get(0));
+    put("previewed", Map.of("a", "1"), Lifetime.FOREVER);
+    BackupWork work =
+        BackupWork.newBuilder()
+            .setBackupId(ended(create("previewed")).getBackup().getBackupId())
+            .setTenant(tenant("previewed"))
+            .setSource("previewed")
+            .setRestore(true)
+            .setOverwrite(true)
+            .build();
+    CompareRestoreRequest.Builder request =
+        CompareRestoreRequest.newBuilder().setGroupId(route.getGroupId()).setWork(work);
+    request.getRoutingBuilder().addRoutes(route);
+    String node = cluster.leaderOf(route.getGroupId());
+    assertThat(cluster.call(node, Methods.NODE_COMPARE_RESTORE, request.build()).getIncomplete())
+        .contains("ran out of time");
+
+    request.setBudgetMs(20_000);
+    assertThat(cluster.call(node, Methods.NODE_COMPARE_RESTORE, request.build()).getCurrentKeys())
+        .isOne();
+
+    request.getRoutingBuilder().getRoutesBuilder(0).setLastShard(1);
+    assertThatThrownBy(() -> cluster.call(node, Methods.NODE_COMPARE_RESTORE, request.build()))
+        .hasMessageContaining("its shards are moving");
+  }
+
+  @Test
   void aRestoreInPlaceRestoresAChangedTtl() throws Exception {
     var unused = createTenant("timed", 1);
     TestCluster.eventually(20_000, "routes", () -> routes(tenant("timed")).get(0));
@@ -679,16 +712,22 @@ class ClusterBackupTest extends BackupCalls {
             .build();
     BackupStore store = new BackupStore(cluster.config("n1").backup());
     CatalogView view = cluster.catalog();
-    new BackupReader(
-            store,
-            group,
-            work,
-            BackgroundThrottle.unlimited(),
-            () -> false,
-            new LongAdder(),
-            savedRevision)
-        .restore(JobRecord.getDefaultInstance(), view);
-    assertThat(contents("raced")).isEqualTo(Map.of("a", "1", "b", "2", "c", "2"));
+    // The second attempt is that of a new leader, which finds the keys restored already.
+    for (int attempt = 0; attempt < 2; attempt++) {
+      BackupReader reader =
+          new BackupReader(
+              store,
+              group,
+              work,
+              BackgroundThrottle.unlimited(),
+              () -> false,
+              new LongAdder(),
+              savedRevision);
+      reader.restore(JobRecord.getDefaultInstance(), view);
+      assertThat(contents("raced")).isEqualTo(Map.of("a", "1", "b", "2", "c", "2"));
+      assertThat(RestoreTally.changes(reader.differences().getCounts()))
+          .isEqualTo(new RestoreChanges(0, 1, 0, 2));
+    }
     new BackupReader(
             store,
             group,

@@ -2,36 +2,41 @@ package io.quorate.gateway.admin.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.RestoreComparison;
 import io.quorate.client.admin.RestorePlan;
+import io.quorate.client.admin.RevertPreview.RevertedKey;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.admin.health.ClusterView;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.scan.KeyCounter;
+import io.quorate.internal.v1.PreviewRestoreRequest;
+import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.backup.RestoreTally;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.plan.RestorePlanner;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Shows what a restore would do: the planner's result, with a count of the current keys that it
- * would replace.
+ * Shows what a restore would do: the planner's result, and for a restore in place the nodes'
+ * comparison with the current keys.
  *
  * @param views supplies a recent view of the cluster
  */
 public record RestorePreview(
-    BackupActions backups,
-    CatalogClient client,
-    KeyCounter keys,
-    Supplier<Future<ClusterView>> views) {
+    BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
 
   public void mount(ActionRoutes routes) {
     routes.serve(
@@ -54,34 +59,76 @@ public record RestorePreview(
   }
 
   private Future<RestorePlan> counted(RestorePlan plan, BackupInfo backup, Principal caller) {
-    String target = Objects.requireNonNull(plan.target());
-    String prefix = plan.prefix();
-    if (backup.group() != null) {
-      return views
-          .get()
-          .map(view -> view.group(target).map(GroupInfo::keys).orElse(0L))
-          .map(all -> replacing(plan, all, prefix != null));
-    }
-    int tenantId = backups.catalogs().tenantOf(caller, target).getTenantId();
+    String group = backup.group();
+    int tenantId =
+        group == null
+            ? backups.catalogs().tenantOf(caller, plan.target()).getTenantId()
+            : Principal.SYSTEM_TENANT_ID;
+    boolean hasPrefix = plan.prefix() != null;
     // Counts by prefix reveal the names of keys, so only callers who can restore the keys get them.
-    Future<OptionalLong> counted =
-        prefix != null && caller.has(Permission.BACKUP_RESTORE)
-            ? keys.count(tenantId, prefix.getBytes(UTF_8))
-            : Future.succeededFuture(OptionalLong.empty());
-    return counted.compose(
-        count ->
-            count.isPresent()
-                ? Future.succeededFuture(replacing(plan, count.getAsLong(), false))
-                : allKeys(tenantId).map(all -> replacing(plan, all, prefix != null)));
-  }
-
-  private Future<Long> allKeys(int tenantId) {
+    if (!caller.has(Permission.BACKUP_RESTORE)) {
+      return allKeys(tenantId, group).map(all -> replacing(plan, all, hasPrefix, null));
+    }
+    byte[] prefix = Objects.requireNonNullElse(plan.prefix(), "").getBytes(UTF_8);
+    boolean mayRead =
+        !caller.isStaff() && caller.data().read().covers(prefix, KeyPrefix.end(prefix));
+    PreviewRestoreRequest request =
+        PreviewRestoreRequest.newBuilder()
+            .setBackupId(backup.backupId())
+            .setTenantId(tenantId)
+            .setGroup(Objects.requireNonNullElse(group, ""))
+            .setUntilMs(RestoreChecks.moment(plan.at()))
+            .setPrefix(ByteString.copyFrom(prefix))
+            .build();
     return client
-        .usage(tenantId)
-        .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
+        .previewRestore(request)
+        .recover(RestorePreview::notCompared)
+        .compose(
+            found -> {
+              RestoreComparison comparison = comparison(found, mayRead);
+              return found.getIncomplete().isEmpty() && found.getFailure().isEmpty()
+                  ? Future.succeededFuture(
+                      replacing(plan, found.getCurrentKeys(), false, comparison))
+                  : allKeys(tenantId, group)
+                      .map(all -> replacing(plan, all, hasPrefix, comparison));
+            });
   }
 
-  private static RestorePlan replacing(RestorePlan plan, long keys, boolean isUpperBound) {
+  /** The rest of the plan is still of use, such as while nodes of an earlier version answer. */
+  private static Future<RestoreDifferences> notCompared(Throwable failure) {
+    return failure instanceof QuorateException error
+        ? Future.succeededFuture(
+            RestoreDifferences.newBuilder()
+                .setIncomplete("the storage nodes did not compare them: " + error.detail())
+                .build())
+        : Future.failedFuture(failure);
+  }
+
+  private static RestoreComparison comparison(RestoreDifferences found, boolean withNames) {
+    if (!found.getFailure().isEmpty()) {
+      return new RestoreComparison(null, withNames ? List.of() : null, null, found.getFailure());
+    }
+    List<RevertedKey> keys =
+        found.getKeysList().stream()
+            .map(key -> new RevertedKey(key.getKey().toByteArray(), key.getEffect()))
+            .toList();
+    return new RestoreComparison(
+        RestoreTally.changes(found.getCounts()),
+        withNames ? keys : null,
+        found.getIncomplete().isEmpty() ? null : found.getIncomplete(),
+        null);
+  }
+
+  private Future<Long> allKeys(int tenantId, @Nullable String group) {
+    return group != null
+        ? views.get().map(view -> view.group(group).map(GroupInfo::keys).orElse(0L))
+        : client
+            .usage(tenantId)
+            .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
+  }
+
+  private static RestorePlan replacing(
+      RestorePlan plan, long keys, boolean isUpperBound, @Nullable RestoreComparison comparison) {
     return new RestorePlan(
         plan.backupId(),
         plan.kind(),
@@ -95,6 +142,7 @@ public record RestorePreview(
         plan.at(),
         plan.prefix(),
         isUpperBound,
-        plan.warning());
+        plan.warning(),
+        comparison);
   }
 }

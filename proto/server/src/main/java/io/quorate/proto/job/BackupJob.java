@@ -7,6 +7,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
@@ -68,6 +69,12 @@ public record BackupJob(JobRecord record) implements Job {
     report.savedAs = record.hasOverwrite() ? record.getBackup().getBackupId() : null;
     report.warning = warning(work);
     report.trial = work.getTrial();
+    // The backup that comes first has one part for each group.
+    if (record.getResult().equals("ok")
+        && work.hasCounts()
+        && work.getCountedGroups() == record.getBackup().getPartsCount()) {
+      report.changes = RestoreTally.changes(work.getCounts());
+    }
     return report;
   }
 

@@ -2,6 +2,7 @@ package io.quorate.proto.job;
 
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.JobTransfer;
+import io.quorate.client.admin.RestoreChanges;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.time.Timestamps;
@@ -18,6 +19,7 @@ public final class JobReport {
   @Nullable String reachedAt;
   @Nullable String warning;
   @Nullable JobTransfer transfer;
+  @Nullable RestoreChanges changes;
   boolean trial;
 
   JobReport(JobRecord job, String description) {
@@ -52,7 +54,8 @@ public final class JobReport {
         JobPriorities.name(job.getPriority()),
         transfer != null && transfer.bytesTotal() > 0 ? transfer : null,
         description,
-        trial);
+        trial,
+        changes);
   }
 
   /** Whether the job failed. A successful backup may still carry an error from its test restore. */

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a revert does to one key. The preview and the job share this rule. */
+/**
+ * What a revert or a restore in place does to one key. A revert's preview and job share the rule
+ * {@link #of}.
+ */
 public enum RevertEffect {
   NONE,
   /** The key was deleted, and is written again. */

@@ -14,6 +14,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.CompactResponse;
+import io.quorate.internal.v1.CompareRestoreRequest;
 import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.CreateSnapshotRequest;
 import io.quorate.internal.v1.Cut;
@@ -33,6 +34,8 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
+import io.quorate.internal.v1.PreviewRestoreRequest;
+import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
 import io.quorate.internal.v1.RoundReply;
@@ -169,6 +172,10 @@ public final class Methods {
       protobuf(NODE, "DeleteBackup", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupFilesRequest, BackupList> NODE_FIND_BACKUP_FILES =
       protobuf(NODE, "FindBackupFiles", BackupFilesRequest.parser(), BackupList.parser());
+  public static final Method<PreviewRestoreRequest, RestoreDifferences> NODE_PREVIEW_RESTORE =
+      protobuf(NODE, "PreviewRestore", PreviewRestoreRequest.parser(), RestoreDifferences.parser());
+  public static final Method<CompareRestoreRequest, RestoreDifferences> NODE_COMPARE_RESTORE =
+      protobuf(NODE, "CompareRestore", CompareRestoreRequest.parser(), RestoreDifferences.parser());
   public static final Method<PlanRequest, PlanReply> NODE_PLAN =
       protobuf(NODE, "Plan", PlanRequest.parser(), PlanReply.parser());
   public static final Method<AutopilotRequest, AutopilotReply> NODE_AUTOPILOT =

@@ -6,13 +6,16 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveCodec;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Condition;
@@ -46,6 +49,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +74,7 @@ public final class BackupReader {
   final BackupWork work;
   final WriteBatch batch;
   final LongAdder copied;
+  final RestoreTally tally = new RestoreTally();
   private final long savedRevision;
   private final BooleanSupplier cancelled;
 
@@ -123,12 +128,7 @@ public final class BackupReader {
     if (FormatLevel.LARGE_DATA.isActiveIn(catalog)) {
       batch.useBlocks();
     }
-    List<KeyRange> ranges =
-        targets.entrySet().stream()
-            .flatMap(BackupReader::ranges)
-            .filter(range -> !work.getOverwrite() || StoreKeys.isUserKey(range.start()))
-            .sorted((left, right) -> Arrays.compareUnsigned(left.start(), right.start()))
-            .toList();
+    List<KeyRange> ranges = ranges();
     if (work.getOverwrite()) {
       batch.recordAs(job, catalog);
       var inPlace = new InPlaceRestore(this, backup, group.groupId(), savedRevision);
@@ -150,6 +150,37 @@ public final class BackupReader {
     Stream<Destination> replayed =
         work.getRevisionsCount() == 0 ? Stream.empty() : withKeptVersions.values().stream();
     compact(Stream.concat(replayed, isNewTenant ? etcdTenants(catalog) : Stream.empty()));
+  }
+
+  /** Finds what an in-place restore would change in this group now, and writes nothing. */
+  public void preview(CatalogView catalog) {
+    BackupInfo backup = store.read(work.getBackupId());
+    addTargets(backup, group.groupId(), catalog);
+    store.run(() -> new InPlaceRestore(this, backup, group.groupId(), 0).preview(ranges()));
+  }
+
+  /** What an in-place restore or its preview has found so far. */
+  public RestoreDifferences differences() {
+    return tally.result();
+  }
+
+  /** A job excludes moves, but a preview could take a shard that has left for an empty one. */
+  void requireShards(StateView view) {
+    boolean hasAll =
+        targets.values().stream()
+            .flatMap(target -> target.routes().stream())
+            .allMatch(
+                route ->
+                    shards(route)
+                        .allMatch(
+                            shard -> view.ownership().since(route.getTenantId(), shard) != 0));
+    if (!hasAll) {
+      throw ErrorCode.UNAVAILABLE.error("its shards are moving");
+    }
+  }
+
+  private static IntStream shards(ShardRangeRecord route) {
+    return IntStream.rangeClosed(route.getFirstShard(), route.getLastShard());
   }
 
   /**
@@ -357,6 +388,29 @@ public final class BackupReader {
             () ->
                 ErrorCode.NOT_FOUND.error(
                     "backup %s has no keys of a tenant \"%s\"".formatted(backup.backupId(), name)));
+  }
+
+  /** The store key ranges to read, ascending. */
+  private List<KeyRange> ranges() {
+    // Each block of a file is checked against all ranges, so a group's many shards are read whole.
+    boolean isNarrowed =
+        work.getOverwrite() && work.getTenant().getShards() > 0 && !work.getPrefix().isEmpty();
+    return targets.entrySet().stream()
+        .flatMap(target -> isNarrowed ? rangesOfPrefix(target) : ranges(target))
+        .filter(range -> !work.getOverwrite() || StoreKeys.isUserKey(range.start()))
+        .sorted((left, right) -> Arrays.compareUnsigned(left.start(), right.start()))
+        .toList();
+  }
+
+  private Stream<KeyRange> rangesOfPrefix(Map.Entry<Integer, Target> entry) {
+    byte[] prefix = work.getPrefix().toByteArray();
+    return entry.getValue().routes().stream()
+        .flatMapToInt(BackupReader::shards)
+        .mapToObj(
+            shard ->
+                new KeyRange(
+                    StoreKeys.of(entry.getKey(), shard, prefix),
+                    StoreKeys.endOf(entry.getKey(), shard, KeyPrefix.end(prefix))));
   }
 
   /** The key ranges to read from the files: all of the tenant's if the shard count differs. */

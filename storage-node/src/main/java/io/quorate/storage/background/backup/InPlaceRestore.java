@@ -2,6 +2,7 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Condition;
 import io.quorate.storage.background.backup.WriteBatch.Destination;
 import io.quorate.storage.data.apply.state.StateView;
@@ -14,12 +15,14 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-place restore: merges a group's current keys with a backup's in key order, and writes the
- * differences.
+ * In-place restore: merges a group's keys with a backup's in key order, and writes the differences.
+ * A preview is the same merge without the writes.
  *
  * <p>Only versions that were backed up before the restore are replaced. So later writes and
  * deletions survive, even when a new leader starts over. Keys with a lease are left alone, since
@@ -67,35 +70,76 @@ final class InPlaceRestore {
    */
   void run(List<KeyRange> ranges, boolean replicasKeepDeletions) throws IOException {
     readChanges();
-    try (StateView view = reader.group.confirmedView();
-        MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
-      for (BackupInfo.Part part : parts) {
-        saved.open(part, ranges);
-      }
+    try (StateView view = reader.group.confirmedView()) {
       long revision = view.position().revision();
       if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
         throw ErrorCode.CONFLICT.error(
             "the group was compacted or recovered after the restore began, so it can't keep later deletions");
       }
+      boolean isUntouched = !view.mayHaveChanged(ranges, savedRevision);
+      // The saved state is compared, so a leader that starts over counts the earlier writes too.
+      compare(
+          view,
+          savedRevision,
+          ranges,
+          difference -> {
+            byte[] storeKey = difference.storeKey();
+            Version current = isUntouched ? difference.replaced() : view.get(storeKey, revision);
+            boolean hasChanged =
+                current == null
+                    ? !isUntouched && view.isSupersededAfter(storeKey, savedRevision)
+                    : current.modRevision() > savedRevision;
+            if (!hasChanged) {
+              write(difference, view, replicasKeepDeletions);
+            }
+            boolean isRestored = !hasChanged || isWritten(difference.wanted(), current);
+            reader.tally.add(
+                difference.key(), isRestored ? difference.effect() : RevertEffect.SKIP);
+          });
+      reader.batch.flush();
+    }
+  }
+
+  /** Counts the differences from the current state, and writes nothing. */
+  void preview(List<KeyRange> ranges) throws IOException {
+    readChanges();
+    try (StateView view = reader.group.confirmedView()) {
+      reader.requireShards(view);
+      compare(
+          view,
+          view.position().revision(),
+          ranges,
+          difference -> reader.tally.add(difference.key(), difference.effect()));
+    }
+  }
+
+  /** Passes on each key whose version at a revision is not the wanted one. */
+  private void compare(
+      StateView view, long revision, List<KeyRange> ranges, Consumer<KeyDifference> sink)
+      throws IOException {
+    try (MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
+      for (BackupInfo.Part part : parts) {
+        saved.open(part, ranges);
+      }
       StateMerge.join(
           new Wanted(saved),
           StateMerge.rowsAt(view, revision, ranges),
-          (storeKey, wanted, current) -> {
+          (storeKey, wanted, stored) -> {
             reader.batch.keyRead();
             byte[] key = StoreKeys.keyOf(storeKey);
             Destination place = reader.place(storeKey, key).orElse(null);
-            if (place != null && current != null) {
-              replace(place, key, current, wanted);
-            } else if (place != null && wanted != null && !BackupReader.isGone(wanted)) {
-              if (replicasKeepDeletions) {
-                reader.batch.putUntouched(
-                    place, key, wanted, BackupReader.ttlMs(wanted), savedRevision);
-              } else if (!view.isSupersededAfter(storeKey, savedRevision)) {
-                reader.write(place, key, wanted, Condition.ABSENT);
-              }
+            if (place == null) {
+              return;
+            }
+            if (stored != null) {
+              reader.tally.addCurrentKey();
+            }
+            RevertEffect effect = effect(wanted, stored);
+            if (effect != RevertEffect.NONE) {
+              Version next = effect == RevertEffect.DELETE ? null : wanted;
+              sink.accept(new KeyDifference(place, key, effect, next, stored, revision, false));
             }
           });
-      reader.batch.flush();
     }
   }
 
@@ -159,29 +203,53 @@ final class InPlaceRestore {
     }
   }
 
-  /**
-   * Replaces or deletes an existing key.
-   *
-   * @param wanted the target version; null: delete the key
-   */
-  private void replace(Destination place, byte[] key, Version present, @Nullable Version wanted) {
-    boolean isHeld = present.leaseId() != 0 || (wanted != null && wanted.leaseId() != 0);
-    if (isHeld || present.modRevision() > savedRevision) {
+  /** Compares two versions of a key, each of which is null if its state lacks the key. */
+  private static RevertEffect effect(@Nullable Version wanted, @Nullable Version stored) {
+    // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
+    if (wanted != null
+        && stored != null
+        && isAlike(wanted, stored)
+        && (!stored.expires() || wanted.visibleRevision() == stored.visibleRevision())) {
+      return RevertEffect.NONE;
+    } else if ((stored != null && stored.leaseId() != 0)
+        || (wanted != null && wanted.leaseId() != 0)) {
+      return RevertEffect.SKIP;
+    } else if (wanted == null || BackupReader.isGone(wanted)) {
+      return stored == null ? RevertEffect.NONE : RevertEffect.DELETE;
+    }
+    return stored == null ? RevertEffect.UNDELETE : RevertEffect.OVERWRITE;
+  }
+
+  private static boolean isAlike(Version wanted, Version stored) {
+    return !wanted.isDeleted()
+        && Arrays.equals(wanted.value(), stored.value())
+        && wanted.expires() == stored.expires()
+        && wanted.leaseId() == stored.leaseId();
+  }
+
+  /** Whether a key is as the restore would write it. */
+  private static boolean isWritten(@Nullable Version wanted, @Nullable Version current) {
+    return wanted == null ? current == null : current != null && isAlike(wanted, current);
+  }
+
+  /** Adds a write that applies only if the key is still as it was saved. */
+  private void write(KeyDifference difference, StateView view, boolean replicasKeepDeletions) {
+    if (difference.effect() == RevertEffect.SKIP) {
       return;
     }
-    // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
-    boolean isSame =
-        wanted != null
-            && !wanted.isDeleted()
-            && Arrays.equals(wanted.value(), present.value())
-            && wanted.expires() == present.expires()
-            && (!present.expires() || wanted.visibleRevision() == present.visibleRevision());
-    if (!isSame) {
-      Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
+    Destination place = difference.shard();
+    byte[] key = difference.key();
+    Version wanted = difference.wanted();
+    Version saved = difference.replaced();
+    if (saved != null) {
       // A block compares the revisions of this group, and a deletion those that clients see.
-      long revision = next == null ? present.visibleRevision() : present.modRevision();
-      Condition unchanged = new Condition.Revisions(new long[] {revision});
-      reader.write(place, key, next, unchanged);
+      long revision = wanted == null ? saved.visibleRevision() : saved.modRevision();
+      reader.write(place, key, wanted, new Condition.Revisions(new long[] {revision}));
+    } else if (replicasKeepDeletions) {
+      Version put = Objects.requireNonNull(wanted);
+      reader.batch.putUntouched(place, key, put, BackupReader.ttlMs(put), savedRevision);
+    } else if (!view.isSupersededAfter(difference.storeKey(), savedRevision)) {
+      reader.write(place, key, wanted, Condition.ABSENT);
     }
   }
 }

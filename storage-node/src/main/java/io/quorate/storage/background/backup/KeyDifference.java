@@ -7,7 +7,7 @@ import io.quorate.storage.data.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that differs between the two states of a revert.
+ * A key that differs between the two states of a revert or a restore in place.
  *
  * @param since the owner's revision after which any change of the key is kept
  * @param hasChanged whether a client has changed the key before that, in its former group

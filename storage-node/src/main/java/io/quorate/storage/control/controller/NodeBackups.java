@@ -21,6 +21,7 @@ import io.quorate.storage.control.job.backup.BackupSteps;
 import io.quorate.storage.control.job.backup.BackupStoreMonitor;
 import io.quorate.storage.control.job.backup.BackupWitness;
 import io.quorate.storage.control.job.backup.OriginGossip;
+import io.quorate.storage.control.job.backup.RestorePreviews;
 import io.quorate.storage.control.job.backup.RestoreStart;
 import io.quorate.storage.control.job.revert.RevertCalls;
 import io.quorate.storage.control.job.revert.RevertHolds;
@@ -46,6 +47,7 @@ public final class NodeBackups {
   private final BackupStore store;
   private final BackupSteps steps;
   private final RevertSteps reverts;
+  private final RestorePreviews previews;
   private final JobHistory history;
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
@@ -87,6 +89,8 @@ public final class NodeBackups {
         new Archiver(
             store, config.backup().archiveMs(), throttle, stopping, System::currentTimeMillis);
     this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
+    RestoreStart restoreStart = new RestoreStart(store, catalog, archiver, recordCutSoon);
+    this.previews = new RestorePreviews(nodeId, restoreStart, groups, feed, pageCalls, restores);
     BackupCopier copier =
         new BackupCopier(
             nodeId,
@@ -95,7 +99,7 @@ public final class NodeBackups {
             restores,
             new BackupWitness(nodeId, peers),
             origin::beganAtMs,
-            new RestoreStart(store, catalog, archiver, recordCutSoon));
+            restoreStart);
     this.steps = new BackupSteps(copier, stopping, System::nanoTime);
     RevertHolds revertHolds = new RevertHolds(config.raft().historyMs());
     this.history = new JobHistory(new BackupHolds(), revertHolds);
@@ -114,6 +118,10 @@ public final class NodeBackups {
 
   public BackupStore store() {
     return store;
+  }
+
+  public RestorePreviews previews() {
+    return previews;
   }
 
   public Archiver archiver() {
@@ -196,6 +204,7 @@ public final class NodeBackups {
   public void stop() {
     steps.stop();
     reverts.stop();
+    previews.stop();
     archiver.stop();
     monitor.stop();
   }

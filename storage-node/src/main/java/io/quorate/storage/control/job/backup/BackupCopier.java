@@ -68,7 +68,11 @@ public record BackupCopier(
       restoreStart.run(group, job, view, paced, cancelled, result);
     } else {
       long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
-      new BackupReader(store, group, work, paced, cancelled, copied, saved).restore(job, view);
+      BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
+      reader.restore(job, view);
+      if (work.getOverwrite()) {
+        result.setCounts(reader.differences().getCounts());
+      }
     }
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
@@ -118,6 +119,10 @@ public final class BackupJobs implements JobKind {
       work.addParts(step.getPart());
     }
     work.setBytesDone(work.getBytesDone() + step.getBytes());
+    if (step.hasCounts()) {
+      work.setCounts(RestoreTally.sum(work.getCounts(), step.getCounts()))
+          .setCountedGroups(work.getCountedGroups() + 1);
+    }
     if (step.hasSize()) {
       work.setSize(step.getSize());
     }

@@ -32,6 +32,7 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -54,11 +55,19 @@ public record RestoreStart(
    * start of the job. Meanwhile all groups archive without waiting for their interval.
    */
   boolean awaitsArchive(JobRecord job, CatalogView view) {
-    BackupWork work = BackupWorks.current(job);
-    long untilMs =
-        work.getUntilMs() == PointInTime.LATEST ? job.getStartedAtMs() : work.getUntilMs();
+    return awaitsArchive(
+        BackupWorks.current(job), job.getStartedAtMs(), view, recordCutSoon, () -> false);
+  }
+
+  private boolean awaitsArchive(
+      BackupWork work,
+      long startedAtMs,
+      CatalogView view,
+      Runnable hurry,
+      BooleanSupplier cancelled) {
+    long untilMs = work.getUntilMs() == PointInTime.LATEST ? startedAtMs : work.getUntilMs();
     if (untilMs == 0
-        || untilMs - job.getStartedAtMs() > MAX_AHEAD_MS
+        || untilMs - startedAtMs > MAX_AHEAD_MS
         || archiver.intervalMs() == 0
         || !FormatLevel.RECOVERY.isActiveIn(view)) {
       return false;
@@ -68,8 +77,39 @@ public record RestoreStart(
     if (!backup.clusterId().equals(view.getCluster().getClusterId())) {
       return false;
     }
-    recordCutSoon.run();
-    return !pointInTime(work, backup, () -> false).isArchived(untilMs, tenantId(work, backup));
+    hurry.run();
+    return !pointInTime(work, backup, cancelled).isArchived(untilMs, tenantId(work, backup));
+  }
+
+  /**
+   * Finds the state that a restore in place would reach, with the checks of {@link #run} except for
+   * the verification of all files.
+   *
+   * @return the work that the groups would get; empty if a job would first wait for the archive
+   */
+  Optional<BackupWork> preview(
+      BackupWork work, long nowMs, CatalogView view, BooleanSupplier cancelled) {
+    store.requireIdentity();
+    if (work.getUntilMs() != 0) {
+      PointInTime.requireArchive(
+          store,
+          work.getBackupId(),
+          archiver.intervalMs() > 0 ? view.getCluster().getClusterId() : "");
+    }
+    if (awaitsArchive(work, nowMs, view, () -> {}, cancelled)) {
+      return Optional.empty();
+    }
+    BackupInfo backup = store.read(work.getBackupId());
+    requireSameShards(backup, view);
+    requireWhole(backup, work);
+    return Optional.of(reaching(work, target(work, backup, view, cancelled).cut()));
+  }
+
+  private static BackupWork reaching(BackupWork work, Cut cut) {
+    BackupWork.Builder found = work.toBuilder().setCut(cut);
+    cut.getGroupsMap()
+        .forEach((groupId, point) -> found.putRevisions(groupId, point.getRevision()));
+    return found.build();
   }
 
   /**
@@ -95,13 +135,10 @@ public record RestoreStart(
     requireWhole(backup, work);
     PointInTime.Target target = target(work, backup, view, cancelled);
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
-    target
-        .cut()
-        .getGroupsMap()
-        .forEach((groupId, point) -> result.putRevisions(groupId, point.getRevision()));
+    BackupWork found = reaching(work, target.cut());
+    result.putAllRevisions(found.getRevisionsMap());
     if (work.getUntilMs() != 0 && work.getOverwrite()) {
-      BackupWork found =
-          work.toBuilder().setCut(target.cut()).putAllRevisions(result.getRevisionsMap()).build();
+
       new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
           .requireFewChanges(view);
     }

@@ -1,0 +1,95 @@
+package io.quorate.proto.backup;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.RestoreChanges;
+import io.quorate.client.admin.RestoreComparison;
+import io.quorate.internal.v1.RestoreCounts;
+import io.quorate.internal.v1.RestoreDifferences;
+import io.quorate.proto.kv.RevertEffect;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Adds up the differences of a restore in place, within a group or over all groups. It keeps only
+ * the first names of each effect. Not thread-safe.
+ */
+public final class RestoreTally {
+  private static final Comparator<ByteString> ORDER =
+      ByteString.unsignedLexicographicalComparator();
+
+  private final RestoreCounts.Builder counts = RestoreCounts.newBuilder();
+  private final Map<RevertEffect, NavigableSet<ByteString>> names =
+      new EnumMap<>(RevertEffect.class);
+  private long currentKeys;
+  private String incomplete = "";
+  private String failure = "";
+
+  /** Counts a key of the state that is replaced, whether or not it differs. */
+  public void addCurrentKey() {
+    currentKeys++;
+  }
+
+  public void add(byte[] key, RevertEffect effect) {
+    switch (effect) {
+      case UNDELETE -> counts.setUndeleted(counts.getUndeleted() + 1);
+      case OVERWRITE -> counts.setOverwritten(counts.getOverwritten() + 1);
+      case DELETE -> counts.setDeleted(counts.getDeleted() + 1);
+      case SKIP -> counts.setSkipped(counts.getSkipped() + 1);
+      case NONE -> {
+        return;
+      }
+    }
+    name(ByteString.copyFrom(key), effect);
+  }
+
+  /** Adds a group's result. Of several reasons, the first is kept. */
+  public void add(RestoreDifferences group) {
+    counts.mergeFrom(sum(counts.build(), group.getCounts()));
+    currentKeys += group.getCurrentKeys();
+    for (RestoreDifferences.Key key : group.getKeysList()) {
+      name(key.getKey(), RevertEffect.valueOf(key.getEffect().toUpperCase(Locale.ROOT)));
+    }
+    incomplete = incomplete.isEmpty() ? group.getIncomplete() : incomplete;
+    failure = failure.isEmpty() ? group.getFailure() : failure;
+  }
+
+  private void name(ByteString key, RevertEffect effect) {
+    NavigableSet<ByteString> first = names.computeIfAbsent(effect, any -> new TreeSet<>(ORDER));
+    first.add(key);
+    if (first.size() > RestoreComparison.NAMED_KEYS) {
+      first.remove(first.last());
+    }
+  }
+
+  public RestoreDifferences result() {
+    RestoreDifferences.Builder result =
+        RestoreDifferences.newBuilder()
+            .setCounts(counts)
+            .setCurrentKeys(currentKeys)
+            .setIncomplete(incomplete)
+            .setFailure(failure);
+    names.forEach(
+        (effect, keys) ->
+            keys.forEach(key -> result.addKeysBuilder().setKey(key).setEffect(effect.text())));
+    return result.build();
+  }
+
+  public static RestoreCounts sum(RestoreCounts one, RestoreCounts other) {
+    return RestoreCounts.newBuilder()
+        .setUndeleted(one.getUndeleted() + other.getUndeleted())
+        .setOverwritten(one.getOverwritten() + other.getOverwritten())
+        .setDeleted(one.getDeleted() + other.getDeleted())
+        .setSkipped(one.getSkipped() + other.getSkipped())
+        .build();
+  }
+
+  /** The counts in the form of the API. */
+  public static RestoreChanges changes(RestoreCounts counts) {
+    return new RestoreChanges(
+        counts.getUndeleted(), counts.getOverwritten(), counts.getDeleted(), counts.getSkipped());
+  }
+}
