@@ -1,30 +1,47 @@
 // @ts-check
 // The actions on backups and their schedules.
 
-import { ifMatch } from '../api/api.js';
+import { ifMatch, request } from '../api/api.js';
 import { curl, options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
 import { timeHint } from '../components/format.js';
+import { restorePlan } from './restore-plan.js';
 
 /** @typedef {import('../components/change.js').Action} Action */
 /** @typedef {import('../components/change.js').Field} Field */
 
-/** @param {string} [tenant] the only one that it can be @returns {Action} */
-export function backUpAction(tenant) {
-  const path = '/admin/v1/backups?tenant=';
+/** The tenant `system` stands for the whole cluster. @param {string} tenant */
+export function scopeName(tenant) {
+  return tenant === 'system' ? 'Whole cluster' : tenant;
+}
+
+/** @param {string} tenant */
+const inSentence = (tenant) => (tenant === 'system' ? 'the whole cluster' : tenant);
+
+/** @param {string} label @param {string} member @param {string[]} tenants @returns {Field} */
+export function tenantField(label, member, tenants) {
+  const sorted = tenants.toSorted(
+    (one, other) => Number(other === 'system') - Number(one === 'system') || (one < other ? -1 : 1),
+  );
+  return { label, member, choices: sorted.map((name) => [name, scopeName(name)]) };
+}
+
+/** @param {string | string[]} tenants an owner's tenant, or those that staff choose from @returns {Action} */
+export function backUpAction(tenants) {
+  const isOwned = typeof tenants === 'string';
+  const path = '/admin/v1/backups';
   return {
-    title: `Back up ${tenant ?? 'a tenant'}`,
+    title: `Back up ${isOwned ? tenants : 'the cluster or a tenant'}`,
     act: 'Back up',
+    done: (job) => `Backup ${job.target.slice('backup/'.length)} created`,
     method: 'POST',
-    path: path + encodeURIComponent(tenant ?? ''),
-    effect: `The tenant is served meanwhile. The backup is listed once it is complete.${
-      tenant ? '' : ' The tenant system stands for the whole cluster.'
-    }`,
-    ...(tenant ? {} : { input: { label: 'Tenant' } }),
-    fields: [priorityField(tenant !== undefined)],
-    commands: (members) => ({
-      cli: `quorate backup create --tenant ${tenant ?? 'TENANT'}${options(members)}`,
-      curl: curl('POST', path + (tenant ?? 'TENANT'), members.priority && members),
+    path,
+    effect: 'Reads and writes continue meanwhile. The backup is listed once it is complete.',
+    fields: [...(isOwned ? [] : [tenantField('Tenant', 'tenant', tenants)]), priorityField(isOwned)],
+    send: ({ tenant = tenants, ...members }) => request('POST', `${path}?tenant=${tenant}`, members),
+    commands: ({ tenant = isOwned ? tenants : 'TENANT', ...members }) => ({
+      cli: `quorate backup create ${tenant === 'system' ? '--cluster' : `--tenant ${tenant}`}${options(members)}`,
+      curl: curl('POST', `${path}?tenant=${tenant}`, members.priority && members),
     }),
   };
 }
@@ -32,12 +49,13 @@ export function backUpAction(tenant) {
 /**
  * Creates a schedule, or edits one. The dialog has a field for each rule, since the request replaces them all.
  * @param {boolean} owned whether a tenant's owner acts
- * @param {string} [tenant] the only one that it can be
+ * @param {string | string[]} tenants the schedule's tenant, or those to choose from
  * @param {Api['BackupSchedule']} [present] the schedule to edit
  * @returns {Action}
  */
-export function scheduleAction(owned, tenant, present) {
+export function scheduleAction(owned, tenants, present) {
   const path = '/admin/v1/backup-schedules/';
+  const only = typeof tenants === 'string' ? tenants : '';
   /** @type {Record<string, string>} */
   const headers = present ? ifMatch(present.etag) : { 'If-None-Match': '*' };
   /**
@@ -56,16 +74,18 @@ export function scheduleAction(owned, tenant, present) {
   // Only staff can change this rule.
   const within = owned && present?.keep_within ? { keep_within: present.keep_within } : {};
   return {
-    title: present ? `Edit the backup schedule of ${tenant}` : `Schedule backups of ${tenant ?? 'a tenant'}`,
+    title: `${present ? 'Edit the backup schedule' : 'Schedule backups'}${only && ` of ${inSentence(only)}`}`,
     act: present ? 'Save the schedule' : 'Schedule',
+    done: 'Schedule saved',
     method: 'PUT',
-    path: path + (tenant ?? ''),
-    headers,
-    body: within,
-    taken: present ? undefined : (typed) => `${tenant ?? typed} already has a schedule. Edit that schedule instead.`,
-    effect: `Backups that the schedule does not keep are deleted.${tenant ? '' : ' The tenant system stands for the whole cluster.'}`,
-    ...(tenant ? {} : { input: { label: 'Tenant' } }),
+    path,
+    send: ({ tenant = only, ...members }) => request('PUT', path + tenant, { ...within, ...members }, headers),
+    taken: present
+      ? undefined
+      : (_, { tenant = only }) => `There is already a schedule for ${inSentence(tenant)}. Edit that schedule instead.`,
+    effect: 'Backups that the schedule does not keep are deleted.',
     fields: [
+      ...(typeof tenants === 'string' ? [] : [tenantField('Tenant', 'tenant', tenants)]),
       {
         label: 'Minute, hour, day of month, month, day of week',
         member: 'cron',
@@ -95,7 +115,7 @@ export function scheduleAction(owned, tenant, present) {
       },
       priorityField(owned, present?.priority),
     ],
-    commands: (members) => {
+    commands: ({ tenant = only || 'TENANT', ...members }) => {
       // The command keeps the rules that it does not name.
       const defaults = present
         ? {
@@ -112,8 +132,8 @@ export function scheduleAction(owned, tenant, present) {
         .filter(([name]) => name !== 'trial')
         .map(([name, value]) => [name.replace('_', '-'), String(value)]);
       return {
-        cli: `quorate backup schedule ${tenant ?? 'TENANT'}${options(Object.fromEntries(rules))} --${members.trial ? '' : 'no-'}try`,
-        curl: curl('PUT', path + (tenant ?? 'TENANT'), { ...within, ...members }, headers),
+        cli: `quorate backup schedule ${tenant}${options(Object.fromEntries(rules))} --${members.trial ? '' : 'no-'}try`,
+        curl: curl('PUT', path + tenant, { ...within, ...members }, headers),
       };
     },
   };
@@ -123,8 +143,9 @@ export function scheduleAction(owned, tenant, present) {
 export function unscheduleAction(tenant) {
   const path = `/admin/v1/backup-schedules/${tenant}`;
   return {
-    title: `End the backup schedule of ${tenant}`,
+    title: `End the backup schedule of ${inSentence(tenant)}`,
     act: 'End the schedule',
+    done: 'Schedule ended',
     method: 'DELETE',
     path,
     effect: 'Its backups stay.',
@@ -132,81 +153,105 @@ export function unscheduleAction(tenant) {
   };
 }
 
+/** @type {Field} */
+const PREFIX = { label: 'Only keys that begin with', member: 'prefix' };
+
+/** @param {boolean} isArchived whether the archive has the changes since the backup @returns {Field[]} */
+function laterTime(isArchived) {
+  const hint = `${timeHint()}, or latest`;
+  return isArchived ? [{ label: 'As of (empty: the time of the backup)', member: 'at', kind: 'time', hint }] : [];
+}
+
+/** @param {Api['Backup']} backup */
+const tenantsOf = (backup) => backup.tenants.map(({ name }) => name);
+
 /**
- * An action on one backup.
- * @param {'restore' | 'in-place' | 'verify' | 'try' | 'delete'} kind @param {string} backup
- * @param {string} of the tenant or group that it is of
+ * A restore into a new tenant.
+ * @param {Api['Backup']} saved @param {boolean} owned whether a tenant's owner acts @param {boolean} isArchived
+ * @returns {Action}
+ */
+export function restoreAction(saved, owned, isArchived) {
+  const backup = saved.backup_id;
+  const isOfCluster = saved.tenant === 'system';
+  return {
+    title: `Restore ${backup}`,
+    act: 'Restore',
+    done: (job) => `Restored into ${job.tenant}`,
+    method: 'POST',
+    path: '/admin/v1/restores',
+    body: { backup },
+    preview: {
+      path: `/admin/v1/backups/${backup}:plan-restore`,
+      body: ({ priority: _, ...members }) => (!isOfCluster || members.source ? members : null),
+      show: restorePlan,
+    },
+    effect: owned
+      ? 'A new tenant gets the keys, with you as its owner. Your tenant stays as it is: compare the two, and copy over what you miss. The new one is deleted after a week.'
+      : 'The new tenant is suspended until it has all keys. It has no users: create one afterwards.',
+    ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
+    fields: [
+      ...(isOfCluster ? [tenantField('Tenant in the backup', 'source', tenantsOf(saved))] : []),
+      ...laterTime(isArchived),
+      PREFIX,
+      priorityField(owned),
+    ],
+    commands: (members) => ({
+      cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}${options(members)}`,
+      curl: curl('POST', '/admin/v1/restores', { backup, ...(owned ? {} : { into: 'TENANT' }), ...members }),
+    }),
+  };
+}
+
+/**
+ * @param {Api['Backup']} saved @param {boolean} owned whether a tenant's owner acts @param {boolean} isArchived
+ * @returns {Action}
+ */
+export function restoreInPlaceAction(saved, owned, isArchived) {
+  const backup = saved.backup_id;
+  const path = `/admin/v1/backups/${backup}`;
+  // The tenant of a cluster backup is chosen in the dialog.
+  const only = saved.group ?? (saved.tenant === 'system' ? '' : saved.tenant);
+  return {
+    title: `Restore ${only || 'a tenant'} in place`,
+    act: 'Replace the current keys',
+    done: 'Restored in place',
+    method: 'POST',
+    path: `${path}:restore-in-place`,
+    body: { target: only },
+    preview: {
+      path: `${path}:plan-restore`,
+      body: ({ priority: _, target = only, ...members }) => (target ? { ...members, target } : null),
+      show: restorePlan,
+    },
+    effect: `The keys return to their state in ${backup}, while reads and writes continue. They are backed up first, so you can undo this.`,
+    word: ({ target = only }) => target || 'the tenant',
+    fields: [
+      ...(only ? [] : [tenantField('Tenant', 'target', tenantsOf(saved))]),
+      PREFIX,
+      ...laterTime(isArchived),
+      priorityField(owned),
+    ],
+    commands: ({ target = only, ...members }) => ({
+      cli: `quorate restore in-place ${backup} ${target}${options(members)}`,
+      curl: curl('POST', `${path}:restore-in-place`, { target, ...members }),
+    }),
+  };
+}
+
+/**
+ * An action that changes no tenant.
+ * @param {'verify' | 'try' | 'delete'} kind @param {string} backup
  * @param {boolean} owned whether a tenant's owner acts
  * @returns {Action}
  */
-export function backupAction(kind, backup, of, owned) {
+export function backupAction(kind, backup, owned) {
   const path = `/admin/v1/backups/${encodeURIComponent(backup)}`;
   switch (kind) {
-    case 'restore':
-      return {
-        title: `Restore ${backup}`,
-        act: 'Restore',
-        method: 'POST',
-        path: '/admin/v1/restores',
-        body: { backup },
-        preview: {
-          path: `${path}:plan-restore`,
-          body: ({ priority: _, ...members }) => (of !== 'system' || members.source ? members : null),
-        },
-        effect: owned
-          ? 'A new tenant gets the keys, with you as its owner. Your tenant stays as it is: compare the two, and copy over what you miss. The new one is deleted after a week.'
-          : 'The new tenant is suspended until it has all keys. It has no users: create one afterwards.',
-        ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
-        fields: [
-          ...(of === 'system' ? [{ label: 'Tenant in the backup', member: 'source', value: 'default' }] : []),
-          {
-            label: 'As of (a later moment, if changes are archived)',
-            member: 'at',
-            kind: 'time',
-            hint: `${timeHint()}, or latest`,
-          },
-          { label: 'Only keys that begin with', member: 'prefix' },
-          priorityField(owned),
-        ],
-        commands: (members) => ({
-          cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}${options(members)}`,
-          curl: curl('POST', '/admin/v1/restores', { backup, ...(owned ? {} : { into: 'TENANT' }), ...members }),
-        }),
-      };
-    case 'in-place':
-      return {
-        title: `Restore ${backup} in place`,
-        act: 'Replace the present keys',
-        method: 'POST',
-        path: `${path}:restore-in-place`,
-        body: of === 'system' ? {} : { target: of },
-        preview: {
-          path: `${path}:plan-restore`,
-          body: ({ priority: _, ...members }, typed) =>
-            of !== 'system' || typed ? { ...members, target: of === 'system' ? typed : of } : null,
-        },
-        effect:
-          'The present keys are backed up first, so that this can be undone. Then keys that differ are written, and those that the backup lacks are deleted, while the tenant is served.',
-        ...(of === 'system' ? { input: { label: 'Tenant whose keys are replaced', member: 'target' } } : { word: of }),
-        fields: [
-          {
-            label: 'As of (a later moment, if changes are archived)',
-            member: 'at',
-            kind: 'time',
-            hint: `${timeHint()}, or latest`,
-          },
-          { label: 'Only keys that begin with', member: 'prefix' },
-          priorityField(owned),
-        ],
-        commands: (members) => ({
-          cli: `quorate restore in-place ${backup} ${of === 'system' ? 'TENANT' : of}${options(members)}`,
-          curl: curl('POST', `${path}:restore-in-place`, { target: of === 'system' ? 'TENANT' : of, ...members }),
-        }),
-      };
     case 'verify':
       return {
         title: `Verify ${backup}`,
         act: 'Verify',
+        done: `Backup ${backup} is intact`,
         method: 'POST',
         path: `${path}:verify`,
         body: {},
@@ -217,6 +262,7 @@ export function backupAction(kind, backup, of, owned) {
       return {
         title: `Test ${backup}`,
         act: 'Test',
+        done: `Backup ${backup} passed the test`,
         method: 'POST',
         path: `${path}:try`,
         body: {},
@@ -231,6 +277,7 @@ export function backupAction(kind, backup, of, owned) {
       return {
         title: `Delete ${backup}`,
         act: 'Delete',
+        done: 'Backup deleted',
         method: 'DELETE',
         path,
         effect: 'Its files are deleted from the backup store.',
@@ -249,15 +296,13 @@ export function restoreToTimeAction(tenant, range, owned) {
   return {
     title: `Restore ${tenant} to a time`,
     act: 'Restore',
+    done: (job) => `Restored into ${job.tenant}`,
     method: 'POST',
     path: '/admin/v1/restores',
     body: { source: tenant },
     effect: `${range} A new tenant gets the keys of that time, and ${tenant} is not changed.`,
     ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
-    fields: [
-      { label: 'As of', member: 'at', kind: 'time', hint: timeHint(), required: true },
-      { label: 'Only keys that begin with', member: 'prefix' },
-    ],
+    fields: [{ label: 'As of', member: 'at', kind: 'time', hint: timeHint(), required: true }, PREFIX],
     commands: (members) => ({
       cli: `quorate restore start --source ${tenant}${owned ? '' : ' --into TENANT'}${options(members)}`,
       curl: curl('POST', '/admin/v1/restores', { source: tenant, ...(owned ? {} : { into: 'TENANT' }), ...members }),

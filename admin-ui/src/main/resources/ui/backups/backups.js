@@ -5,13 +5,24 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { isPassing, request } from '../api/api.js';
+import { fieldInput } from '../components/fields.js';
 import { bytes, dateTime, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { filterField, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 import { rowMenu } from '../components/row-menu.js';
-import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from './actions.js';
+import {
+  backUpAction,
+  backupAction,
+  restoreAction,
+  restoreInPlaceAction,
+  restoreToTimeAction,
+  scheduleAction,
+  scopeName,
+  tenantField,
+  unscheduleAction,
+} from './actions.js';
 import { backupKind, testResult } from './backup-state.js';
 import './restored.js';
 
@@ -24,6 +35,11 @@ function rangeText({ tenant, archive, earliest }) {
   if (!archive) return 'The archive of changes is off, so only the states of the backups can be restored.';
   if (earliest) return `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`;
   return `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
+}
+
+/** @param {string} tenant */
+function rangeOf(tenant) {
+  return request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`);
 }
 
 class BackupsPage extends Page {
@@ -48,6 +64,8 @@ class BackupsPage extends Page {
     this.filter = '';
     /** The times to which the chosen tenant can be restored. @type {Api['RestoreRange'] | null} */
     this.range = null;
+    /** The tenant whose range was requested last. @type {string | undefined} */
+    this.chosen = undefined;
     /** Of an owner. @type {Api['Tenant'][]} */
     this.restored = [];
     /** The running jobs at the last load. @type {string | null} */
@@ -74,7 +92,7 @@ class BackupsPage extends Page {
         const tenants = (await request('GET', '/admin/v1/tenants')).items;
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
       }
-      await this.loadRange(this.tenants().find((name) => name === this.range?.tenant) ?? this.tenants()[0]);
+      await this.loadRange(this.tenants().find((name) => name === this.chosen) ?? this.tenants()[0]);
     });
     // Gateways learn of it a moment after the job has ended.
     if (this.restored.some((tenant) => tenant.name === this.expected)) this.expected = '';
@@ -96,7 +114,34 @@ class BackupsPage extends Page {
 
   /** @param {string | undefined} tenant */
   async loadRange(tenant) {
-    this.range = tenant ? await request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`) : null;
+    this.chosen = tenant;
+    const range = tenant ? await rangeOf(tenant) : null;
+    if (this.chosen === tenant) this.range = range;
+  }
+
+  /** The owner's tenant, or for staff all tenants that can be backed up, and the cluster. */
+  async scopes() {
+    if (this.session.isOwner()) return this.session.user?.tenant;
+    const tenants = await this.attempt(() => request('GET', '/admin/v1/tenants'));
+    return tenants?.items.filter(({ state }) => state !== 'deleted').map(({ name }) => name);
+  }
+
+  async backUp() {
+    const scopes = await this.scopes();
+    if (scopes) this.open(backUpAction(scopes));
+  }
+
+  async addSchedule() {
+    const scopes = await this.scopes();
+    if (scopes) this.open(scheduleAction(this.session.isOwner(), scopes));
+  }
+
+  /** Offers a later time only if the archive continues the backup. @param {Backup} backup @param {typeof restoreAction} action */
+  async restore(backup, action) {
+    const tenant = backup.tenants[0]?.name;
+    const earliest = tenant && (await this.attempt(() => rangeOf(tenant)))?.earliest;
+    const isArchived = !!earliest && Date.parse(earliest) <= Date.parse(backup.created_at);
+    this.open(action(backup, this.session.isOwner(), isArchived));
   }
 
   /** @param {import('../components/change.js').DoneEvent} event */
@@ -113,8 +158,8 @@ class BackupsPage extends Page {
         <h1 id="backups">Backups</h1>
         ${
           this.session.maySnapshot() || this.session.mayOwn()
-            ? html`<button @click=${() => this.open(backUpAction(owned))}>
-                ${icon('camera')}Back up ${owned ?? 'a tenant'}…
+            ? html`<button class="primary" @click=${this.backUp}>
+                ${icon('camera')}${owned ? `Back up ${owned}…` : 'Back up…'}
               </button>`
             : nothing
         }
@@ -142,8 +187,8 @@ class BackupsPage extends Page {
     const { tenant, archive, earliest } = this.range;
     const words = rangeText(this.range);
     const mayRestore = earliest && (this.session.mayAdminister() || this.session.mayOwn());
-    const choose = (/** @type {Event & {target: HTMLSelectElement}} */ event) =>
-      this.attempt(() => this.loadRange(event.target.value));
+    const choose = (/** @type {Event & {target: HTMLSelectElement}} */ { target: { value } }) =>
+      value && this.attempt(() => this.loadRange(value));
     return html`<div class="section-head">
         <h2>Points in time</h2>
         ${
@@ -156,14 +201,9 @@ class BackupsPage extends Page {
       </div>
       ${
         archive && this.tenants().length > 1
-          ? html`<form class="inline">
-              <label
-                >Times of
-                <select @change=${choose}>
-                  ${this.tenants().map((name) => html`<option .selected=${name === tenant}>${name}</option>`)}
-                </select></label
-              >
-            </form>`
+          ? html`<div class="filter" @input=${choose}>
+              ${fieldInput({ ...tenantField('Times of', 'tenant', this.tenants()), value: tenant })}
+            </div>`
           : nothing
       }
       <p>${words}</p>`;
@@ -176,19 +216,17 @@ class BackupsPage extends Page {
         <h2 id="schedules">Schedules</h2>
         ${
           mayChange && !this.schedules.some((one) => one.tenant === owned)
-            ? html`<button @click=${() => this.open(scheduleAction(this.session.isOwner(), owned))}>
-                ${icon('clock')}Schedule…
-              </button>`
+            ? html`<button @click=${this.addSchedule}>${icon('clock')}Schedule…</button>`
             : nothing
         }
       </div>
       ${
         this.schedules.length === 0
-          ? html`<p class="empty">No tenant is backed up regularly.</p>`
+          ? html`<p class="empty">No backups are scheduled.</p>`
           : table(
               'schedules',
               [
-                ['Tenant', (one) => one.tenant],
+                ['Tenant', (one) => scopeName(one.tenant)],
                 ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
                 ['Next', (one) => dateTime(one.next_at)],
                 ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
@@ -223,8 +261,7 @@ class BackupsPage extends Page {
   list() {
     if (!this.backups) return this.loading('Loading the backups');
     if (this.backups.length === 0) return html`<p class="empty">There is no backup yet.</p>`;
-    const of = (/** @type {Backup} */ backup) =>
-      backup.group ?? (backup.tenant === 'system' ? 'Whole cluster' : backup.tenant);
+    const of = (/** @type {Backup} */ backup) => backup.group ?? scopeName(backup.tenant);
     const matching = this.backups.filter((backup) =>
       `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter),
     );
@@ -248,18 +285,19 @@ class BackupsPage extends Page {
 
   /** @param {Backup} backup */
   actions(backup) {
-    const of = backup.group ?? backup.tenant;
-    /** @param {'restore' | 'in-place' | 'verify' | 'try' | 'delete'} kind @param {string} words */
+    /** @param {'verify' | 'try' | 'delete'} kind @param {string} words */
     const item = (kind, words) => ({
       label: `${words}…`,
       destroys: kind === 'delete',
-      choose: () => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner())),
+      choose: () => this.open(backupAction(kind, backup.backup_id, this.session.isOwner())),
     });
     const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
     if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;
     return rowMenu(backup.backup_id, [
-      ...(mayRestore && !backup.group ? [item('restore', 'Restore')] : []),
-      ...(mayRestore ? [item('in-place', 'Restore in place')] : []),
+      ...(mayRestore && !backup.group
+        ? [{ label: 'Restore…', choose: () => this.restore(backup, restoreAction) }]
+        : []),
+      ...(mayRestore ? [{ label: 'Restore in place…', choose: () => this.restore(backup, restoreInPlaceAction) }] : []),
       item('verify', 'Verify'),
       ...(backup.tenant !== 'system' ? [item('try', 'Test')] : []),
       ...(this.session.mayOperate() || this.session.mayOwn() ? [item('delete', 'Delete')] : []),

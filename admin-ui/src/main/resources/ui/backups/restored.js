@@ -166,9 +166,7 @@ class Restored extends LitElement {
       }
       ${
         wanted > 0 && this.session.mayOwn()
-          ? html`<button class="primary" ?disabled=${this.busy} @click=${this.copy}>
-              Copy ${count(wanted)} keys to ${present}
-            </button>`
+          ? html`<button ?disabled=${this.busy} @click=${this.copy}>Copy ${count(wanted)} keys to ${present}</button>`
           : nothing
       }
       ${

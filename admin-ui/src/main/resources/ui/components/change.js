@@ -7,7 +7,7 @@ import { ApiError, asApiError, request } from '../api/api.js';
 import { membersOf } from './actions.js';
 import { Dialog } from './dialog.js';
 import { fieldInput } from './fields.js';
-import { bytes, count, dateTime, duration } from './format.js';
+import { bytes } from './format.js';
 import { icon } from './icons.js';
 import { asCommands } from './parts.js';
 
@@ -30,12 +30,12 @@ import { asCommands } from './parts.js';
  * @property {Record<string, string>} [headers]
  * @property {object} [body]
  * @property {string} [effect] in words; without it, the dialog requests the plan of a change of members
- * @property {string} [word] what the user must type to confirm
+ * @property {string | ((members: Members) => string)} [word] what the user must type to confirm
  * @property {{label: string, member?: string}} [input] what the user types: a member of the body, or the path's end
  * @property {Field[]} [fields]
  * @property {(members: Members, typed: string) => object} [shape]
  * @property {(members: Members) => string} [warning]
- * @property {(typed: string) => string} [taken] explains a failed `If-None-Match`
+ * @property {(typed: string, members: Members) => string} [taken] explains a failed `If-None-Match`
  * @property {(members: Members) => Promise<unknown>} [send] replaces the request
  * @property {Preview} [preview]
  * @property {Commands | ((members: Members) => Commands)} commands
@@ -45,7 +45,7 @@ import { asCommands } from './parts.js';
  * @typedef {object} Preview the request for the plan of what the form says now
  * @property {string} path
  * @property {(members: Members, typed: string) => object | null} body null while the form lacks something
- * @property {(plan: any) => unknown} [show] without it, the plan is that of a restore
+ * @property {(plan: any) => unknown} show
  */
 
 /**
@@ -94,6 +94,8 @@ class ChangeDialog extends Dialog {
     this.previewed = 'null';
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     this.previewTimer = undefined;
+    /** Settles with the last request for a plan. @type {Promise<unknown>} */
+    this.lastPreview = Promise.resolve();
     /** @type {string | null} */
     this.planId = null;
     this.typed = '';
@@ -135,10 +137,15 @@ class ChangeDialog extends Dialog {
     clearTimeout(this.previewTimer);
     if (!body) return;
     this.previewTimer = setTimeout(async () => {
-      const outcome = await request('POST', preview.path, body).then(
+      // An outdated request would take the nodes' time from this one.
+      await this.lastPreview;
+      if (json !== this.previewed || !this.isConnected) return;
+      const pending = request('POST', preview.path, body).then(
         (foreseen) => ({ foreseen: /** @type {ChangeDialog['foreseen']} */ (foreseen), problem: this.problem }),
         (failure) => ({ foreseen: null, problem: asApiError(failure) }),
       );
+      this.lastPreview = pending;
+      const outcome = await pending;
       if (json === this.previewed) {
         Object.assign(this, outcome, { previewing: false, planId: outcome.foreseen?.plan_id ?? null });
       }
@@ -230,57 +237,64 @@ class ChangeDialog extends Dialog {
         this.emit('outdated', problem);
         return;
       }
-      this.problem = new ApiError(412, problem.code, taken(this.typed), problem.requestId);
+      this.problem = new ApiError(412, problem.code, taken(this.typed, this.members), problem.requestId);
     }
     if (this.planId) await this.planAgain(); // The plan may be void, since the cluster has changed.
   }
 
   render() {
-    const { title, act, word, input, effect } = this.action;
+    const { title, act, input, effect } = this.action;
+    const word = this.word();
     const isPlanned = !this.previewing && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
     const isLoaded = Object.values(this.dependents).every(({ fields }) => fields);
     return this.frame(
       title,
-      html`<div role="status">
-        ${effect ? html`<div class="plan">${effect}${this.preview()}</div>` : this.plans()}
-      </div>`,
+      html`<div role="status">${effect ? html`<div class="plan">${effect}</div>` : this.plans()}</div>`,
       html`<button class="primary" ?disabled=${this.busy || !isPlanned || !isTyped || !isLoaded}>${act}</button>`,
       () => this.submit(),
       this.form(),
     );
   }
 
+  word() {
+    const { word } = this.action;
+    return typeof word === 'function' ? word(this.members) : word;
+  }
+
+  /** The confirmation comes last, below the fields that limit the action and below its preview. */
   form() {
-    const { word, input, fields, commands } = this.action;
+    const { input, fields, commands } = this.action;
+    const word = this.word();
     const warning = this.action.warning?.(this.members);
     const type = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) =>
       (this.typed = event.currentTarget.value);
-    return html`${
-        word || input
-          ? html`<label
-              >${input?.label ?? `Type ${word} to confirm`}
-              <input
-                name="word"
-                autocomplete="off"
-                autocapitalize="none"
-                spellcheck="false"
-                .value=${this.typed}
-                @input=${type}
-              />
-            </label>`
-          : nothing
-      }
+    const typedField = (/** @type {string} */ label) =>
+      html`<label
+        >${label}
+        <input
+          name="word"
+          autocomplete="off"
+          autocapitalize="none"
+          spellcheck="false"
+          .value=${this.typed}
+          @input=${type}
+        />
+      </label>`;
+    return html`${input ? typedField(input.label) : nothing}
       ${(fields ?? []).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(fieldInput))}
       <div role="status">
-        ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
+        ${this.preview()} ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
       </div>
+      ${word && !input ? typedField(`Type ${word} to confirm`) : nothing}
       ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
   }
 
   preview() {
-    if (!this.foreseen) return this.previewing ? html`<p>Planning…</p>` : nothing;
-    return this.action.preview?.show?.(this.foreseen) ?? restorePlan(/** @type {Api['RestorePlan']} */ (this.foreseen));
+    if (!this.foreseen && !this.previewing) return nothing;
+    return html`<div class="plan preview">
+      ${this.foreseen ? this.action.preview?.show(this.foreseen) : 'Planning…'}
+    </div>`;
   }
 
   plans() {
@@ -309,35 +323,6 @@ class ChangeDialog extends Dialog {
         </div>`,
     );
   }
-}
-
-/** @param {Api['RestorePlan']} plan */
-function restorePlan(plan) {
-  const matching = plan.prefix ? html` that begin with <code>${plan.prefix}</code>` : nothing;
-  return html`<ul>
-    <li>The backup is of ${dateTime(plan.created_at)} and has ${count(plan.keys)} keys, ${bytes(plan.size_bytes)}.</li>
-    ${plan.prefix ? html`<li>Only keys${matching} are restored.</li>` : nothing}
-    ${
-      plan.at
-        ? html`<li>
-            Archived changes are replayed up to ${plan.at === 'latest' ? 'the latest one' : dateTime(plan.at)}.
-          </li>`
-        : nothing
-    }
-    ${
-      plan.replaced_keys > 0
-        ? html`<li class="warn">
-            ${plan.replaced_keys_upper_bound ? 'At most ' : ''}${count(plan.replaced_keys)} present keys${matching} are
-            compared with it, and replaced or deleted where they differ.
-          </li>`
-        : nothing
-    }
-    ${plan.warning ? html`<li class="warn">Warning: ${plan.warning}.</li>` : nothing}
-    <li>
-      All of it takes ${plan.prefix ? 'up to ' : ''}about
-      ${duration(1000 * plan.estimated_seconds)}${plan.at ? ', and more for the changes' : ''}.
-    </li>
-  </ul>`;
 }
 
 customElements.define('q-change', ChangeDialog);

@@ -4,6 +4,7 @@
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { grantText } from '../api/rights.js';
 import { parseSize } from './format.js';
+import { SHORT_LIST } from './long-choice.js';
 
 /**
  * @typedef {import('./change.js').Field} Field
@@ -43,6 +44,9 @@ export function fieldInput({ label: words, member, kind = 'text', value = '', hi
           >`,
       )}
     </fieldset>`;
+  }
+  if (choices && choices.length > SHORT_LIST) {
+    return html`<q-long-choice .label=${words} .member=${member} .choices=${choices} .value=${value}></q-long-choice>`;
   }
   if (choices) {
     return html`<label

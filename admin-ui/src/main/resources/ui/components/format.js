@@ -74,7 +74,14 @@ export function clock(date) {
  */
 export function restoredState(job) {
   if (job.state !== 'ok' || !job.reached_at) return '';
-  return ` The restored state is that of ${dateTime(job.reached_at)}${job.warning ? `, but ${job.warning}` : ''}.`;
+  const keys = job.changes ? ` ${changedKeys(job.changes)}.` : '';
+  return `${keys} The restored state is that of ${dateTime(job.reached_at)}${job.warning ? `, but ${job.warning}` : ''}.`;
+}
+
+/** What a restore in place has done. @param {Api['RestoreChanges']} changes */
+function changedKeys({ undeleted, overwritten, deleted, skipped }) {
+  const rest = skipped > 0 ? `, ${count(skipped)} skipped` : '';
+  return `${plural(undeleted, 'key')} brought back, ${count(overwritten)} changed, ${count(deleted)} deleted${rest}`;
 }
 
 /**

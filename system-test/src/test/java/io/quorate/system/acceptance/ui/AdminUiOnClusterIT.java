@@ -110,20 +110,20 @@ final class AdminUiOnClusterIT {
     }
     screen.chooseInFirstRow("Restore in place…");
     screen.page.getByLabel("Only keys that begin with").fill("planned/");
-    screen.waitForText("2 present keys that begin with planned/");
-    screen.page.getByLabel("As of").fill("latest");
-    screen.waitForText("Archived changes are replayed up to the latest one.");
+    screen.waitForText("2 keys are deleted.");
+    screen.page.getByLabel("Only keys that begin with").fill("planned");
+    screen.waitForText("3 keys are deleted.");
     screen.button("Cancel").click();
   }
 
   @Test
   void aTenantIsBackedUpAndRestored() throws IOException {
     screen.page.getByRole(AriaRole.LINK, named("Backups")).click();
-    screen.button("Back up a tenant…").click();
-    screen.page.getByRole(AriaRole.TEXTBOX, named("Tenant")).fill("default");
+    screen.button("Back up…").click();
+    screen.page.locator("dialog [name=tenant]").selectOption("default");
     screen.page.getByLabel("Priority").selectOption("low");
     screen.button("Back up").click();
-    screen.waitForJob("Back up a tenant: done.");
+    screen.waitForJob(" created.");
     assertThat(cluster.admin().get("/admin/v1/jobs").findValuesAsText("priority")).contains("low");
     assertThatThePlanFollowsTheForm();
     screen.chooseInFirstRow("Restore…");
@@ -133,9 +133,9 @@ final class AdminUiOnClusterIT {
         .contains("--prefix='a b'", "\"prefix\":\"a b\"");
     screen.page.getByLabel("Only keys that begin with").clear();
     screen.button("Restore").click();
-    screen.waitForJob(": done.");
+    screen.waitForJob("Restored into restored-by-ui.");
     screen.button("Schedule…").click();
-    screen.page.getByRole(AriaRole.TEXTBOX, named("Tenant")).fill("default");
+    screen.page.locator("dialog [name=tenant]").selectOption("default");
     screen.button("Schedule").click();
     screen.waitForText("0 3 * * *");
     assertThat(cluster.admin().send("PUT", "/admin/v1/backup-schedules/default", SCHEDULE).status())
@@ -151,7 +151,7 @@ final class AdminUiOnClusterIT {
     screen.shoot("real-8-backups");
     screen.button("End the schedule of default").click();
     screen.button("End the schedule").click();
-    screen.waitForText("No tenant is backed up regularly.");
+    screen.waitForText("No backups are scheduled.");
     screen.page.getByRole(AriaRole.LINK, named("Jobs")).click();
     screen.waitForText("backup.restore");
     screen.waitForText("Done");
@@ -183,7 +183,7 @@ final class AdminUiOnClusterIT {
       assertThat(requested).containsOnlyOnce(url() + "/admin/v1/backup-schedules");
       owner.button("Back up default…").click();
       owner.button("Back up").click();
-      owner.waitForJob("Back up default: done.");
+      owner.waitForJob(" created.");
 
       assertThat(client.kv().deletePrefix("people/1".getBytes(UTF_8))).isEqualTo(311);
       var unusedToo = client.kv().put("people/2", "moved".getBytes(UTF_8));

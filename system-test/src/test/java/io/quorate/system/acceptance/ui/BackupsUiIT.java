@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +76,80 @@ final class BackupsUiIT {
     assertThat(menu.count()).isOne();
     screen.heading("Backups").click();
     assertThat(menu.count()).isZero();
+  }
+
+  @Test
+  void aRestoreInPlaceNamesItsChangesAboveTheConfirmation() throws IOException {
+    try (QuorateClient owner = cluster.client("default")) {
+      for (int i = 1; i <= 8; i++) {
+        var unused = owner.kv().put("config/" + i, new byte[] {1});
+      }
+      var unusedBackup = backUp();
+      for (int i = 1; i <= 6; i++) {
+        var unused = owner.kv().delete("config/" + i);
+      }
+      for (String key : List.of("config/7", "config/new", "other")) {
+        var unused = owner.kv().put(key, new byte[] {2});
+      }
+    }
+    open("default").chooseInFirstRow("Restore in place…");
+    screen.waitForText("6 keys come back, 1 changes, 2 are deleted.");
+    assertThat(screen.focused()).isEqualTo("Cancel");
+    assertThat(screen.page.locator("dialog input").last().getAttribute("name")).isEqualTo("word");
+    assertThat(screen.page.getByLabel("As of").count()).isZero();
+
+    screen.page.getByLabel("Only keys that begin with").fill("config/");
+    screen.waitForText("6 keys come back, 1 changes, 1 is deleted.");
+    screen.waitForText(
+        "Brought back (6): config/1, config/2, config/3, config/4, config/5, config/6");
+    screen.waitForText("Changed (1): config/7");
+    screen.waitForText("Deleted (1): config/new");
+    assertThat(screen.shoot("backups-in-place").axe()).isEmpty();
+    screen.typeAt("Type default to confirm", "default\n");
+    screen.waitForJob("Restored in place. 6 keys brought back, 1 changed, 1 deleted.");
+    assertThat(screen.shoot("backups-restored").page.locator("main .primary").count()).isOne();
+  }
+
+  @Test
+  void anIncompletePreviewDoesNotClaimThatNothingChanges() throws IOException {
+    var unused = backUp();
+    screen.stubNext(
+        "/admin/v1/backups/*:plan-restore",
+        200,
+        "application/json",
+        """
+        {"kind":"in_place","created_at":"2026-01-01T00:00:00Z","keys":9,"size_bytes":9,"replaced_keys":7,
+         "estimated_seconds":1,"comparison":{"keys":null,"incomplete":"no time",
+         "changes":{"undeleted":0,"overwritten":0,"deleted":0,"skipped":0}}}""");
+    open("system").chooseInFirstRow("Restore in place…");
+    screen.waitForText("It is not known which keys would change: no time.");
+    screen.waitForText("Up to 7 current keys can be changed or deleted.");
+  }
+
+  @Test
+  void theClusterOrATenantIsChosenFromAList() throws IOException {
+    open("system").button("Schedule…").click();
+    Locator options = screen.page.locator("dialog [name=tenant] option");
+    screen.button("Schedule").waitFor();
+    assertThat(options.allTextContents()).containsExactly("Whole cluster", "default");
+    screen.button("Schedule").click();
+    screen.waitForText("Schedule saved.");
+    assertThat(cluster.admin().get("/admin/v1/backup-schedules").findValuesAsText("tenant"))
+        .containsExactly("system");
+
+    String many =
+        Stream.concat(
+                IntStream.range(0, 5_000).mapToObj(i -> "a-default-" + i),
+                Stream.of("default", "system"))
+            .map(name -> "{\"name\":\"%s\",\"state\":\"active\"}".formatted(name))
+            .collect(Collectors.joining(",", "{\"items\":[", "]}"));
+    screen.stubNext("/admin/v1/tenants", 200, "application/json", many);
+    screen.button("Back up…").click();
+    screen.waitForText("200 of 5,002 are listed.");
+    assertThat(screen.shoot("backups-many-tenants").axe()).isEmpty();
+    screen.page.getByLabel("Filter the list").fill("default");
+    screen.button("Back up").click();
+    screen.page.getByText(Pattern.compile("Backup default-\\S+ created")).waitFor();
   }
 
   private Screen open(String tenant) {

@@ -149,9 +149,9 @@ final class NoOverwriteUiIT {
             + " --keep-within 30d --try --priority low");
     JsonNode before = schedule();
     open("system", "/ui/backups").button("Schedule…").click();
-    fill("Tenant", "default");
+    screen.page.locator("dialog [name=tenant]").selectOption("default");
     screen.button("Schedule").click();
-    screen.waitForText("default already has a schedule.");
+    screen.waitForText("There is already a schedule for default.");
     screen.button("Cancel").click();
     assertThat(schedule()).isEqualTo(before);
 

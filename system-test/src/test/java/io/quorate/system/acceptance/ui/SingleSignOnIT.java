@@ -216,7 +216,7 @@ final class SingleSignOnIT {
     assertThat(send("PUT", "/v1/kv/index", "kept")).doesNotContain("code");
     screen.open("/ui/backups").button("Back up search…").click();
     screen.button("Back up").click();
-    screen.waitForJob("Back up search: done.");
+    screen.waitForJob(" created.");
     assertThat(send("DELETE", "/v1/kv/index", null)).doesNotContain("code");
     screen.chooseInFirstRow("Restore…");
     screen.button("Restore").click();

@@ -88,10 +88,14 @@ final class UndoByTimeIT {
           .contains("no backup from before that time");
 
       screen.open("/ui/backups").waitForText("You can choose a time from");
+      screen.chooseInFirstRow("Restore in place…");
+      screen.page.getByLabel("As of").fill("latest");
+      screen.waitForText("Archived changes are replayed up to the latest one.");
+      screen.button("Cancel").click();
       screen.shoot("undo-1-backups").button("Choose a time…").click();
       screen.page.getByLabel("As of").fill(local);
       screen.button("Restore").click();
-      screen.waitForJob("Restore default to a time: done.");
+      screen.waitForJob("Restored into default-r");
       assertThat(
               keysOf(
                   cluster,
