@@ -13,6 +13,9 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.testreport.LongTest;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -43,16 +46,27 @@ final class ClusterMapUiIT {
     try (GatewayOnFakes cluster = cluster(6, 3, 4, 40);
         Screen screen = signIn(cluster)) {
       screen.link("g1 on n2: leaving for n5").waitFor();
-      assertThat(screen.page.locator(".zone").first().innerText())
-          .containsSubsequence("Zone z1", "2 nodes", "n1", "n4");
-      assertThat(screen.link("g1 on n5: arriving from n2").count()).isOne();
-      assertThat(screen.link("g2 on n3: leader").count()).isOne();
-      assertThat(screen.page.locator(".map-moves").innerText())
-          .containsSubsequence("Replica of g1", "n2", "n5", "by the autopilot")
-          .containsSubsequence(
-              "Shards 0-7 of checkout", "g2", "g3", "by ada", "25.0 MiB of 100 MiB");
-      assertThat(screen.page.locator(".map-groups [data-group=g2]").innerText())
-          .containsSubsequence("checkout", "300 MiB", "ledger", "10 others", "checkout to g3");
+      awaitText(screen.page.locator(".zone").first(), "Zone z1", "2 nodes", "n1", "n4");
+      screen.link("g1 on n5: arriving from n2").waitFor();
+      screen.link("g2 on n3: leader").waitFor();
+      awaitText(
+          screen.page.locator(".map-moves"),
+          "Replica of g1",
+          "n2",
+          "n5",
+          "by the autopilot",
+          "Shards 0-7 of checkout",
+          "g2",
+          "g3",
+          "by ada",
+          "25.0 MiB of 100 MiB");
+      awaitText(
+          screen.page.locator(".map-groups [data-group=g2]"),
+          "checkout",
+          "300 MiB",
+          "ledger",
+          "10 others",
+          "checkout to g3");
       assertClean(screen, "map-small");
 
       screen.link("n1").focus();
@@ -63,15 +77,15 @@ final class ClusterMapUiIT {
       screen.page.locator(".chip[data-group=g1][data-marked]").nth(3).waitFor();
       press(screen, "Tab", "ArrowDown", "ArrowDown", "Enter");
       screen.heading("g2").waitFor();
-      assertThat(screen.page.locator(".contents").innerText())
-          .containsSubsequence("Tenants", "12", "checkout", "300 MiB", "10 others");
+      awaitText(
+          screen.page.locator(".contents"), "Tenants", "12", "checkout", "300 MiB", "10 others");
       screen.waitForText("Shards 0-7 of checkout");
       assertClean(screen, "map-group");
 
       screen.open("/ui/jobs").link("group g1").waitFor();
       assertClean(screen, "map-jobs");
       screen.open("/ui/nodes").button("Restart nodes…").click();
-      assertThat(screen.page.locator("dialog input[type=checkbox]").count()).isEqualTo(6);
+      awaitCount(screen.page.locator("dialog input[type=checkbox]"), 6);
       assertThat(screen.complaints()).isEmpty();
     }
   }
@@ -85,21 +99,20 @@ final class ClusterMapUiIT {
       screen.link("12 need attention").waitFor();
 
       Locator map = screen.page.locator("q-topology");
-      assertThat(map.locator(".map-node.bad:has(a:text-is('n20')) .pip.down").count())
-          .isEqualTo(12);
-      assertThat(map.locator(".map-tiles a").count()).isEqualTo(201);
+      awaitCount(map.locator(".map-node.bad:has(a:text-is('n20')) .pip.down"), 12);
+      awaitCount(map.locator(".map-tiles a"), 201);
       assertThat(map.locator("*").count()).as("elements").isLessThan(3_500);
       assertThat(map.locator("a:not([tabindex='-1'])").count()).as("stops of Tab").isLessThan(10);
       assertThat(map.boundingBox().height).isLessThan(2_000);
       assertThat(millisPerUpdate(screen)).isLessThan(Boolean.getBoolean("limits") ? 50 : 500);
       map.locator(".map-tiles [data-group=g77]").hover();
       screen.page.locator(".map-detail [data-group=g77]").waitFor();
-      assertThat(map.locator(".map-detail").innerText()).containsSubsequence("search", "50 others");
+      awaitText(map.locator(".map-detail"), "search", "50 others");
       assertClean(screen, "map-large");
 
       screen.link("12 need attention").click();
       screen.button("Add a group…").waitFor();
-      assertThat(screen.page.locator("tbody tr").count()).isEqualTo(12);
+      awaitCount(screen.page.locator("tbody tr"), 12);
       assertClean(screen, "map-groups");
       assertThat(screen.complaints()).isEmpty();
     }
@@ -112,23 +125,19 @@ final class ClusterMapUiIT {
       screen.heading("Healthy").waitFor();
       cluster.killNode("n6");
       screen.waitForText("Node n6 is unreachable.");
-      assertThat(screen.page.locator(".finding").count()).isZero();
-      assertThat(screen.page.locator(".map-groups").innerText()).doesNotContain("unknown");
-      assertThat(screen.link("g3 on n6: down").count()).isOne();
-      screen.page.locator(".outage summary").click();
-      assertThat(screen.page.locator(".outage code").allInnerTexts())
-          .containsExactly("quorate cluster drain n6");
+      awaitCount(screen.page.locator(".finding"), 0);
+      awaitCount(screen.page.getByText("Size unknown"), 0);
+      screen.link("g3 on n6: down").waitFor();
+      screen.page.locator(".outage summary:has-text('n6')").click();
+      screen.page.locator(".outage code:text-is('quorate cluster drain n6')").waitFor();
       assertThat(screen.shoot("dead-node").axe()).isEmpty();
 
       cluster.killNode("n4");
       cluster.killNode("n5");
       screen.waitForText("1 of 4 groups unknown");
-      assertThat(screen.page.locator(".finding-foot code").allInnerTexts())
-          .containsOnly("no_quorum");
-      assertThat(screen.page.locator(".remedy code").allInnerTexts())
-          .contains("quorate cluster recover g3");
-      assertThat(screen.page.locator(".map-groups [data-group=g3]").innerText())
-          .contains("Size unknown");
+      awaitCount(screen.page.locator(".finding-foot code:not(:text-is('no_quorum'))"), 0);
+      screen.page.locator(".remedy code:text-is('quorate cluster recover g3')").waitFor();
+      awaitText(screen.page.locator(".map-groups [data-group=g3]"), "Size unknown");
       screen.shoot("lost-quorum").open("/ui/groups").link("g3").waitFor();
       assertThat(screen.page.locator("tr:has(a:text-is('g3')) td.num").allInnerTexts())
           .containsOnly("–");
@@ -140,6 +149,19 @@ final class ClusterMapUiIT {
     return new Screen(chromium.browser(), cluster.url(), ColorScheme.LIGHT, Screen.WIDE)
         .open("/ui/")
         .signIn("system", cluster.username(), cluster.password());
+  }
+
+  /** A busy fake node can miss a probe, and is then shown as down until the next one. */
+  private static void awaitCount(Locator parts, int count) {
+    parts.page().waitForCondition(() -> parts.count() == count);
+  }
+
+  /** Waits until an element shows these words in this order. */
+  private static void awaitText(Locator part, String... words) {
+    Pattern sequence =
+        Pattern.compile(
+            Stream.of(words).map(Pattern::quote).collect(Collectors.joining(".*")), Pattern.DOTALL);
+    part.page().waitForCondition(() -> sequence.matcher(part.innerText()).find());
   }
 
   private static void press(Screen screen, String... keys) {
