@@ -153,7 +153,7 @@ final class AdminUiOnClusterIT {
     screen.button("End the schedule").click();
     screen.waitForText("No backups are scheduled.");
     screen.page.getByRole(AriaRole.LINK, named("Jobs")).click();
-    screen.waitForText("backup.restore");
+    screen.waitForText("Restore a backup into restored-by-ui");
     screen.waitForText("Done");
     screen.shoot("real-6-restored");
   }
