@@ -446,7 +446,7 @@ class Access extends Page {
         ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
         ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],
       ],
-      this.sessions,
+      this.sessions.toSorted((a, b) => Date.parse(b.renewed_at ?? '') - Date.parse(a.renewed_at ?? '') || 0),
       { key: (one) => one.id },
     );
     const none = html`<p class="empty">Nobody is signed in.</p>`;

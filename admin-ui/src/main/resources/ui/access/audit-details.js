@@ -34,7 +34,7 @@ function lines(name, details) {
       ...before.filter((value) => !now.includes(value)).map((value) => `${words}: ${value} (removed)`),
     ];
   }
-  return [`${words}: ${now[0] ?? 'none'}${before.length > 0 && before[0] !== now[0] ? ` (was ${before[0]})` : ''}`];
+  return [`${words}: ${now[0] || 'none'}${before.length > 0 && before[0] !== now[0] ? ` (was ${before[0]})` : ''}`];
 }
 
 /** @param {Record<string, unknown>} details */

@@ -12,7 +12,7 @@ import { plotOptions } from './plot.js';
  * @typedef {{at: number, words: string}} Mark something that happened, in seconds since 1970
  * @typedef {object} Scale how a chart's values are shown
  * @property {(value: number) => string} format
- * @property {boolean} [isBinary] its axis is divided by powers of two
+ * @property {number[]} ticks the distances that the lines of its grid may have, none finer than the format
  * @property {boolean} [isLevel] a value holds until the next one, so a line bridges the gaps
  * @property {boolean} [isFilled] the first line is the main one, and the area below it is filled
  * @property {boolean} [isLowBad] the lowest value matters, not the highest
@@ -49,7 +49,7 @@ class Chart extends LitElement {
     /** @type {Line[]} */
     this.series = [];
     /** @type {Scale} */
-    this.scale = { format: String };
+    this.scale = { format: String, ticks: [1, 10, 100, 1000] };
     /** @type {Mark[]} */
     this.marks = [];
     /** The index of the interval under the pointer. @type {number | null} */

@@ -3,6 +3,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
+import { list } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { DEFAULT_RANGE, currentRange, rangeSeconds, rangeSwitch } from './range.js';
 import './chart.js';
@@ -110,6 +111,7 @@ class Charts extends Page {
         ${rangeSwitch(choose)}
       </div>
       ${this.problem ? html`<p class="empty">The charts can't be loaded: ${this.problem.message}</p>` : nothing}
+      ${shown && shown.metrics.series.length === 0 && shown.metrics.unanswered.length > 0 ? html`<p class="empty">The charts are empty, because ${list(shown.metrics.unanswered)} did not respond.</p>` : nothing}
       ${shown ? chartGrid(this.kinds, shown.metrics, shown.range) : this.loading('Loading the charts')}
     </section>`;
   }

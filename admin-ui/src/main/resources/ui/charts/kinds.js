@@ -12,11 +12,18 @@ import { bytes, count, latency } from '../components/format.js';
  * @property {[label: string, value: number | null | undefined]} [limit]
  */
 
-const RATE = { format: (/** @type {number} */ n) => count(n < 10 ? Math.round(10 * n) / 10 : Math.round(n)) };
-const COUNT = { format: (/** @type {number} */ n) => count(Math.round(n)) };
-const LATENCY = { format: latency };
-const BYTES = { format: bytes, isBinary: true };
-const PERCENT = { format: (/** @type {number} */ share) => `${Math.round(100 * share)} %` };
+/** 1, 2, 5, 10, 20 and so on, from a power of ten. @param {number} lowest */
+const decimal = (lowest) =>
+  Array.from({ length: 48 }, (_, i) => Number(`${[1, 2, 5][i % 3]}e${lowest + Math.floor(i / 3)}`));
+
+/** @type {Record<string, import('./chart.js').Scale>} */
+const { RATE, COUNT, LATENCY, BYTES, PERCENT } = {
+  RATE: { format: (n) => count(n < 10 ? Math.round(10 * n) / 10 : Math.round(n)), ticks: decimal(-1) },
+  COUNT: { format: (n) => count(Math.round(n)), ticks: decimal(0) },
+  LATENCY: { format: latency, ticks: decimal(-1) },
+  BYTES: { format: bytes, ticks: Array.from({ length: 50 }, (_, power) => 2 ** power) },
+  PERCENT: { format: (share) => `${Math.round(100 * share)} %`, ticks: decimal(-2) },
+};
 
 /**
  * The charts of one tenant with its limits, or of all tenants.
@@ -60,7 +67,7 @@ export const ONE_NODE = [
     scale: LATENCY,
     lines: { read_p99_ms: 'Reads', write_p99_ms: 'Writes', sync_p99_ms: 'Disk syncs' },
   },
-  { heading: 'Replication lag', scale: COUNT, lines: { lag: 'Entries, slowest follower' } },
+  { heading: 'Replication lag in entries', scale: COUNT, lines: { lag: 'Slowest follower' } },
   { heading: 'CPU', scale: PERCENT, lines: { cpu: 'Of all cores' } },
   { heading: 'Heap', scale: BYTES, lines: { heap_bytes: 'In use' } },
   { heading: 'Free disk space', scale: { ...BYTES, isLowBad: true }, lines: { disk_free_bytes: 'Free' } },

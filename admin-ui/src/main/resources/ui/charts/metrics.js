@@ -16,6 +16,8 @@ import { currentRange, rangeSwitch } from './range.js';
 /** @typedef {{range: string, cluster: Api['Metrics'], nodes: Api['Metrics']}} Shown */
 
 const REFRESH_MS = 5_000;
+/** The lists of jobs and tenants can be long, so they are read less often. */
+const MARKS_MS = 15_000;
 const MAX_TENANTS = 10;
 const MAX_MARKS = 30;
 
@@ -37,6 +39,7 @@ class MetricsPage extends Page {
     this.marks = [];
     /** The busiest first. @type {Api['TenantActivity'][]} */
     this.tenants = [];
+    this.marked = { range: '', at: 0 };
     this.refreshMs = REFRESH_MS;
   }
 
@@ -57,7 +60,13 @@ class MetricsPage extends Page {
     const [cluster, processes] = replies;
     const series = processes.series.filter(({ source }) => source !== 'gateway');
     this.shown = { range, cluster, nodes: { ...processes, series } };
-    const jobs = (await this.attempt(() => request('GET', '/admin/v1/jobs')))?.items ?? [];
+    if (range === this.marked.range && performance.now() - this.marked.at < MARKS_MS) return;
+    const lists = await this.attempt(() =>
+      Promise.all([request('GET', '/admin/v1/jobs'), request('GET', '/admin/v1/tenant-activity')]),
+    );
+    if (!lists) return;
+    const [{ items: jobs }, { items: tenants }] = lists;
+    this.marked = { range, at: performance.now() };
     const seenAt = Date.parse(this.overview?.checked_at ?? cluster.from);
     this.marks = [
       ...jobs.map((job) => ({ at: Date.parse(job.started_at) / 1000, words: `Job ${job.job_id}: ${job.description}` })),
@@ -68,8 +77,7 @@ class MetricsPage extends Page {
       .filter((mark) => mark.at >= Date.parse(cluster.from) / 1000)
       .sort((a, b) => b.at - a.at)
       .slice(0, MAX_MARKS);
-    this.tenants =
-      (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items.slice(0, MAX_TENANTS) ?? [];
+    this.tenants = tenants.slice(0, MAX_TENANTS);
   }
 
   render() {

@@ -8,7 +8,6 @@ import { clock, zone } from '../components/format.js';
 /** @typedef {HTMLElement & {axis: [number, number], scale: import('./chart.js').Scale, marks: import('./chart.js').Mark[]}} Host */
 
 const MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720];
-const POWERS_OF_TWO = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
 /** The samples without a neighbour, which no line reaches. @param {Plot} plot @param {number} series */
 function isolated(plot, series) {
@@ -34,7 +33,7 @@ export function plotOptions(host, lines, pointed) {
     ticks: { show: false },
     font: `12px ${colour('sans')}`,
   };
-  const { format, isBinary, isLevel } = host.scale;
+  const { format, ticks, isLevel } = host.scale;
   const isFilled = host.scale.isFilled || lines.length === 1;
 
   return {
@@ -70,10 +69,8 @@ export function plotOptions(host, lines, pointed) {
       {
         ...axis,
         size: 68,
-        ...(isBinary ? { incrs: POWERS_OF_TWO } : {}),
-        // A format that rounds could give several ticks the same label.
-        values: (_, ticks) =>
-          ticks.map((tick, index) => (index > 0 && format(tick) === format(ticks[index - 1]) ? '' : format(tick))),
+        incrs: ticks,
+        values: (_, shown) => shown.map((tick) => format(tick)),
       },
     ],
     hooks: {

@@ -4,7 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { ROOT } from '../api/address.js';
-import { bytes, count } from '../components/format.js';
+import { bytes, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, stateOf } from '../components/parts.js';
 import { contentsBar, contentsText, sharesOf, tenantLabel } from './contents.js';
@@ -66,7 +66,7 @@ function row(group, scale, moves) {
       contents
         ? html`<div class="map-size">
             <strong>${contents.bytes == null ? 'Size unknown' : bytes(contents.bytes)}</strong>
-            ${rate == null ? nothing : html`<small>${count(rate)} operations/s</small>`}
+            ${rate == null ? nothing : html`<small>${plural(rate, 'operation')}/s</small>`}
           </div>`
         : nothing
     }

@@ -185,7 +185,7 @@ class TenantPage extends Page {
           ? html`<a class="button" href="${ROOT}/ui/keys?tenant=${tenant.name}">Browse keys</a>`
           : nothing
       }
-      <button @click=${() => this.limit(tenant)}>Set limits…</button>
+      <button class="primary" @click=${() => this.limit(tenant)}>Set limits…</button>
       ${
         tenant.lost_shards
           ? html`<button @click=${() => this.askToAcceptLoss(tenant)}>Accept the loss…</button>`

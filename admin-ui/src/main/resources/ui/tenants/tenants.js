@@ -76,7 +76,9 @@ class Tenants extends Page {
     return html`<div class="section-head">
         <h1 id="tenants">Tenants</h1>
         ${
-          this.session.mayAdminister() ? html`<button @click=${() => this.create()}>Create a tenant…</button>` : nothing
+          this.session.mayAdminister()
+            ? html`<button class="primary" @click=${() => this.create()}>Create a tenant…</button>`
+            : nothing
         }
       </div>
       ${this.notices()} ${filterField('Filter by name', (text) => (this.filter = text))}

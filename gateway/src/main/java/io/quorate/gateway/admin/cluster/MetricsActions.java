@@ -107,6 +107,9 @@ public record MetricsActions(
    * the tenant's creation, because a recovery of the catalog can issue an id again.
    */
   private static MetricsInfo ofTenant(TenantRecord tenant, MetricsReply reply, TimeAxis axis) {
+    if (reply.getStepMs() == 0) {
+      throw ErrorCode.UNAVAILABLE.error("no node that keeps the metrics responds; retry later");
+    }
     return new MetricsInfo(
         Timestamps.of(axis.fromMs()),
         axis.stepMs(),

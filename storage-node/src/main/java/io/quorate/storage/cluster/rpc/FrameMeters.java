@@ -1,10 +1,10 @@
 package io.quorate.storage.cluster.rpc;
 
+import io.quorate.proto.metrics.LatencyCounts;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,12 +31,7 @@ public final class FrameMeters {
         Timer.builder("quorate_data_frame_duration")
             .description("From the frame's arrival to its reply")
             .tag("kind", kind)
-            .serviceLevelObjectives(
-                Duration.ofMillis(1),
-                Duration.ofMillis(5),
-                Duration.ofMillis(25),
-                Duration.ofMillis(100),
-                Duration.ofMillis(500))
+            .serviceLevelObjectives(LatencyCounts.bounds())
             .register(registry);
   }
 

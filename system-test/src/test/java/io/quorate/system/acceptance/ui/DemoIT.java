@@ -15,6 +15,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -78,12 +79,17 @@ final class DemoIT {
 
   @Test
   @Order(2)
-  void theUiShowsWhatTheReadmeShows() {
+  void theUiShowsWhatTheReadmeShows() throws Exception {
+    Duration lead = Boolean.getBoolean("ui.screenshots") ? Duration.ofMinutes(4) : Duration.ZERO;
     try (Chromium chromium = Chromium.start();
+        ExampleTraffic traffic = new ExampleTraffic(cluster, lead);
+        Screen payments = signIn(chromium, "payments");
         Screen owner = signIn(chromium, "default");
         Screen staff = signIn(chromium, "system")) {
-      owner.waitForText("Not scheduled");
-      owner.shoot("readme/home").link("Keys").click();
+      payments.waitForText("Not scheduled");
+      payments.waitForText("Write p99");
+      assertThat(payments.shoot("readme/home").complaints()).isEmpty();
+      owner.link("Keys").click();
       owner.link("config/").click();
       owner.link("checkout").click();
       owner.button("JSON").click();
@@ -91,7 +97,9 @@ final class DemoIT {
       assertThat(owner.shoot("readme/keys").complaints()).isEmpty();
       staff.heading("Healthy").waitFor();
       staff.button("Don't show this again").click();
+      staff.waitForText("Write p99");
       assertThat(staff.shoot("readme/overview").complaints()).isEmpty();
+      traffic.requireNoFailure();
     }
   }
 
