@@ -12,6 +12,7 @@ import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.gateway.openapi.ContractClient;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobPriority;
@@ -72,7 +73,11 @@ final class AdminRoutesTest {
 
   @BeforeEach
   void start() {
-    CatalogSource catalogs = new TestCatalogs(cluster.catalog());
+    serve(cluster.catalog());
+  }
+
+  private void serve(CatalogView catalog) {
+    CatalogSource catalogs = new TestCatalogs(catalog);
     Authenticator roles =
         authorization -> {
           if (authorization == null || (viewerRevoked && authorization.endsWith("viewer"))) {
@@ -498,6 +503,24 @@ final class AdminRoutesTest {
     nodes.differences = tally.result().toBuilder().setFailure("a gap").build();
     assertThat(restorePlan("admin", "target", "default", null))
         .contains("\"changes\":null", "\"failure\":\"a gap\"");
+  }
+
+  @Test
+  void anOwnerLearnsNothingAboutKeysWhileTheTenantIsSuspended() {
+    addBackup("t", 16);
+    RestoreTally tally = new RestoreTally();
+    tally.add(new byte[] {'k'}, RevertEffect.DELETE);
+    nodes.differences = tally.result();
+    assertThat(restorePlan("owner", "target", "default", "k")).contains("\"effect\":\"delete\"");
+
+    server.close();
+    serve(
+        cluster.catalog().toBuilder()
+            .setTenants(0, TestCluster.TENANT.toBuilder().setSuspended(true))
+            .build());
+    assertThat(restorePlan("owner", "target", "default", "k"))
+        .contains("upper_bound\":true", "\"comparison\":null");
+    assertThat(restorePlan("admin", "target", "default", "k")).contains("\"deleted\":1");
   }
 
   @Test

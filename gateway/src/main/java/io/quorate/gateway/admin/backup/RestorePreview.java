@@ -15,6 +15,7 @@ import io.quorate.gateway.admin.health.ClusterView;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.internal.v1.PreviewRestoreRequest;
 import io.quorate.internal.v1.RestoreDifferences;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
@@ -66,7 +67,7 @@ public record RestorePreview(
             : Principal.SYSTEM_TENANT_ID;
     boolean hasPrefix = plan.prefix() != null;
     // Counts by prefix reveal the names of keys, so only callers who can restore the keys get them.
-    if (!caller.has(Permission.BACKUP_RESTORE)) {
+    if (!caller.has(Permission.BACKUP_RESTORE) || isSuspended(caller)) {
       return allKeys(tenantId, group).map(all -> replacing(plan, all, hasPrefix, null));
     }
     byte[] prefix = Objects.requireNonNullElse(plan.prefix(), "").getBytes(UTF_8);
@@ -92,6 +93,16 @@ public record RestorePreview(
                   : allKeys(tenantId, group)
                       .map(all -> replacing(plan, all, hasPrefix, comparison));
             });
+  }
+
+  /** The users of a suspended tenant may not read its keys. */
+  private boolean isSuspended(Principal caller) {
+    return !caller.isStaff()
+        && backups
+            .catalogs()
+            .tenant(caller.tenantId())
+            .map(TenantRecord::getSuspended)
+            .orElse(true);
   }
 
   /** The rest of the plan is still of use, such as while nodes of an earlier version answer. */
