@@ -21,6 +21,7 @@ import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
+import io.quorate.storage.control.job.backup.PreviewBudgets.Budget;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.mvcc.RevisionException;
@@ -39,7 +40,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +72,7 @@ public final class RestorePreviews implements Service {
   private final CatalogFeed feed;
   private final BackgroundThrottle throttle;
   private final LeaderCalls<CompareRestoreRequest, RestoreDifferences> leaders;
+  private final PreviewBudgets budgets = new PreviewBudgets(System::nanoTime);
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           THREADS,
@@ -83,22 +84,6 @@ public final class RestorePreviews implements Service {
           (task, pool) -> {
             throw ErrorCode.OVERLOADED.error("too many previews are running; retry later");
           });
-
-  /** The end of a preview's time. As a supplier, it says whether that has passed. */
-  private record Budget(long endNanos) implements BooleanSupplier {
-    static Budget of(long ms) {
-      return new Budget(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms));
-    }
-
-    long leftMs() {
-      return Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime()));
-    }
-
-    @Override
-    public boolean getAsBoolean() {
-      return leftMs() == 0;
-    }
-  }
 
   public RestorePreviews(
       String nodeId,
@@ -128,7 +113,7 @@ public final class RestorePreviews implements Service {
     CatalogView view = feed.require();
     var unused = new Leaders(view, groups).led(CatalogKeys.GROUP);
     BackupWork work = work(request, view);
-    Budget budget = Budget.of(BUDGET_MS);
+    Budget budget = budgets.begin(request.getTenantId(), CatalogKeys.GROUP, BUDGET_MS);
     long nowMs = System.currentTimeMillis();
     return CompletableFuture.supplyAsync(() -> start.preview(work, nowMs, view, budget), threads)
         .orTimeout(BUDGET_MS, TimeUnit.MILLISECONDS)
@@ -231,7 +216,11 @@ public final class RestorePreviews implements Service {
 
   private CompletionStage<RestoreDifferences> compare(CompareRestoreRequest request) {
     Group group = new Leaders(feed.require(), groups).led(request.getGroupId());
-    Budget budget = Budget.of(request.getBudgetMs());
+    Budget budget =
+        budgets.begin(
+            request.getWork().getTenant().getTenantId(),
+            request.getGroupId(),
+            request.getBudgetMs());
     return CompletableFuture.supplyAsync(() -> compare(request, group, budget), threads);
   }
 
