@@ -35,7 +35,7 @@ public final class ClusterUsage {
   /** Tenants below a quarter of their quota are left out of replies: there may be many. */
   private static final int NEAR_FROM = 4;
 
-  /** A handover counts for this long after its driver's last step, and until its target reports. */
+  /** A handover counts for this long after its driver's last step, and until its groups report. */
   static final long HANDOVER_MS = 60_000;
 
   // All guarded by this.
@@ -99,10 +99,11 @@ public final class ClusterUsage {
             >= transfer.epoch();
   }
 
-  /** The target's last report may be from before the handover, however old it is. */
-  private boolean hasExpired(Transfer transfer, long nowMs) {
-    Told target = groups.get(transfer.move().getTarget());
-    return (target == null ? nowMs : target.atMs()) - transfer.notedMs() > HANDOVER_MS;
+  /** A group's last report may be from before the handover, however old it is. */
+  private boolean isAwaited(String groupId, Transfer transfer, long nowMs) {
+    Told told = groups.get(groupId);
+    return !hasReported(groupId, transfer)
+        && (told == null ? nowMs : told.atMs()) - transfer.notedMs() <= HANDOVER_MS;
   }
 
   private void dropOldTransfers(long nowMs) {
@@ -111,9 +112,8 @@ public final class ClusterUsage {
         .values()
         .removeIf(
             transfer ->
-                hasExpired(transfer, nowMs)
-                    || (hasReported(transfer.move().getSource(), transfer)
-                        && hasReported(transfer.move().getTarget(), transfer)));
+                !isAwaited(transfer.move().getSource(), transfer, nowMs)
+                    && !isAwaited(transfer.move().getTarget(), transfer, nowMs));
   }
 
   /**

@@ -135,6 +135,23 @@ class UsageExchangeTest {
     assertThat(cluster.of(1, 7, CATALOG, later).getTenants(0).getKeys()).isEqualTo(6);
   }
 
+  @Test
+  void shardsAreNotCountedTwiceWhileTheirSourceIsDown() {
+    tell(one, "n1", usage("g1", new UsageShare(new Usage(6, 60), 0)), 1);
+    tell(two, "n2", usage("g2", UsageShare.NONE), 1);
+    cluster.decided(
+        ShardMove.newBuilder().setMoveId(4).setTenantId(7).setSource("g1").setTarget("g2").build(),
+        new MoveOutcome.Committed(
+            5, new VerifiedCopy(MoveCodec.point(8, 0), MoveCodec.point(9, 0), 6, 60, 0)),
+        0);
+    long later = 2 * ClusterUsage.HANDOVER_MS;
+
+    var arrived = two.report("n2", "leader", usage("g2", new UsageShare(new Usage(6, 60), 5)));
+
+    assertThat(cluster.report(1, arrived, CATALOG, later).getTenantsList())
+        .containsExactly(UsageLedger.message(7, new Usage(6, 60)));
+  }
+
   /** Leaders of groups and of meta change, reports and answers get lost; the end is the truth. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
