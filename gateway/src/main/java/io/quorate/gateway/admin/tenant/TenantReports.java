@@ -85,18 +85,11 @@ public record TenantReports(
                 quotaState(tenant, usage),
                 traffic.getRequestsPerSecond(),
                 traffic.getBytesPerSecond(),
-                isComplete(tenant, totals)));
+                catalogs.tenants().isUsageComplete(tenant.getTenantId(), totals)));
       }
     }
     all.sort(BUSIEST_FIRST);
     return all;
-  }
-
-  /** Totals settle after a while even if a group never reports, so that quotas apply again. */
-  private boolean isComplete(TenantRecord tenant, UsageTotals totals) {
-    return totals.getSettled()
-        && catalogs.tenants().routes(tenant.getTenantId()).stream()
-            .noneMatch(route -> totals.getUnknownGroupsList().contains(route.getGroupId()));
   }
 
   private TenantUsage usage(
@@ -106,7 +99,7 @@ public record TenantReports(
         tenant.getName(),
         usage.getKeys(),
         usage.getBytes(),
-        isComplete(tenant, totals),
+        catalogs.tenants().isUsageComplete(tenant.getTenantId(), totals),
         TenantActions.quota(tenant),
         quotaState(tenant, usage),
         history);

@@ -3,6 +3,7 @@ package io.quorate.proto.catalog;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.UsageTotals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -135,6 +136,16 @@ public final class TenantDirectory {
   /** The groups that have a tenant's shards, sorted. */
   public List<String> groups(int tenantId) {
     return routes(tenantId).stream().map(ShardRangeRecord::getGroupId).distinct().sorted().toList();
+  }
+
+  /**
+   * Whether totals have all of a tenant's usage. They settle after a while even if a group never
+   * reports, so that quotas apply again.
+   */
+  public boolean isUsageComplete(int tenantId, UsageTotals totals) {
+    return totals.getSettled()
+        && routes(tenantId).stream()
+            .noneMatch(route -> totals.getUnknownGroupsList().contains(route.getGroupId()));
   }
 
   /** The number of shards of each group that has any. */

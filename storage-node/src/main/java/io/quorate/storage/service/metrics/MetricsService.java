@@ -115,7 +115,7 @@ public final class MetricsService implements Service {
   }
 
   private void sample() {
-    Map<String, float[]> rows = new HashMap<>(tenants.sample(usage.get()));
+    Map<String, float[]> rows = new HashMap<>(tenants.sample(usage.get(), feed.tenants()));
     rows.put(MetricSource.NODE.key(nodeId), own.sample());
     newest = new IntervalSample(rows, System.currentTimeMillis()).toMessage().build();
   }

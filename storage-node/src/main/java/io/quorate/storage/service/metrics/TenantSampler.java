@@ -5,6 +5,7 @@ import io.quorate.internal.v1.TenantDemand;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.TrafficDelta;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.metrics.LatencyCounts;
 import io.quorate.proto.metrics.Metric;
 import io.quorate.proto.metrics.MetricSource;
@@ -89,34 +90,45 @@ public final class TenantSampler {
 
   /**
    * Returns the rows for the time since the previous call. Traffic is unknown if no gateway has
-   * reported, and usage is unknown until it has settled.
+   * reported, and usage is unknown until all groups that it depends on have reported.
    */
-  Map<String, float[]> sample(UsageTotals usage) {
-    Map<String, Map<Metric, Double>> values = traffic(drain());
-    boolean hasTraffic = !values.isEmpty();
-    if (usage.getSettled()) {
-      long keys = 0;
-      long bytes = 0;
-      values.values().forEach(row -> putUsage(row, 0, 0));
-      for (TenantUsage tenant : usage.getTenantsList()) {
+  Map<String, float[]> sample(UsageTotals usage, TenantDirectory directory) {
+    List<Reports> reports = drain();
+    Traffic total = new Traffic();
+    Map<Integer, Map<Metric, Double>> tenants = traffic(reports, total);
+    Map<Metric, Double> cluster = reports.isEmpty() ? idle(false) : total.withQuantiles();
+    tenants.forEach(
+        (id, row) -> {
+          if (directory.isUsageComplete(id, usage)) {
+            putUsage(row, 0, 0);
+          }
+        });
+    long keys = 0;
+    long bytes = 0;
+    for (TenantUsage tenant : usage.getTenantsList()) {
+      if (directory.isUsageComplete(tenant.getTenantId(), usage)) {
         putUsage(
-            values.computeIfAbsent(
-                MetricSource.TENANT.key(tenant.getTenantId()), key -> idle(hasTraffic)),
+            tenants.computeIfAbsent(tenant.getTenantId(), id -> idle(!reports.isEmpty())),
             tenant.getKeys(),
             tenant.getBytes());
-        keys += tenant.getKeys();
-        bytes += tenant.getBytes();
       }
-      putUsage(values.computeIfAbsent(MetricSource.CLUSTER.key(), key -> idle(false)), keys, bytes);
+      keys += tenant.getKeys();
+      bytes += tenant.getBytes();
+    }
+    if (usage.getSettled() && usage.getUnknownGroupsCount() == 0) {
+      putUsage(cluster, keys, bytes);
     }
     Map<String, float[]> rows = new HashMap<>();
-    // The cluster has the same metrics as a tenant.
-    values.forEach((key, row) -> rows.put(key, MetricSource.TENANT.row(row)));
+    tenants.forEach(
+        (id, row) -> rows.put(MetricSource.TENANT.key(id), MetricSource.TENANT.row(row)));
+    if (!cluster.isEmpty()) {
+      rows.put(MetricSource.CLUSTER.key(), MetricSource.CLUSTER.row(cluster));
+    }
     return rows;
   }
 
-  private static Map<String, Map<Metric, Double>> traffic(List<Reports> gateways) {
-    Traffic total = new Traffic();
+  /** Returns the traffic by tenant id, and adds it to the total. */
+  private static Map<Integer, Map<Metric, Double>> traffic(List<Reports> gateways, Traffic total) {
     Map<Integer, Traffic> tenants = new HashMap<>();
     for (Reports gateway : gateways) {
       gateway.tenants.forEach(
@@ -125,11 +137,8 @@ public final class TenantSampler {
                   .computeIfAbsent(id, absent -> new Traffic())
                   .addRates(counts, gateway.intervalMs, total));
     }
-    Map<String, Map<Metric, Double>> values = new HashMap<>();
-    tenants.forEach((id, rates) -> values.put(MetricSource.TENANT.key(id), rates.withQuantiles()));
-    if (!gateways.isEmpty()) {
-      values.put(MetricSource.CLUSTER.key(), total.withQuantiles());
-    }
+    Map<Integer, Map<Metric, Double>> values = new HashMap<>();
+    tenants.forEach((id, rates) -> values.put(id, rates.withQuantiles()));
     return values;
   }
 

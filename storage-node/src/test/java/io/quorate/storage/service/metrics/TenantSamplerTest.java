@@ -1,15 +1,18 @@
 package io.quorate.storage.service.metrics;
 
-import io.quorate.proto.metrics.LatencyCounts;
-import io.quorate.proto.metrics.Metric;
-import io.quorate.proto.metrics.MetricSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantDemand;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.TrafficDelta;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.metrics.LatencyCounts;
+import io.quorate.proto.metrics.Metric;
+import io.quorate.proto.metrics.MetricSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,13 @@ class TenantSamplerTest {
           0.0,
           Metric.BYTES_PER_SECOND,
           0.0);
+
+  private static final TenantDirectory TENANTS =
+      TenantDirectory.of(
+          CatalogView.newBuilder()
+              .addRoutes(ShardRangeRecord.newBuilder().setTenantId(1).setGroupId("g1"))
+              .addRoutes(ShardRangeRecord.newBuilder().setTenantId(2).setGroupId("g2"))
+              .build());
 
   private final TenantSampler sampler = new TenantSampler();
 
@@ -63,7 +73,7 @@ class TenantSamplerTest {
     float[] expected =
         idleWith(
             Map.of(Metric.REQUESTS, 240.0, Metric.READ_P50_MS, 0.8125, Metric.READ_P99_MS, 97.5));
-    assertThat(sampler.sample(UNSETTLED))
+    assertThat(sampler.sample(UNSETTLED, TENANTS))
         .containsOnlyKeys("tenant/1", "cluster/")
         .allSatisfy((key, row) -> assertThat(row).isEqualTo(expected));
   }
@@ -71,24 +81,41 @@ class TenantSamplerTest {
   @Test
   void aReportCountsInOneSample() {
     report("a", 1, 10, 1);
-    assertThat(sampler.sample(UNSETTLED)).isNotEmpty();
+    assertThat(sampler.sample(UNSETTLED, TENANTS)).isNotEmpty();
 
-    assertThat(sampler.sample(UNSETTLED)).isEmpty();
+    assertThat(sampler.sample(UNSETTLED, TENANTS)).isEmpty();
   }
 
   @Test
   void anIdleTenantHasItsUsageAndNoTraffic() {
     report("a", 1, 0, 0);
 
-    assertThat(sampler.sample(SETTLED).get("tenant/2"))
+    assertThat(sampler.sample(SETTLED, TENANTS).get("tenant/2"))
         .isEqualTo(idleWith(Map.of(Metric.KEYS, 3.0, Metric.BYTES, 30.0)));
+  }
+
+  @Test
+  void usageIsUnknownWhereItDependsOnAGroupThatHasNotReported() {
+    sampler.reported(
+        ShareRequest.newBuilder()
+            .setIntervalMs(1_000)
+            .addTenants(
+                TenantDemand.newBuilder()
+                    .setTenantId(1)
+                    .setDelta(TrafficDelta.newBuilder().setErrors(4)))
+            .build());
+
+    assertThat(sampler.sample(SETTLED.toBuilder().addUnknownGroups("g1").build(), TENANTS))
+        .containsEntry("tenant/1", idleWith(Map.of(Metric.ERRORS, 4.0)))
+        .containsEntry("cluster/", idleWith(Map.of(Metric.ERRORS, 4.0)))
+        .containsEntry("tenant/2", idleWith(Map.of(Metric.KEYS, 3.0, Metric.BYTES, 30.0)));
   }
 
   @Test
   void trafficIsUnknownIfOnlyGatewaysOfAnEarlierReleaseReport() {
     sampler.reported(ShareRequest.newBuilder().setGatewayId("old").build());
 
-    assertThat(sampler.sample(SETTLED).get("cluster/"))
+    assertThat(sampler.sample(SETTLED, TENANTS).get("cluster/"))
         .isEqualTo(MetricSource.TENANT.row(Map.of(Metric.KEYS, 3.0, Metric.BYTES, 30.0)));
   }
 }
