@@ -129,7 +129,8 @@ public record MetricsActions(
 
   /**
    * Takes the most complete reply of a majority, because a member that has just started lacks older
-   * samples. Without a majority, any reply will do, and without any, all members count as silent.
+   * samples, and one that was cut off has only its own rows in them. Without a majority, any reply
+   * will do, and without any, all members count as silent.
    */
   private Future<MetricsReply> read(String selector, TimeAxis axis) {
     List<String> members =
@@ -147,7 +148,7 @@ public record MetricsActions(
         .map(
             replies ->
                 replies.values().stream()
-                    .max(Comparator.comparingInt(MetricsReply::getSamples))
+                    .max(Comparator.comparingInt(MetricsReply::getKnownValues))
                     .orElseGet(() -> MetricsReply.newBuilder().addAllUnanswered(members).build()));
   }
 }

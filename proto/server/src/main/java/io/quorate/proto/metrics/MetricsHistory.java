@@ -107,17 +107,20 @@ public final class MetricsHistory {
     if (kind == null || samples.isEmpty()) {
       return reply.build();
     }
+    int known = 0;
     for (String key : selector.equals(kind.key()) ? keys(kind, samples) : Set.of(selector)) {
       for (int index = 0; index < kind.metrics().size(); index++) {
         MetricsReply.Series.Builder series =
             reply.addSeriesBuilder().setKey(key).setName(kind.metrics().get(index).label());
         for (long atMs = samples.firstKey(); atMs <= samples.lastKey(); atMs += stepMs) {
           IntervalSample sample = samples.get(atMs);
-          series.addValues(sample == null ? Float.NaN : sample.value(kind, key, index));
+          float value = sample == null ? Float.NaN : sample.value(kind, key, index);
+          series.addValues(value);
+          known += Float.isNaN(value) ? 0 : 1;
         }
       }
     }
-    return reply.setFirstMs(samples.firstKey()).setSamples(samples.size()).build();
+    return reply.setFirstMs(samples.firstKey()).setKnownValues(known).build();
   }
 
   private synchronized NavigableMap<Long, IntervalSample> copy(long stepMs) {

@@ -79,8 +79,8 @@ class MetricsHistoryTest {
     assertThat(history.read(CLUSTER, COARSE).getFirstMs())
         .isEqualTo(nowMs - MetricsHistory.MAX_RANGE_MS);
     assertThat(values(history, CLUSTER, COARSE, Metric.REQUESTS)).hasSize(288).containsOnly(2f);
-    assertThat(history.read(CLUSTER, HALF_MINUTE).getSamples()).isEqualTo(240);
-    assertThat(history.read(CLUSTER, STEP).getSamples()).isEqualTo(180);
+    assertThat(values(history, CLUSTER, HALF_MINUTE, Metric.REQUESTS)).hasSize(240);
+    assertThat(values(history, CLUSTER, STEP, Metric.REQUESTS)).hasSize(180);
   }
 
   @Test
@@ -156,6 +156,20 @@ class MetricsHistoryTest {
 
     assertThat(values(restarted, CLUSTER, STEP, Metric.REQUESTS)).containsExactly(1f, 2f, 9f);
     assertThat(history.missingFrom(restarted.inventory()).getSamplesList()).isEmpty();
+  }
+
+  @Test
+  void aHistoryThatWasCutOffIsLessCompleteAlthoughItHasEachInterval() {
+    MetricsHistory cutOff = new MetricsHistory(() -> nowMs);
+    float[] node = MetricSource.NODE.row(Map.of(Metric.CPU, 0.5));
+    record(Map.of("node/n1", node, "node/n2", node, CLUSTER, row(1)));
+    cutOff.record(new IntervalSample(Map.of("node/n1", node), 0));
+
+    for (String selector : List.of(CLUSTER, tenant(1), "node/", "node/n2")) {
+      assertThat(cutOff.read(selector, STEP).getKnownValues())
+          .as(selector)
+          .isLessThan(history.read(selector, STEP).getKnownValues());
+    }
   }
 
   @Test
