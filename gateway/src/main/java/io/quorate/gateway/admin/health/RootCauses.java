@@ -108,10 +108,10 @@ final class RootCauses {
   private Cause merge(GroupInfo group, Finding finding) {
     // A slow node lags by another number in each of its groups.
     String text =
-        ReplicaAssessment.LAGS.contains(finding.code()) ? finding.subject() : finding.message();
-    Cause cause =
-        causes.computeIfAbsent(
-            finding.code() + "\n" + text.replace(group.groupId(), ""), key -> new Cause(finding));
+        ReplicaAssessment.LAGS.contains(finding.code())
+            ? finding.subject().substring(group.groupId().length())
+            : finding.message().replace(group.groupId(), "");
+    Cause cause = causes.computeIfAbsent(finding.code() + "\n" + text, key -> new Cause(finding));
     cause.addOccurrence(group.groupId(), finding);
     return cause;
   }

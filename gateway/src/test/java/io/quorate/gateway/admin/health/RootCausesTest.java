@@ -3,6 +3,7 @@ package io.quorate.gateway.admin.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.Finding;
+import io.quorate.client.admin.GroupInfo;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.ReplicaStatus;
 import java.util.List;
@@ -69,6 +70,38 @@ final class RootCausesTest {
 
     assertThat(only().message())
         .isEqualTo("n3 is 20,000 entries behind in meta, and also lags in g1");
+  }
+
+  @Test
+  void slowNodesWhoseIdsContainThoseOfGroupsStayApart() {
+    assertThat(RootCauses.of(List.of(), List.of(lagging("g1", "pg1"), lagging("g2", "pg2"))))
+        .extracting(Finding::subject)
+        .containsExactly("g1@pg1", "g2@pg2");
+  }
+
+  private static GroupInfo lagging(String groupId, String nodeId) {
+    Finding lag = new Finding("warning", "replica_lagging", groupId + "@" + nodeId, "It lags", "");
+    return new GroupInfo(
+        groupId,
+        "degraded",
+        null,
+        1,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        List.of(),
+        List.of(lag),
+        List.of(),
+        null);
   }
 
   @Test
