@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -131,8 +131,8 @@ public final class MetricsHistory {
     return copy;
   }
 
-  private static SortedSet<String> keys(MetricSource kind, Map<Long, IntervalSample> samples) {
-    SortedSet<String> keys = new TreeSet<>();
+  private static NavigableSet<String> keys(MetricSource kind, Map<Long, IntervalSample> samples) {
+    NavigableSet<String> keys = new TreeSet<>();
     for (IntervalSample sample : samples.values()) {
       sample.keys().stream().filter(key -> key.startsWith(kind.key())).forEach(keys::add);
     }
