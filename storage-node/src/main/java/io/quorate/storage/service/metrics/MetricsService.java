@@ -49,7 +49,7 @@ public final class MetricsService implements Service {
   private static final long TIMEOUT_MS = 2_000;
 
   private final String nodeId;
-  private final CatalogFeed feed;
+
   private final PeerCalls peers;
   private final MetricsSampler own;
   private final TenantSampler tenants;
@@ -73,7 +73,7 @@ public final class MetricsService implements Service {
       Supplier<UsageTotals> usage,
       ScheduledExecutorService scheduler) {
     this.nodeId = nodeId;
-    this.feed = feed;
+
     this.peers = peers;
     this.own = own;
     this.tenants = tenants;
@@ -104,7 +104,7 @@ public final class MetricsService implements Service {
   @Override
   public void bind(GrpcServer server) {
     InboundCall.serveBlocking(server, Methods.NODE_METRICS, this::read);
-    InboundCall.serveInline(server, Methods.NODE_SAMPLE_METRICS, request -> newest);
+    InboundCall.serveInline(server, Methods.NODE_SAMPLE_METRICS, request -> current());
     InboundCall.serveBlocking(server, Methods.NODE_BACKFILL_METRICS, history::missingFrom);
   }
 
@@ -117,7 +117,15 @@ public final class MetricsService implements Service {
   private void sample() {
     Map<String, float[]> rows = new HashMap<>(tenants.sample(usage.get(), feed.tenants()));
     rows.put(MetricSource.NODE.key(nodeId), own.sample());
-    newest = new IntervalSample(rows, System.currentTimeMillis()).toMessage().build();
+    long nowMs = System.currentTimeMillis();
+    newest = new IntervalSample(rows, nowMs).toMessage().setAtMs(nowMs).build();
+  }
+
+  /** A node that has stopped sampling shows a gap, and not its last values. */
+  private MetricsSample current() {
+    MetricsSample sample = newest;
+    boolean isCurrent = System.currentTimeMillis() - sample.getAtMs() < 2 * MetricsHistory.STEP_MS;
+    return isCurrent ? sample : MetricsSample.getDefaultInstance();
   }
 
   private void collect(CatalogView view) {
@@ -130,7 +138,7 @@ public final class MetricsService implements Service {
       return;
     }
     List<String> others = Memberships.without(Memberships.nodeIds(view), nodeId);
-    Map<String, MetricsSample> samples = new ConcurrentHashMap<>(Map.of(nodeId, newest));
+    Map<String, MetricsSample> samples = new ConcurrentHashMap<>(Map.of(nodeId, current()));
     CompletableFuture<?>[] calls =
         others.stream()
             .map(
