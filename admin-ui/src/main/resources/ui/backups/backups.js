@@ -27,6 +27,7 @@ import { backupKind, testResult } from './backup-state.js';
 import './restored.js';
 
 /** @typedef {Api['Backup']} Backup */
+/** @typedef {import('../components/change.js').Action} Action */
 
 const FOLLOW_MS = 500;
 
@@ -72,6 +73,8 @@ class BackupsPage extends Page {
     this.known = null;
     /** The tenant that a restore has just made. */
     this.expected = '';
+    /** How many dialogs the user has asked for. */
+    this.askedDialogs = 0;
   }
 
   /** A job that has ended may have written one. */
@@ -119,29 +122,46 @@ class BackupsPage extends Page {
     if (this.chosen === tenant) this.range = range;
   }
 
+  /** @param {Action} action */
+  open(action) {
+    this.askedDialogs++;
+    return super.open(action);
+  }
+
+  /**
+   * Opens a dialog that needs a response, unless the user has asked for another one meanwhile.
+   * @param {() => Promise<Action>} prepare
+   */
+  async openPrepared(prepare) {
+    const asked = ++this.askedDialogs;
+    const action = await this.attempt(prepare);
+    if (action && asked === this.askedDialogs) this.open(action);
+  }
+
   /** The owner's tenant, or for staff all tenants that can be backed up, and the cluster. */
   async scopes() {
-    if (this.session.isOwner()) return this.session.user?.tenant;
-    const tenants = await this.attempt(() => request('GET', '/admin/v1/tenants'));
-    return tenants?.items.filter(({ state }) => state !== 'deleted').map(({ name }) => name);
+    const { user } = this.session;
+    if (user && this.session.isOwner()) return user.tenant;
+    const tenants = await request('GET', '/admin/v1/tenants');
+    return tenants.items.filter(({ state }) => state !== 'deleted').map(({ name }) => name);
   }
 
-  async backUp() {
-    const scopes = await this.scopes();
-    if (scopes) this.open(backUpAction(scopes));
+  backUp() {
+    this.openPrepared(async () => backUpAction(await this.scopes()));
   }
 
-  async addSchedule() {
-    const scopes = await this.scopes();
-    if (scopes) this.open(scheduleAction(this.session.isOwner(), scopes));
+  addSchedule() {
+    this.openPrepared(async () => scheduleAction(this.session.isOwner(), await this.scopes()));
   }
 
   /** Offers a later time only if the archive continues the backup. @param {Backup} backup @param {typeof restoreAction} action */
-  async restore(backup, action) {
-    const tenant = backup.tenants[0]?.name;
-    const earliest = tenant && (await this.attempt(() => rangeOf(tenant)))?.earliest;
-    const isArchived = !!earliest && Date.parse(earliest) <= Date.parse(backup.created_at);
-    this.open(action(backup, this.session.isOwner(), isArchived));
+  restore(backup, action) {
+    this.openPrepared(async () => {
+      const tenant = backup.tenants[0]?.name;
+      const earliest = tenant && (await rangeOf(tenant)).earliest;
+      const isArchived = !!earliest && Date.parse(earliest) <= Date.parse(backup.created_at);
+      return action(backup, this.session.isOwner(), isArchived);
+    });
   }
 
   /** @param {import('../components/change.js').DoneEvent} event */

@@ -199,8 +199,11 @@ class ChangeDialog extends Dialog {
   }
 
   submit() {
+    const { previewed } = this;
+    this.readFields();
+    // A field can change without an event, and the user has not seen the plan of its new value.
+    if (this.previewed !== previewed) return;
     return this.attempt(async () => {
-      this.readFields();
       try {
         const answer = await this.send();
         this.close();

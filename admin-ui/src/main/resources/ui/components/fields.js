@@ -46,7 +46,13 @@ export function fieldInput({ label: words, member, kind = 'text', value = '', hi
     </fieldset>`;
   }
   if (choices && choices.length > SHORT_LIST) {
-    return html`<q-long-choice .label=${words} .member=${member} .choices=${choices} .value=${value}></q-long-choice>`;
+    return html`<q-long-choice
+      .label=${words}
+      .member=${member}
+      .choices=${choices}
+      .value=${value}
+      .required=${!!required}
+    ></q-long-choice>`;
   }
   if (choices) {
     return html`<label

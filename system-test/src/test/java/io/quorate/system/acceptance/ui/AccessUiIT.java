@@ -98,6 +98,22 @@ final class AccessUiIT {
   }
 
   @Test
+  void aUserMustBeChosenAlsoAmongMany() throws IOException {
+    staff("tenant create crowd");
+    for (int i = 0; i < 20; i++) {
+      staff("user create app-" + i + " --service-account --role reader --tenant crowd");
+    }
+    open("system", "/ui/tenants/crowd").button("Create an API key…").click();
+    field("name").fill("nightly");
+    screen.button("Create an API key").click();
+    assertThat(screen.page.locator("dialog [name=username]:invalid:focus").count()).isOne();
+
+    screen.page.getByLabel("Filter the list").fill("app-17");
+    screen.button("Create an API key").click();
+    screen.heading("API key \"nightly\" for app-17, valid for 90 days").waitFor();
+  }
+
+  @Test
   void aSecondAdministratorCountsOnlyIfItCanSignIn() throws IOException {
     staff("user create robot --service-account --role admin --tenant system");
     open("system", "/ui/");

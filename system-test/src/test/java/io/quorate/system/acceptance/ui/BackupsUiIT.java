@@ -2,7 +2,11 @@ package io.quorate.system.acceptance.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.Cli;
@@ -147,9 +151,62 @@ final class BackupsUiIT {
     screen.button("Back up…").click();
     screen.waitForText("200 of 5,002 are listed.");
     assertThat(screen.shoot("backups-many-tenants").axe()).isEmpty();
-    screen.page.getByLabel("Filter the list").fill("default");
+    for (String filter : List.of("default", "", "no such tenant", "")) {
+      screen.page.getByLabel("Filter the list").fill(filter);
+    }
+    assertThat(screen.page.locator("dialog [name=tenant]").inputValue()).isEqualTo("default");
     screen.button("Back up").click();
     screen.page.getByText(Pattern.compile("Backup default-\\S+ created")).waitFor();
+  }
+
+  @Test
+  void aChoiceAmongManyTenantsIsPreviewedBeforeItIsSubmitted() throws IOException {
+    var unused = backUp();
+    JsonNode backups = cluster.admin().get("/admin/v1/backups");
+    ObjectNode ofCluster = ((ObjectNode) backups.requiredAt("/items/0")).put("tenant", "system");
+    ArrayNode tenants = (ArrayNode) ofCluster.required("tenants");
+    for (int i = 0; i < 20; i++) {
+      tenants.add(((ObjectNode) tenants.get(0)).deepCopy().put("name", "other-" + i));
+    }
+    screen.page.route(
+        "**/admin/v1/backups",
+        route ->
+            route.fulfill(
+                new Route.FulfillOptions()
+                    .setContentType("application/json")
+                    .setBody(backups.toString())));
+    open("system").chooseInFirstRow("Restore in place…");
+    screen.page.getByLabel("Type default to confirm").fill("default");
+    screen.page.locator(".preview:not(:has-text('Planning…'))").waitFor();
+
+    List<Route> plans = screen.holdNext("/admin/v1/backups/*:plan-restore");
+    List<Route> restores = screen.holdNext("/admin/v1/backups/*:restore-in-place*");
+    screen.page.locator("dialog [name=prefix]").evaluate("field => field.value = 'unseen/'");
+    screen.button("Replace the current keys").click();
+    screen.page.waitForCondition(() -> !plans.isEmpty());
+    assertThat(plans.get(0).request().postData()).contains("unseen/");
+    assertThat(restores).isEmpty();
+  }
+
+  @Test
+  void aLateOrFailedResponseOpensNoDialog() throws IOException {
+    String backup = backUp();
+    open("system").heading("Points in time").waitFor();
+    screen.failNext("/admin/v1/restore-range*");
+    screen.chooseInFirstRow("Restore…");
+    screen.waitForText("No leader at the moment.");
+    assertThat(screen.page.locator("dialog").count()).isZero();
+
+    List<Route> ranges = screen.holdNext("/admin/v1/restore-range*");
+    screen.chooseInFirstRow("Restore…");
+    screen.chooseInFirstRow("Verify…");
+    screen.heading("Verify " + backup).waitFor();
+    screen.page.waitForCondition(() -> !ranges.isEmpty());
+    ranges.get(0).resume();
+    // The page drops the earlier failure when it has the response.
+    screen.page.waitForCondition(
+        () -> screen.page.getByText("No leader at the moment.").count() == 0);
+    assertThat(screen.page.locator("dialog h2").innerText()).isEqualTo("Verify " + backup);
   }
 
   private Screen open(String tenant) {

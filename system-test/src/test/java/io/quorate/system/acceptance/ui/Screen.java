@@ -114,6 +114,27 @@ final class Screen implements AutoCloseable {
         new Page.RouteOptions().setTimes(1));
   }
 
+  /** Leaves the next request for such a path unanswered, and adds it to the returned list. */
+  List<Route> holdNext(String path) {
+    List<Route> held = new CopyOnWriteArrayList<>();
+    // The handler stays, because Playwright resumes a request when its handler is removed.
+    page.route(
+        "**" + path,
+        route -> {
+          if (held.isEmpty()) {
+            held.add(route);
+          } else {
+            route.fallback();
+          }
+        });
+    return held;
+  }
+
+  /** Sets the page's clock forward, without running its timers. */
+  void skipMinutes(int minutes) {
+    page.evaluate("ms => { const now = Date.now; Date.now = () => now() + ms; }", minutes * 60_000);
+  }
+
   /** The same of what a job of the cluster has done, which takes longer than a page. */
   void waitForJob(String text) {
     waitForText(text, JOB_TIMEOUT_MS);
