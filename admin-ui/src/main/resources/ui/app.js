@@ -171,7 +171,8 @@ class App extends LitElement {
         <main id="main" tabindex="-1">
           ${this.staleNotice()}${repeat(
             [this.path],
-            (path) => path,
+            // A page does not notice by itself that the session has become read-only.
+            (path) => `${path} ${this.session.isReadOnly()}`,
             () => this.page(),
           )}
         </main>

@@ -79,9 +79,10 @@ export async function request(method, path, body, headers) {
 }
 
 /**
- * One request whose body and response are bytes, or a stream. Also 404 and 412 are answers.
+ * One request whose body and response are bytes, or a stream. Also 404 and 412 are answers. `timeoutMs` replaces
+ * the signal, and does not count the time in which the user signs in again.
  * @typedef {(method: string, path: string, more?: {headers?: Record<string, string>, body?: BodyInit, signal?:
- *   AbortSignal}) => Promise<Response>} Exchange
+ *   AbortSignal, timeoutMs?: number}) => Promise<Response>} Exchange
  */
 
 /** By this page's session, which is renewed in place when it has expired. @type {Exchange} */
@@ -124,9 +125,10 @@ export async function jsonOf(response) {
   return response.json().catch(cutOff);
 }
 
-/** @param {string} method @param {string} path @param {RequestInit} init */
-function answer(method, path, init) {
-  return fetch(ROOT + path, { method, cache: 'no-store', ...init }).catch((failure) => {
+/** @param {string} method @param {string} path @param {RequestInit & {timeoutMs?: number}} init */
+function answer(method, path, { timeoutMs, ...init }) {
+  const signal = timeoutMs ? AbortSignal.timeout(timeoutMs) : init.signal;
+  return fetch(ROOT + path, { method, cache: 'no-store', ...init, signal }).catch((failure) => {
     if (init.signal?.aborted) throw failure;
     throw new ApiError(0, 'no_answer', 'The gateway does not respond. Is it running, and is your network up?', '');
   });

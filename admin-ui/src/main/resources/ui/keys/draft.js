@@ -65,20 +65,20 @@ export class Draft {
     this.keepsLayout = true;
     /** The white space after the stored JSON. */
     this.ending = isJson ? plain.slice(plain.trimEnd().length) : '';
+    /** The time to live with which the key is created again if it is gone. */
     this.startTtl = ttlText(stored);
-    this.ttl = this.startTtl;
+    /** Null until the user types one. @type {string | null} */
+    this.ttl = null;
+    /** Of a new key; null until the user types one. @type {string | null} */
+    this.name = null;
   }
 
-  /** @param {Partial<Pick<Draft, 'text' | 'ttl' | 'syntax' | 'base' | 'keepsLayout'>>} change */
+  /** @param {Partial<Pick<Draft, 'name' | 'text' | 'ttl' | 'syntax' | 'base' | 'keepsLayout'>>} change */
   change(change) {
     Object.assign(this, change);
-    if (change.base) {
-      const isUntouched = this.ttl === this.startTtl;
-      this.startTtl = ttlText(change.base);
-      if (isUntouched) this.ttl = this.startTtl;
-    }
+    if (change.base) this.startTtl = ttlText(change.base);
     this.discard();
-    if (this.text !== this.start || this.ttl !== this.startTtl) drafts.set(this.place, this);
+    if (this.text !== this.start || this.ttl !== null || this.name !== null) drafts.set(this.place, this);
     if (drafts.size > MAX_DRAFTS) drafts.delete(/** @type {string} */ (drafts.keys().next().value));
   }
 
@@ -93,11 +93,15 @@ export class Draft {
     return bytesOf(this.original.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text);
   }
 
-  /** The TTL to save with. An unchanged field keeps the expiry, unless the key is gone. */
+  shownTtl() {
+    return this.ttl ?? (this.base ? ttlText(this.base) : this.startTtl);
+  }
+
+  /** The TTL to save with. An untouched field keeps the expiry, unless the key is gone. */
   savedTtl() {
-    if (this.base && (this.base.lease || this.ttl === this.startTtl)) return remainingTtl(this.base);
+    if (this.base && (this.base.lease || this.ttl === null)) return remainingTtl(this.base);
     return (
-      this.ttl
+      this.shownTtl()
         .replace(/(?<=[a-z]) +| +(?=[a-z])/g, '')
         .replace('min', 'm')
         .trim() || undefined

@@ -15,15 +15,16 @@ const OPEN_MS = 3_000;
 const SILENCE_MS = 20_000;
 /** How long a tenant that has reached its limit of watches is left alone. */
 const REJECTED_MS = 60_000;
+/** A forgotten page must not use up its tenant's rate limit, nor keep renewing the audited token of staff. */
+const IDLE_MS = 5 * 60_000;
 const ACTIVITY = ['pointerdown', 'keydown', 'wheel', 'visibilitychange'];
 
 /**
  * @typedef {object} Followed
  * @property {import('../api/api.js').Exchange} exchange
  * @property {() => string} watched the watch's query; empty to poll instead
- * @property {() => Promise<unknown>} read reads and shows the content
+ * @property {() => Promise<unknown>} read reads and shows the content, or fails within a deadline
  * @property {() => void} onStatus
- * @property {number} idleMs how long it continues without input from the user
  */
 
 /** Resolves when a signal is aborted, or after a time. @param {AbortSignal} signal @param {number} [ms] */
@@ -80,10 +81,11 @@ export class Follower {
   }
 
   async run() {
+    let leastPauseMs = MIN_PAUSE_MS;
     while (!this.life.signal.aborted) {
       const round = (this.round = new AbortController());
       const pause = (this.pause = new AbortController());
-      const isUnused = document.hidden || Date.now() - this.activeAt > this.followed.idleMs;
+      const isUnused = document.hidden || Date.now() - this.activeAt > IDLE_MS;
       // A tab that opens in the background reads once.
       if (isUnused && this.status !== 'starting') {
         this.report('paused');
@@ -95,9 +97,13 @@ export class Follower {
       if (pause.signal.aborted) continue;
       const startMs = performance.now();
       await this.read(isWatching);
-      const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (performance.now() - startMs)));
+      const endMs = performance.now();
+      const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(leastPauseMs, PAUSE_FACTOR * (endMs - startMs)));
       const paused = until(pause.signal, pauseMs);
       await until(round.signal, this.status === 'live' ? undefined : POLL_MS);
+      // Keys that change all the time are read no more often than by polling.
+      const isBusy = round.signal.aborted && !pause.signal.aborted && performance.now() - endMs < pauseMs;
+      leastPauseMs = isBusy ? Math.min(POLL_MS, 2 * leastPauseMs) : MIN_PAUSE_MS;
       round.abort();
       await paused;
     }

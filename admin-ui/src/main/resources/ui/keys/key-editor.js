@@ -13,6 +13,7 @@ import './value-editor.js';
 /** Comparing a large value after each keystroke would make typing slow. */
 const LARGE_CHARACTERS = 8_000;
 const COMPARE_DELAY_MS = 300;
+const COUNTDOWN_MS = 1_000;
 
 /** Emits `save` with the key in its detail, and `discard`. */
 class KeyEditor extends LitElement {
@@ -40,10 +41,28 @@ class KeyEditor extends LitElement {
     this.changes = nothing;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     this.timer = undefined;
+    /** @type {ReturnType<typeof setInterval> | undefined} */
+    this.countdown = undefined;
   }
 
   createRenderRoot() {
     return this;
+  }
+
+  connectedCallback() {
+    super.connectedCallback();
+    this.countdown = setInterval(() => this.countDown(), COUNTDOWN_MS);
+  }
+
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    clearInterval(this.countdown);
+  }
+
+  /** Keeps the time to live current, unless the user is in its field. */
+  countDown() {
+    const field = /** @type {HTMLInputElement | null} */ (this.querySelector('[name=ttl]:not(:focus)'));
+    if (field && field.value !== this.draft.shownTtl()) this.requestUpdate();
   }
 
   firstUpdated() {
@@ -117,7 +136,8 @@ class KeyEditor extends LitElement {
                 autocomplete="off"
                 autocapitalize="none"
                 spellcheck="false"
-                .defaultValue=${textOf(this.folder) ?? ''}
+                .defaultValue=${draft.name ?? textOf(this.folder) ?? ''}
+                @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) => this.change({ name: event.target.value })}
             /></label>`
           : nothing
       }
@@ -156,14 +176,15 @@ class KeyEditor extends LitElement {
   }
 
   ttlField() {
-    const { base, ttl } = this.draft;
+    const { base } = this.draft;
     if (base?.lease) return html`<small>The key stays attached to lease ${base.lease}, and expires with it.</small>`;
     return html`<label
       >Time to live
       <input
+        name="ttl"
         autocomplete="off"
         placeholder="Such as 30 min; empty for no expiry"
-        .value=${ttl}
+        .value=${this.draft.shownTtl()}
         @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) => this.change({ ttl: event.target.value })}
     /></label>`;
   }

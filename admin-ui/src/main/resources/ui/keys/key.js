@@ -15,7 +15,7 @@ import { Page } from '../components/page.js';
 import { asCommands, skeleton } from '../components/parts.js';
 import { byAuthor } from './author.js';
 import { Draft, drafts, remainingTtl, whyNotEditable } from './draft.js';
-import { single } from './kv.js';
+import { single, withDeadline } from './kv.js';
 import { expiryOf } from './times.js';
 import { syntaxChoice, syntaxOf, valueView } from './values.js';
 import './key-editor.js';
@@ -68,7 +68,7 @@ export class Key extends Page {
   willUpdate() {
     if (this.hasUpdated) return;
     const isNew = this.key.length === 0;
-    this.draft = drafts.get(this.place()) ?? (isNew && this.mayWrite ? new Draft(this.place(), null, null) : null);
+    this.draft = drafts.get(this.place()) ?? (isNew ? new Draft(this.place(), null, null) : null);
     if (isNew) this.stored = null;
     else this.load();
   }
@@ -79,12 +79,20 @@ export class Key extends Page {
 
   /** @param {Map<string, unknown>} changed */
   updated(changed) {
-    if (changed.has('draft')) this.dispatchEvent(new CustomEvent('editing', { detail: !!this.draft }));
+    if (changed.has('draft') || changed.has('mayWrite')) {
+      this.dispatchEvent(new CustomEvent('editing', { detail: !!this.shownDraft() }));
+    }
   }
 
-  /** Nobody else who signs in to this window sees a draft. */
+  /** A draft is kept out of sight while the user may not write. */
+  shownDraft() {
+    return this.mayWrite ? this.draft : null;
+  }
+
+  /** Nobody else who signs in to this window sees a draft. The draft of a new key belongs to its folder. */
   place() {
-    return `${this.session.user?.tenant} ${this.session.user?.subject} ${escaped(this.key)}`;
+    const what = this.key.length === 0 ? `folder=${escaped(this.folder)}` : `key=${escaped(this.key)}`;
+    return `${this.session.user?.tenant} ${this.session.user?.subject} ${what}`;
   }
 
   async load() {
@@ -106,7 +114,7 @@ export class Key extends Page {
 
   async read() {
     const get = (keysOnly = false) =>
-      single(this.exchange, { get: { key: encodedText(this.key), keys_only: keysOnly } }, 'not_found');
+      single(withDeadline(this.exchange), { get: { key: encodedText(this.key), keys_only: keysOnly } }, 'not_found');
     const shown = this.stored;
     // The value is downloaded only if it has changed.
     const head = shown && (await get(true));
@@ -128,7 +136,7 @@ export class Key extends Page {
   }
 
   async readEnding() {
-    const response = await this.exchange('GET', `/v1/history?key=${escaped(this.key)}&limit=1`);
+    const response = await withDeadline(this.exchange)('GET', `/v1/history?key=${escaped(this.key)}&limit=1`);
     const [last] = /** @type {Reply<'GET', '/v1/history'>} */ (await jsonOf(response)).items;
     if (!last || last.record || !last.modified_by) return '';
     return last.modified_by.expiry ? 'This key has expired.' : `This key was deleted${byAuthor(last.modified_by)}.`;
@@ -215,7 +223,8 @@ export class Key extends Page {
   }
 
   render() {
-    const { stored, draft } = this;
+    const { stored } = this;
+    const draft = this.shownDraft();
     const isNew = this.key.length === 0;
     return html`<section class="key" aria-labelledby="key">
       <div class="section-head">
@@ -228,7 +237,7 @@ export class Key extends Page {
       </div>
       ${stored ? summary(stored) : nothing}
       ${stored === null && !isNew && !this.ending ? html`<p class="facts-line">This key does not exist.</p>` : nothing}
-      ${draft ? this.editor(draft) : stored ? this.viewer(stored) : nothing}
+      ${draft ? this.editor(draft) : stored ? this.viewer(stored) : isNew ? this.whyNoEdit('') : nothing}
       ${
         !isNew && !draft && (stored === null || (stored && this.showsHistory))
           ? html`<q-versions

@@ -22,8 +22,6 @@ import './watch.js';
 
 /** @typedef {'' | 'delete' | 'copy' | 'export' | 'import' | 'revert'} Task */
 
-/** Each token with which staff read is audited, so a forgotten page must not keep renewing it. */
-const STAFF_IDLE_MS = 5 * 60_000;
 const HIDES_VALUES_KEY = 'quorate.hides-values';
 
 /** Whether this browser leaves the values out of lists, as for a shared screen. */
@@ -114,7 +112,6 @@ class Keys extends Page {
       watched: () => (this.watchedLast = this.watched()),
       read: () => Promise.all([this.readList(grants), this.openKey()?.catchUp()]),
       onStatus: () => this.requestUpdate(),
-      idleMs: this.tenant ? STAFF_IDLE_MS : Infinity,
     });
   }
 

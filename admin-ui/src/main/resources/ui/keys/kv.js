@@ -17,6 +17,12 @@ import { ApiError, jsonOf } from '../api/api.js';
 const BATCH_OPERATIONS = 500;
 /** A character takes up to three bytes, and a request up to 4 MiB. */
 const BATCH_CHARACTERS = 1_000_000;
+const READ_MS = 15_000;
+
+/** For the reads of what the page shows, which must fail when the gateway hangs. @param {Exchange} exchange @returns {Exchange} */
+export function withDeadline(exchange) {
+  return (method, path, more) => exchange(method, path, { ...more, timeoutMs: READ_MS });
+}
 
 /** @param {Exchange} exchange @param {string} query @param {string} [token] */
 export async function scanPage(exchange, query, token) {

@@ -3,7 +3,7 @@
 
 import { bytesOf, escaped } from '../api/bytes.js';
 import { grantedParts, isSameRange, rangeOf } from '../api/rights.js';
-import { scanPages } from './kv.js';
+import { scanPages, withDeadline } from './kv.js';
 import { expiryOf } from './times.js';
 
 /**
@@ -56,7 +56,7 @@ async function* listedPages(exchange, grants, prefix, search) {
     }
     const range = isWhole ? `prefix=${escaped(prefix)}` : rangeQuery(part);
     const form = search ? `&contains=${escaped(bytesOf(search))}` : isWhole ? '&delimiter=/' : '';
-    for await (const page of scanPages(exchange, `${range}${form}&details=true&limit=${LISTED_ROWS}`)) {
+    for await (const page of scanPages(withDeadline(exchange), `${range}${form}&details=true&limit=${LISTED_ROWS}`)) {
       // The scan of a range also searches the folder's own name.
       const entries = entriesOf(page).filter(
         ({ key }) =>

@@ -43,8 +43,8 @@ class RevertDialog extends Dialog {
     this.revert = null;
     /** The position before the deletion that this dialog undoes; empty if the user chooses a time. */
     this.undoes = '';
-    /** Whether the dialog now undoes the revert that it has just made. */
-    this.undoesRevert = false;
+    /** The position before the revert that the dialog has just made, once it undoes that revert. */
+    this.undoesRevert = '';
     this.addEventListener('input', () => (this.plan = null));
     this.addEventListener(
       'closed',
@@ -54,7 +54,11 @@ class RevertDialog extends Dialog {
 
   firstUpdated() {
     super.firstUpdated();
-    if (this.undoes) this.preview(this.undoes, true);
+    if (this.undoes) this.previewUndo();
+  }
+
+  previewUndo() {
+    return this.preview(this.undoesRevert || this.undoes, !this.undoesRevert);
   }
 
   /** @param {string} before @param {boolean} onlyDeleted */
@@ -89,8 +93,8 @@ class RevertDialog extends Dialog {
   /** @param {string} position before the revert */
   async undo(position) {
     this.revert = null;
-    this.undoesRevert = true;
-    await this.preview(position, false);
+    this.undoesRevert = position;
+    await this.previewUndo();
     await this.updateComplete;
     if (this.isConnected) this.focusCancel();
   }
@@ -154,6 +158,7 @@ class RevertDialog extends Dialog {
         : html`${
             chooses ? html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>` : nothing
           }
+          ${!chooses && !plan && this.problem ? html`<button class="primary">Try again</button>` : nothing}
           ${
             body && (writes > 0 || plan?.isPartial)
               ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>
@@ -161,7 +166,8 @@ class RevertDialog extends Dialog {
                 </button>`
               : nothing
           }`,
-      (form) => this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')),
+      (form) =>
+        chooses ? this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')) : this.previewUndo(),
     );
   }
 

@@ -203,10 +203,66 @@ final class KeyBrowserUiIT {
 
     // The time spent in the editor does not extend the key's life.
     screen.button("Edit").click();
-    screen.page.evaluate("() => { const now = Date.now; Date.now = () => now() + 600_000; }");
+    screen.skipMinutes(10);
     save("{}");
     assertThat(kv.items("/v1/kv?prefix=ttl/").get(0).required("expires_in_ms").asLong())
         .isBetween(70 * 60_000L, 80 * 60_000L + 1_000);
+  }
+
+  @Test
+  void anOldDraftShowsTheTtlThatItSaves() throws IOException {
+    putWith("ttl=30m", "aged/a", "old");
+    open("prefix=aged/&key=aged/a").button("Edit").click();
+    Locator ttl = screen.page.getByLabel("Time to live");
+    screen.enterValue("new");
+    assertThat(ttl.inputValue()).isEqualTo("30 min");
+
+    screen.skipMinutes(20);
+    screen.page.waitForCondition(() -> ttl.inputValue().matches("(9|10) min"));
+    ttl.fill("30 min");
+    screen.button("Save").click();
+    screen.waitForText("Saved as revision");
+    assertThat(kv.items("/v1/kv?prefix=aged/").get(0).required("expires_in_ms").asLong())
+        .isGreaterThan(25 * 60_000L);
+  }
+
+  @Test
+  void aDraftIsPutAsideInReadOnlyMode() throws IOException {
+    kv.put("aside/a", "stored");
+    open("prefix=aside/&key=aside/a").button("Edit").click();
+    screen.enterValue("mine");
+
+    screen.button("Make read-only").click();
+    screen.waitForText("This browser is read-only.");
+    assertThat(screen.button("Save").count()).isZero();
+    assertThat(screen.page.locator("pre.value").textContent()).isEqualTo("stored");
+
+    screen.button("Allow changes").click();
+    screen.button("Save").click();
+    screen.waitForText("Saved as revision");
+    assertThat(kv.scan("aside/")).containsValue("mine");
+  }
+
+  @Test
+  void theDraftOfANewKeyKeepsItsNameAndStaysInItsFolder() throws IOException {
+    kv.put("fresh/sub/a", "");
+    open("prefix=fresh/").link("New key…").click();
+    Locator name = screen.page.locator(".editor [name=key]");
+    name.fill("fresh/named");
+    screen.enterValue("mine");
+
+    screen.link("sub/").click();
+    screen.link("a").waitFor();
+    screen.link("New key…").click();
+    assertThat(name.inputValue()).isEqualTo("fresh/sub/");
+    assertThat(screen.page.locator(".cm-content").innerText()).isBlank();
+
+    screen.link("fresh").click();
+    screen.link("sub/").waitFor();
+    screen.link("New key…").click();
+    screen.button("Save").click();
+    screen.heading("fresh/named").waitFor();
+    assertThat(kv.scan("fresh/")).containsEntry("fresh/named", "mine");
   }
 
   @Test
@@ -225,7 +281,7 @@ final class KeyBrowserUiIT {
   }
 
   @Test
-  void aRevertIsUndoneWithAButton() throws IOException {
+  void aRevertIsUndoneWithAButtonEvenIfAPreviewFails() throws IOException {
     kv.put("undo/a", "old");
     String position = kv.page("/v1/kv?prefix=undo/").required("position").asText();
     kv.putAll(Map.of("undo/a", "new", "undo/b", "added"));
@@ -235,7 +291,10 @@ final class KeyBrowserUiIT {
     screen.button("Revert 2 keys").click();
     screen.waitForJob("1 restored, 1 deleted");
 
+    screen.failNext("/admin/v1/reverts:preview");
     screen.shoot("keys-reverted").button("Undo the revert…").click();
+    screen.waitForText("No leader at the moment.");
+    screen.button("Try again").click();
     screen.waitForText("Brought back (1): undo/b");
     screen.button("Revert 2 keys").click();
     screen.waitForJob("2 restored, 0 deleted");

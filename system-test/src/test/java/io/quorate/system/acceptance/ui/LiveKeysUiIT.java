@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Request;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
@@ -11,6 +12,7 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,9 +24,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key browser follows the changes of other clients, at a bounded cost. */
-@SlowTest(seconds = 90)
+@SlowTest(seconds = 130)
 final class LiveKeysUiIT {
   private static final byte[] NONE = {};
   @AutoClose private static Chromium chromium;
@@ -175,6 +179,48 @@ final class LiveKeysUiIT {
   }
 
   @Test
+  void aFolderThatNeverRestsIsReadAsRarelyAsByPolling() throws IOException {
+    kv.put("busy/a", "start");
+    open("prefix=busy/");
+    waitFor(".follows", "Live");
+    List<Long> scanNanos = new ArrayList<>();
+    screen.page.onRequest(
+        request -> {
+          if (request.url().contains("/v1/kv?")) {
+            scanNanos.add(System.nanoTime());
+          }
+        });
+
+    long deadlineNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+    while (scanNanos.size() < 5) {
+      assertThat(deadlineNanos - System.nanoTime()).as("the time left for five reads").isPositive();
+      kv.put("busy/a", "again");
+      // This paces the writes, and lets Playwright deliver its events.
+      screen.page.waitForTimeout(50);
+    }
+    assertThat(Duration.ofNanos(scanNanos.get(4) - scanNanos.get(3)))
+        .isGreaterThan(Duration.ofMillis(3_500));
+  }
+
+  @Test
+  void aGatewayThatHangsIsNotShownAsLive() throws IOException {
+    kv.put("hung/a", "before");
+    open("prefix=hung/&key=hung/a");
+    waitFor(".follows", "Live");
+    waitFor(".tree tr", "before");
+
+    List<Route> scans = screen.holdNext("/v1/kv*/**");
+    List<Route> gets = screen.holdNext("/v1/batch");
+    kv.put("hung/a", "meanwhile");
+    screen.waitForText("The gateway does not respond.");
+    assertThat(screen.page.locator(".follows").count()).isZero();
+    assertThat(scans).hasSize(1);
+    assertThat(gets).hasSize(1);
+    waitForValue("meanwhile");
+    waitFor(".follows", "Live");
+  }
+
+  @Test
   void aLostConnectionIsShownAndItsChangesAreCaughtUp() throws IOException {
     kv.put("lost/a", "before");
     open("prefix=lost/&key=lost/a");
@@ -224,15 +270,16 @@ final class LiveKeysUiIT {
     screen.page.waitForCondition(watches::isEmpty);
   }
 
-  @Test
-  void theForgottenPageOfStaffStopsReading() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"system", "default"})
+  void aForgottenPageStopsReading(String tenant) throws IOException {
     kv.put("staff/a", "before");
     screen
         .open("/ui/keys?tenant=default&prefix=staff/&key=staff/a")
-        .signIn("system", "admin", cluster.password());
+        .signIn(tenant, "admin", cluster.password());
     waitFor(".follows", "Live");
 
-    screen.page.evaluate("() => { const now = Date.now; Date.now = () => now() + 360_000; }");
+    screen.skipMinutes(6);
     kv.put("staff/a", "unread");
     screen.waitForText("Updates are paused");
     assertThat(screen.page.locator("pre.value").textContent()).isEqualTo("before");
