@@ -51,9 +51,9 @@ function linesOf({ lines, limit }, { series }) {
   const measured = Object.entries(lines).flatMap(([name, label]) =>
     series.filter((one) => one.name === name).map(({ source, values }) => ({ name: label || source, values })),
   );
-  const [label, most] = limit ?? [];
-  return label && most && measured.length > 0
-    ? [...measured, { name: label, values: measured[0].values.map(() => most), isLimit: true }]
+  const limits = series.find(({ name }) => name === limit?.[1])?.values ?? [];
+  return limit && limits.some((value) => value !== null)
+    ? [...measured, { name: limit[0], values: limits, isLimit: true }]
     : measured;
 }
 

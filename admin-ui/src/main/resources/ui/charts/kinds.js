@@ -9,7 +9,7 @@ import { bytes, count, latency } from '../components/format.js';
  * @property {import('./chart.js').Scale} scale
  * @property {Record<string, string>} lines the label of each series, by its name in the API. An empty label stands for
  *   one line for each node.
- * @property {[label: string, value: number | null | undefined]} [limit]
+ * @property {[label: string, name: string]} [limit] a series that is drawn as a limit, if it has values
  */
 
 /** 1, 2, 5, 10, 20 and so on, from a power of ten. @param {number} lowest */
@@ -26,38 +26,35 @@ const { RATE, COUNT, LATENCY, BYTES, PERCENT } = {
 };
 
 /**
- * The charts of one tenant with its limits, or of all tenants.
- * @param {Api['Tenant']} [tenant]
- * @returns {Record<'requests' | 'latency' | 'size' | 'keys' | 'data', ChartKind>}
+ * The charts of one tenant, or of all tenants.
+ * @type {Record<'requests' | 'latency' | 'size' | 'keys' | 'data', ChartKind>}
  */
-export function tenantCharts(tenant) {
-  return {
-    requests: {
-      heading: 'Requests a second',
-      scale: { ...RATE, isFilled: true },
-      lines: { requests: 'All requests', errors: 'Server errors', rejected: 'Rate-limited' },
-      limit: ['Rate limit', tenant?.rates?.requests_per_second],
-    },
-    latency: {
-      heading: 'Latency',
-      scale: LATENCY,
-      lines: { read_p50_ms: 'Read p50', read_p99_ms: 'Read p99', write_p50_ms: 'Write p50', write_p99_ms: 'Write p99' },
-    },
-    size: {
-      heading: 'Stored data',
-      scale: { ...BYTES, isLevel: true, isFilled: true },
-      lines: { bytes: 'Keys and values' },
-      limit: ['Quota', tenant?.quota?.max_bytes],
-    },
-    keys: {
-      heading: 'Stored keys',
-      scale: { ...COUNT, isLevel: true, isFilled: true },
-      lines: { keys: 'Keys' },
-      limit: ['Quota', tenant?.quota?.max_keys],
-    },
-    data: { heading: 'Data a second', scale: BYTES, lines: { bytes_per_second: 'Received and sent' } },
-  };
-}
+export const TENANT = {
+  requests: {
+    heading: 'Requests a second',
+    scale: { ...RATE, isFilled: true },
+    lines: { requests: 'All requests', errors: 'Server errors', rejected: 'Rate-limited' },
+    limit: ['Rate limit', 'max_requests'],
+  },
+  latency: {
+    heading: 'Latency',
+    scale: LATENCY,
+    lines: { read_p50_ms: 'Read p50', read_p99_ms: 'Read p99', write_p50_ms: 'Write p50', write_p99_ms: 'Write p99' },
+  },
+  size: {
+    heading: 'Stored data',
+    scale: { ...BYTES, isLevel: true, isFilled: true },
+    lines: { bytes: 'Keys and values' },
+    limit: ['Quota', 'max_bytes'],
+  },
+  keys: {
+    heading: 'Stored keys',
+    scale: { ...COUNT, isLevel: true, isFilled: true },
+    lines: { keys: 'Keys' },
+    limit: ['Quota', 'max_keys'],
+  },
+  data: { heading: 'Data a second', scale: BYTES, lines: { bytes_per_second: 'Received and sent' } },
+};
 
 /** @type {ChartKind[]} */
 export const ONE_NODE = [
@@ -67,7 +64,7 @@ export const ONE_NODE = [
     scale: LATENCY,
     lines: { read_p99_ms: 'Reads', write_p99_ms: 'Writes', sync_p99_ms: 'Disk syncs' },
   },
-  { heading: 'Replication lag in entries', scale: COUNT, lines: { lag: 'Slowest follower' } },
+  { heading: 'Lag of its slowest follower', scale: COUNT, lines: { lag: 'Log entries' } },
   { heading: 'CPU', scale: PERCENT, lines: { cpu: 'Of all cores' } },
   { heading: 'Heap', scale: BYTES, lines: { heap_bytes: 'In use' } },
   { heading: 'Free disk space', scale: { ...BYTES, isLowBad: true }, lines: { disk_free_bytes: 'Free' } },
@@ -79,7 +76,7 @@ export const ALL_NODES = [
   { heading: 'Reads a second', scale: RATE, lines: { reads: '' } },
   { heading: 'Write latency, p99', scale: LATENCY, lines: { write_p99_ms: '' } },
   { heading: 'Disk sync latency, p99', scale: LATENCY, lines: { sync_p99_ms: '' } },
-  { heading: 'Replication lag in entries', scale: COUNT, lines: { lag: '' } },
+  { heading: "Lag of each leader's slowest follower", scale: COUNT, lines: { lag: '' } },
   { heading: 'Leaders', scale: COUNT, lines: { leaders: '' } },
   { heading: 'CPU', scale: PERCENT, lines: { cpu: '' } },
   { heading: 'Heap', scale: BYTES, lines: { heap_bytes: '' } },

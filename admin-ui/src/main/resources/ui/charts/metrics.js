@@ -9,7 +9,7 @@ import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
 import { chartGrid } from './charts.js';
-import { ALL_NODES, tenantCharts } from './kinds.js';
+import { ALL_NODES, TENANT } from './kinds.js';
 import { currentRange, rangeSwitch } from './range.js';
 
 /** @typedef {import('./chart.js').Mark} Mark */
@@ -20,6 +20,18 @@ const REFRESH_MS = 5_000;
 const MARKS_MS = 15_000;
 const MAX_TENANTS = 10;
 const MAX_MARKS = 30;
+
+/** The times at which a node's samples end while those of others continue. @param {Api['Metrics']} metrics @returns {Mark[]} */
+function outages({ from, step_ms, series }) {
+  const nodes = series.filter(({ name }) => name === 'heap_bytes');
+  return nodes.flatMap(({ source, values }) =>
+    values.flatMap((value, index) =>
+      value === null && (values[index - 1] ?? null) !== null && nodes.some((other) => other.values[index] !== null)
+        ? { at: (Date.parse(from) + index * step_ms) / 1000, words: `${source} stopped responding` }
+        : [],
+    ),
+  );
+}
 
 class MetricsPage extends Page {
   static properties = {
@@ -70,6 +82,7 @@ class MetricsPage extends Page {
     const seenAt = Date.parse(this.overview?.checked_at ?? cluster.from);
     this.marks = [
       ...jobs.map((job) => ({ at: Date.parse(job.started_at) / 1000, words: `Job ${job.job_id}: ${job.description}` })),
+      ...outages(processes),
       ...(this.overview?.nodes ?? [])
         .filter((node) => node.uptime_ms > 0)
         .map((node) => ({ at: (seenAt - node.uptime_ms) / 1000, words: `${node.node_id} started` })),
@@ -95,7 +108,7 @@ class MetricsPage extends Page {
   /** @param {Shown} shown */
   content({ range, cluster, nodes }) {
     const hasMarks = this.marks.length > 0;
-    const { requests, latency, data, size } = tenantCharts();
+    const { requests, latency, data, size } = TENANT;
     return html`${
         nodes.unanswered.length > 0
           ? html`<p class="notice off">
@@ -105,7 +118,9 @@ class MetricsPage extends Page {
       }
       ${
         hasMarks
-          ? html`<p class="facts-line">Dashed lines mark <a href="#marks">jobs and node starts</a>.</p>`
+          ? html`<p class="facts-line">
+              Dashed lines mark <a href="#marks">jobs, and failures and starts of nodes</a>.
+            </p>`
           : nothing
       }
       <section aria-labelledby="of-cluster">

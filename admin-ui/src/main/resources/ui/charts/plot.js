@@ -17,6 +17,22 @@ function isolated(plot, series) {
   );
 }
 
+/** A limit this many times above all values stays off the chart, where it would flatten them. */
+const DISTANT = 10;
+
+/** The highest value that the chart must show. @param {Plot} plot @param {import('./chart.js').DrawnLine[]} lines */
+function ceiling(plot, lines) {
+  const highest = (/** @type {boolean} */ ofLimits) =>
+    Math.max(
+      0,
+      ...lines.flatMap((line, index) =>
+        Boolean(line.isLimit) === ofLimits ? Array.from(plot.data[index + 1], (value) => value ?? 0) : [],
+      ),
+    );
+  const [value, limit] = [highest(false), highest(true)];
+  return limit <= DISTANT * value ? Math.max(value, limit) : value;
+}
+
 /**
  * Returns all options but the size. The host's time range and marks are read at each redraw.
  * @param {Host} host
@@ -38,13 +54,13 @@ export function plotOptions(host, lines, pointed) {
 
   return {
     legend: { show: false },
-    padding: [10, 16, 0, 0],
+    padding: [10, 20, 0, 0],
     cursor: { sync: { key: 'metrics' }, y: false, drag: { x: false, y: false } },
     tzDate: (seconds) =>
       zone() === 'UTC' ? uPlot.tzDate(new Date(1000 * seconds), 'Etc/UTC') : new Date(1000 * seconds),
     scales: {
       x: { range: () => host.axis },
-      y: { range: (_, __, most) => [0, most > 0 ? 1.1 * most : 1] },
+      y: { range: (plot) => [0, 1.1 * ceiling(plot, lines) || 1] },
     },
     series: [
       {},
@@ -53,7 +69,7 @@ export function plotOptions(host, lines, pointed) {
         fill: index === 0 && isFilled ? `${colour(line.colour)}22` : undefined,
         width: line.colour === 'chart-other' ? 1 : 1.5,
         dash: line.isLimit ? [6, 4] : undefined,
-        spanGaps: isLevel,
+        spanGaps: isLevel && !line.isLimit,
         points: { show: true, size: 5, fill: colour(line.colour), filter: isolated },
       })),
     ],

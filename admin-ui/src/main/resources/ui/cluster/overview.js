@@ -10,7 +10,7 @@ import { findingList, stateOf } from '../components/parts.js';
 import { storeTotals } from './groups.js';
 import { jobTable } from './jobs.js';
 import { OutagePage } from './nodes.js';
-import { tenantCharts } from '../charts/kinds.js';
+import { TENANT } from '../charts/kinds.js';
 import '../charts/charts.js';
 import './first-steps.js';
 import './topology.js';
@@ -20,7 +20,7 @@ import './topology.js';
 
 const NAMED = 6;
 
-const CHARTS = /** @type {const} */ (['requests', 'latency', 'size']).map((name) => tenantCharts()[name]);
+const CHARTS = [TENANT.requests, TENANT.latency, TENANT.size];
 
 const REFRESH_MS = 5_000;
 /** The list has a row for every tenant, so it is read less often. */
@@ -54,7 +54,8 @@ class Overview extends OutagePage {
     if (this.status !== 'live') return;
     const metrics = await this.attempt(() => request('GET', '/admin/v1/cluster/metrics?range=1m'));
     if (this.status === 'live') this.series = metrics?.series ?? [];
-    const isDue = this.overview?.health.state === 'healthy' && performance.now() - this.quotasReadAt >= QUOTAS_MS;
+    const hasCatalog = this.overview?.groups.some((group) => group.group_id === 'meta' && group.leader);
+    const isDue = hasCatalog && performance.now() - this.quotasReadAt >= QUOTAS_MS;
     if (!metrics || !isDue) return;
     this.quotasReadAt = performance.now();
     const tenants = (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items ?? [];
@@ -196,7 +197,7 @@ function figures({ cluster, groups }, series) {
       'Write latency, p99',
       latest('write_p99_ms', (ms) => latency(ms)),
     )}
-    ${figure('Store files', storeTotals(groups))}
+    ${figure('Size on disk', storeTotals(groups))}
   </dl>`;
 }
 

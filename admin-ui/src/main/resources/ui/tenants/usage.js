@@ -3,7 +3,7 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
-import { tenantCharts } from '../charts/kinds.js';
+import { TENANT } from '../charts/kinds.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { badge, meter, tiles } from '../components/parts.js';
 import '../charts/charts.js';
@@ -40,7 +40,7 @@ export function tenantState(tenant, quotaState) {
 /** @param {Report} report @param {import('../api/session.js').Session} session */
 export function usageSections({ tenant, usage, traffic }, session) {
   const { quota, rates } = tenant;
-  const { requests, latency, size, keys } = tenantCharts(tenant);
+  const { requests, latency, size, keys } = TENANT;
   /** @type {typeof meter} */
   const limited = (used, most, format) =>
     html`${meter(used, most, format)}${most ? nothing : html`<small class="sub">no quota</small>`}`;

@@ -41,7 +41,8 @@ public interface TenantRequests {
       description =
           "Covers all gateways. The series are `requests`, `errors`, `rejected` and"
               + " `bytes_per_second` (each per second), `read_p50_ms`, `read_p99_ms`,"
-              + " `write_p50_ms`, `write_p99_ms`, `keys` and `bytes`.")
+              + " `write_p50_ms`, `write_p99_ms`, `keys` and `bytes`, and the tenant's own"
+              + " limits at that time as `max_keys`, `max_bytes` and `max_requests`.")
   record GetTenantMetrics(
       @Schema(example = "acme") String tenant,
       @Schema(

@@ -61,7 +61,10 @@ public enum MetricSource {
         Metric.WRITE_P50_MS,
         Metric.WRITE_P99_MS,
         Metric.KEYS,
-        Metric.BYTES);
+        Metric.BYTES,
+        Metric.MAX_KEYS,
+        Metric.MAX_BYTES,
+        Metric.MAX_REQUESTS);
   }
 
   /** Returns the kind of a row; empty for a kind of a later release. */

@@ -50,6 +50,7 @@ public final class MetricsService implements Service {
 
   private final String nodeId;
 
+  private final CatalogFeed feed;
   private final PeerCalls peers;
   private final MetricsSampler own;
   private final TenantSampler tenants;
@@ -74,6 +75,7 @@ public final class MetricsService implements Service {
       ScheduledExecutorService scheduler) {
     this.nodeId = nodeId;
 
+    this.feed = feed;
     this.peers = peers;
     this.own = own;
     this.tenants = tenants;

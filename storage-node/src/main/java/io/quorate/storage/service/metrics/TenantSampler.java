@@ -2,6 +2,7 @@ package io.quorate.storage.service.metrics;
 
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantDemand;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.TrafficDelta;
 import io.quorate.internal.v1.UsageTotals;
@@ -118,6 +119,7 @@ public final class TenantSampler {
     if (usage.getSettled() && usage.getUnknownGroupsCount() == 0) {
       putUsage(cluster, keys, bytes);
     }
+    tenants.forEach((id, row) -> directory.find(id).ifPresent(tenant -> putLimits(row, tenant)));
     Map<String, float[]> rows = new HashMap<>();
     tenants.forEach(
         (id, row) -> rows.put(MetricSource.TENANT.key(id), MetricSource.TENANT.row(row)));
@@ -144,6 +146,18 @@ public final class TenantSampler {
 
   private static Map<Metric, Double> idle(boolean isKnown) {
     return isKnown ? new Traffic().values : new EnumMap<>(Metric.class);
+  }
+
+  private static void putLimits(Map<Metric, Double> row, TenantRecord tenant) {
+    putLimit(row, Metric.MAX_KEYS, tenant.getStorageQuota().getMaxKeys());
+    putLimit(row, Metric.MAX_BYTES, tenant.getStorageQuota().getMaxBytes());
+    putLimit(row, Metric.MAX_REQUESTS, tenant.getRates().getRequestsPerSecond());
+  }
+
+  private static void putLimit(Map<Metric, Double> row, Metric metric, long limit) {
+    if (limit > 0) {
+      row.put(metric, (double) limit);
+    }
   }
 
   private static void putUsage(Map<Metric, Double> row, long keys, long bytes) {

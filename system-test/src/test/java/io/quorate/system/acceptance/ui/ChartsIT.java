@@ -1,18 +1,18 @@
 package io.quorate.system.acceptance.ui;
 
-import io.quorate.system.harness.DevCluster;
-import io.quorate.client.admin.MetricsInfo;
-import io.quorate.client.QuorateClient;
-import io.quorate.client.TokenStore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.TokenStore;
 import io.quorate.client.admin.ClusterRequests.GetClusterMetrics;
 import io.quorate.client.admin.ClusterRequests.GetNodeMetrics;
+import io.quorate.client.admin.MetricsInfo;
 import io.quorate.client.admin.TenantRequests.GetTenantMetrics;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.LongTest;
 import java.time.Instant;
 import java.util.List;
@@ -118,6 +118,10 @@ final class ChartsIT {
     }
     staff.close();
     awaitWrites();
+    try (Chromium chromium = Chromium.start();
+        Screen screen = signIn(chromium, "system", "/ui/metrics")) {
+      screen.waitForText("n1 stopped responding");
+    }
   }
 
   private static boolean isKnownAfter(MetricsInfo metrics, long atMs) {
@@ -128,6 +132,21 @@ final class ChartsIT {
 
   private static Callable<MetricsInfo> metricsOf(QuorateClient staff, String nodeId) {
     return () -> staff.admin().call(new GetNodeMetrics(nodeId, "15m"));
+  }
+
+  @Test
+  void aQuotaIsInTheHistoryFromWhenItWasSet() throws Exception {
+    String limit = "{\"quota\":{\"max_keys\":100,\"max_bytes\":5000}}";
+    cluster.admin().send("PATCH", "/admin/v1/tenants/default", limit).expect(200);
+
+    try (QuorateClient owner = cluster.client("default")) {
+      MetricsInfo metrics =
+          Await.until(
+              "the quota is sampled",
+              () -> owner.admin().call(new GetTenantMetrics("default", "15m")),
+              all -> known(all, "max_bytes").contains(5000.0));
+      assertThat(known(metrics, "max_bytes").size()).isLessThan(known(metrics, "bytes").size());
+    }
   }
 
   @Test
