@@ -5,6 +5,7 @@ import { ifMatch, request } from '../api/api.js';
 import { curl, options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
 import { timeHint } from '../components/format.js';
+import { PRESETS, cronWords } from './cron.js';
 import { restorePlan } from './restore-plan.js';
 
 /** @typedef {import('../components/change.js').Action} Action */
@@ -46,6 +47,8 @@ export function backUpAction(tenants) {
   };
 }
 
+const RETENTION = 'Scheduled backups that are no longer kept are deleted.';
+
 /**
  * Creates a schedule, or edits one. The dialog has a field for each rule, since the request replaces them all.
  * @param {boolean} owned whether a tenant's owner acts
@@ -71,6 +74,11 @@ export function scheduleAction(owned, tenants, present) {
     hint,
     kind: 'number',
   });
+  const cron = present?.cron ?? PRESETS[0];
+  const hasOlder =
+    present?.keep_days || present?.keep_weeks || present?.keep_months || (!owned && present?.keep_within);
+  /** The form's values without those that only show other fields. @param {Record<string, any>} members @returns {Record<string, any>} */
+  const settings = ({ preset, older: _, ...members }) => ({ cron: preset ?? cron, ...members });
   // Only staff can change this rule.
   const within = owned && present?.keep_within ? { keep_within: present.keep_within } : {};
   return {
@@ -79,43 +87,60 @@ export function scheduleAction(owned, tenants, present) {
     done: 'Schedule saved',
     method: 'PUT',
     path,
+    shape: settings,
     send: ({ tenant = only, ...members }) => request('PUT', path + tenant, { ...within, ...members }, headers),
     taken: present
       ? undefined
       : (_, { tenant = only }) => `There is already a schedule for ${inSentence(tenant)}. Edit that schedule instead.`,
-    effect: 'Backups that the schedule does not keep are deleted.',
+    effect: RETENTION,
+    reword: (members) => {
+      const { cron, time_zone: zone = 'UTC' } = settings(members);
+      return cronWords(cron) ? { effect: `${cronWords(cron)} ${zone}. ${RETENTION}` } : {};
+    },
     fields: [
       ...(typeof tenants === 'string' ? [] : [tenantField('Tenant', 'tenant', tenants)]),
       {
+        label: 'When',
+        member: 'preset',
+        value: PRESETS.includes(cron) ? cron : '',
+        choices: [...PRESETS.map((preset) => [preset, cronWords(preset)]), ['', 'At other times (cron)']],
+      },
+      {
         label: 'Minute, hour, day of month, month, day of week',
         member: 'cron',
-        value: present?.cron ?? '0 3 * * *',
+        value: cron,
         required: true,
+        applies: ({ preset }) => !preset,
       },
       { label: 'Time zone', member: 'time_zone', value: present?.time_zone, hint: 'UTC' },
       kept('Backups to keep', 'keep', 'Default: 7'),
-      kept('Also keep one a day, for this many days', 'keep_days', '0'),
-      kept('Also keep one a week, for this many weeks', 'keep_weeks', '0'),
-      kept('Also keep one a month, for this many months', 'keep_months', '0'),
-      ...(owned
-        ? []
-        : [
-            {
-              label: 'Also keep all that are younger than',
-              member: 'keep_within',
-              value: present?.keep_within ?? '',
-              hint: 'Such as 30d',
-            },
-          ]),
+      { label: 'Also keep older backups', member: 'older', kind: 'check', value: hasOlder ? 'true' : '' },
+      ...[
+        kept('One a day, for this many days', 'keep_days', '0'),
+        kept('One a week, for this many weeks', 'keep_weeks', '0'),
+        kept('One a month, for this many months', 'keep_months', '0'),
+        ...(owned
+          ? []
+          : [
+              {
+                label: 'All that are younger than',
+                member: 'keep_within',
+                value: present?.keep_within ?? '',
+                hint: 'Such as 30d',
+              },
+            ]),
+      ].map((field) => ({ ...field, applies: (/** @type {Record<string, any>} */ { older }) => !!older })),
       {
-        label: 'Test-restore each backup of a tenant',
+        label: 'Test-restore each backup',
         member: 'trial',
         kind: 'check',
         value: present?.trial ? 'true' : '',
+        applies: ({ tenant = only }) => tenant !== 'system',
       },
       priorityField(owned, present?.priority),
     ],
-    commands: ({ tenant = only || 'TENANT', ...members }) => {
+    commands: ({ tenant = only || 'TENANT', ...form }) => {
+      const members = settings(form);
       // The command keeps the rules that it does not name.
       const defaults = present
         ? {
@@ -143,12 +168,12 @@ export function scheduleAction(owned, tenants, present) {
 export function unscheduleAction(tenant) {
   const path = `/admin/v1/backup-schedules/${tenant}`;
   return {
-    title: `End the backup schedule of ${inSentence(tenant)}`,
-    act: 'End the schedule',
-    done: 'Schedule ended',
+    title: `Delete the backup schedule of ${inSentence(tenant)}`,
+    act: 'Delete the schedule',
+    done: 'Schedule deleted',
     method: 'DELETE',
     path,
-    effect: 'Its backups stay.',
+    effect: 'It makes no further backups. The existing ones stay.',
     commands: { cli: `quorate backup unschedule ${tenant}`, curl: curl('DELETE', path) },
   };
 }
@@ -211,10 +236,23 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
   const path = `/admin/v1/backups/${backup}`;
   // The tenant of a cluster backup is chosen in the dialog.
   const only = saved.group ?? (saved.tenant === 'system' ? '' : saved.tenant);
+  /** The values with which the restore was requested. @type {Record<string, any>} */
+  let sent = {};
+  /** @param {Record<string, any>} members */
+  const scope = ({ target = only, prefix }) => `${prefix ? `${prefix} of ` : ''}${target || 'a tenant'}`;
   return {
-    title: `Restore ${only || 'a tenant'} in place`,
+    title: `Restore ${scope({})} in place`,
     act: 'Replace the current keys',
-    done: 'Restored in place',
+    reword: (members) => ({
+      title: `Restore ${scope(members)} in place`,
+      ...(members.prefix ? { act: 'Replace the keys with this prefix' } : {}),
+    }),
+    shape: (members) => (sent = members),
+    done: () => `Restored ${scope(sent)} in place`,
+    advice: (job) =>
+      job.saved_as
+        ? `To undo this, restore the backup ${job.saved_as} in place${sent.prefix ? `, with the prefix ${sent.prefix}` : ''}.`
+        : '',
     method: 'POST',
     path: `${path}:restore-in-place`,
     body: { target: only },

@@ -24,6 +24,7 @@ import {
   unscheduleAction,
 } from './actions.js';
 import { backupKind, testResult } from './backup-state.js';
+import { cronWords } from './cron.js';
 import './restored.js';
 
 /** @typedef {Api['Backup']} Backup */
@@ -33,7 +34,8 @@ const FOLLOW_MS = 500;
 
 /** @param {Api['RestoreRange']} range */
 function rangeText({ tenant, archive, earliest }) {
-  if (!archive) return 'The archive of changes is off, so only the states of the backups can be restored.';
+  if (!archive)
+    return 'The archive of changes is off, so only the states of the backups can be restored. An operator can turn it on by setting backup.archive_interval_ms on every node.';
   if (earliest) return `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`;
   return `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
 }
@@ -242,12 +244,14 @@ class BackupsPage extends Page {
       </div>
       ${
         this.schedules.length === 0
-          ? html`<p class="empty">No backups are scheduled.</p>`
+          ? html`<p class="empty">
+              ${owned ? `${owned} has no schedule of its own. Operators may back up the whole cluster, which is not shown here.` : 'No backups are scheduled.'}
+            </p>`
           : table(
               'schedules',
               [
                 ['Tenant', (one) => scopeName(one.tenant)],
-                ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
+                ['When', (one) => html`${cronWords(one.cron) || html`<code>${one.cron}</code>`} ${one.time_zone}`],
                 ['Next', (one) => dateTime(one.next_at)],
                 ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
                 ['Priority', (one) => one.priority ?? 'normal'],
@@ -264,10 +268,10 @@ class BackupsPage extends Page {
                           </button>
                           <button
                             class="small"
-                            aria-label="End the schedule of ${one.tenant}"
+                            aria-label="Delete the schedule of ${one.tenant}"
                             @click=${() => this.open(unscheduleAction(one.tenant))}
                           >
-                            End…
+                            Delete…
                           </button>`
                       : nothing,
                   'actions',

@@ -8,10 +8,10 @@ import { firstNames } from '../components/parts.js';
 
 /** @type {[effect: string, member: keyof Api['RestoreChanges'], words: string][]} */
 const EFFECTS = [
-  ['undelete', 'undeleted', 'Brought back'],
-  ['overwrite', 'overwritten', 'Changed'],
-  ['delete', 'deleted', 'Deleted'],
-  ['skip', 'skipped', 'Skipped, because of a lease'],
+  ['undelete', 'undeleted', 'To bring back'],
+  ['overwrite', 'overwritten', 'To change'],
+  ['delete', 'deleted', 'To delete'],
+  ['skip', 'skipped', 'To skip, because of a lease'],
 ];
 
 /** @param {Api['RestorePlan']} plan */
@@ -47,7 +47,7 @@ function differences({ changes, keys, incomplete, failure }) {
   }
   const named = (/** @type {string} */ effect) =>
     (keys ?? []).filter((one) => one.effect === effect).map(({ key }) => bytesOf(key));
-  return html`<strong>${incomplete ? 'At least ' : ''}${summary(changes)}.</strong>
+  return html`<strong>This will ${incomplete ? 'at least ' : ''}${summary(changes)}.</strong>
     ${incomplete ? html`<p class="invalid">Not all keys were compared: ${incomplete}.</p>` : nothing}
     ${
       keys
@@ -63,18 +63,16 @@ function differences({ changes, keys, incomplete, failure }) {
 
 /** @param {Api['RestoreChanges']} changes */
 function summary({ undeleted, overwritten, deleted, skipped }) {
-  /** @type {[keys: number, one: string, several: string][]} */
+  /** @type {[keys: number, verb: string][]} */
   const parts = [
-    [undeleted, 'comes back', 'come back'],
-    [overwritten, 'changes', 'change'],
-    [deleted, 'is deleted', 'are deleted'],
-    [skipped, 'is skipped', 'are skipped'],
+    [undeleted, 'bring back'],
+    [overwritten, 'change'],
+    [deleted, 'delete'],
+    [skipped, 'skip'],
   ];
-  return parts
-    .filter(([keys]) => keys > 0)
-    .map(
-      ([keys, one, several], index) =>
-        `${index === 0 ? plural(keys, 'key') : count(keys)} ${keys === 1 ? one : several}`,
-    )
-    .join(', ');
+  return new Intl.ListFormat('en-GB').format(
+    parts
+      .filter(([keys]) => keys > 0)
+      .map(([keys, verb], index) => `${verb} ${index === 0 ? plural(keys, 'key') : count(keys)}`),
+  );
 }

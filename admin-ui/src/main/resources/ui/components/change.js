@@ -25,6 +25,9 @@ import { asCommands } from './parts.js';
  * @property {string} act the words on its button
  * @property {string | ((reply: any) => string)} [done] the outcome, such as "Schedule saved", without a full stop;
  *   a function gets the response, or the job that has ended
+ * @property {(job: ActionReply) => string} [advice] a sentence that follows the outcome of a job that has succeeded
+ * @property {(members: Members) => Partial<Pick<Action, 'title' | 'act' | 'effect'>>} [reword] the dialog's words that
+ *   depend on the form
  * @property {string} method
  * @property {string} path
  * @property {Record<string, string>} [headers]
@@ -56,6 +59,7 @@ import { asCommands } from './parts.js';
  * @property {string} [hint]
  * @property {'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants'} [kind]
  * @property {boolean} [required]
+ * @property {(members: Members) => boolean} [applies] whether it is shown and sent, given the other fields
  * @property {string[][]} [choices] pairs of a value and its words
  * @property {(value: string) => Field[] | Promise<Field[]>} [dependents] the fields that follow a value of this one
  */
@@ -110,6 +114,8 @@ class ChangeDialog extends Dialog {
     super.firstUpdated();
     this.focusCancel();
     this.readFields();
+    // The first values decide which fields are shown, and so the dialog's height.
+    this.updateComplete.then(() => this.isConnected && this.focusCancel());
     if (!this.action.effect) this.ask();
   }
 
@@ -155,7 +161,13 @@ class ChangeDialog extends Dialog {
   readFields() {
     const form = new FormData(/** @type {HTMLFormElement} */ (this.querySelector('form')));
     for (const field of this.action.fields ?? []) this.loadDependents(field, String(form.get(field.member) ?? ''));
-    this.members = membersOf(this.fields(), (field) => form.getAll(field.member).join());
+    const text = (/** @type {Field} */ field) => form.getAll(field.member).join();
+    const all = membersOf(this.fields(), text);
+    // A field that has just begun to apply is not in the form yet.
+    this.members = membersOf(
+      this.fields().filter((field) => field.applies?.(all) ?? true),
+      (field) => (field.applies && !this.querySelector(`[name="${field.member}"]`) ? (field.value ?? '') : text(field)),
+    );
     this.foresee();
   }
 
@@ -246,7 +258,7 @@ class ChangeDialog extends Dialog {
   }
 
   render() {
-    const { title, act, input, effect } = this.action;
+    const { title, act, input, effect } = { ...this.action, ...this.action.reword?.(this.members) };
     const word = this.word();
     const isPlanned = !this.previewing && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
@@ -284,8 +296,10 @@ class ChangeDialog extends Dialog {
           @input=${type}
         />
       </label>`;
+    const shown = (/** @type {Field} */ field) =>
+      (field.applies?.(this.members) ?? true) ? fieldInput(field) : nothing;
     return html`${input ? typedField(input.label) : nothing}
-      ${(fields ?? []).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(fieldInput))}
+      ${(fields ?? []).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(shown))}
       <div role="status">
         ${this.preview()} ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
       </div>

@@ -26,9 +26,17 @@ export class Dialog extends LitElement {
     this.querySelector('dialog')?.showModal();
   }
 
-  /** For a dialog that asks for a confirmation, so that Enter does not give it by accident. */
+  /**
+   * For a dialog that asks for a confirmation, so that Enter does not give it by accident. If the dialog scrolls, its
+   * title gets the focus instead, because the button would scroll the beginning out of sight.
+   */
   focusCancel() {
-    /** @type {HTMLElement} */ (this.querySelector('.buttons button')).focus();
+    const dialog = /** @type {HTMLElement} */ (this.querySelector('dialog'));
+    const scrolls = dialog.scrollHeight > dialog.clientHeight;
+    const target = /** @type {HTMLElement} */ (this.querySelector(scrolls ? 'h2' : '.buttons button'));
+    if (scrolls) target.tabIndex = -1;
+    target.focus();
+    dialog.scrollTop = 0;
   }
 
   /** Gives the focus back to the button that opened the dialog. */

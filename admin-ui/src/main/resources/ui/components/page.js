@@ -111,7 +111,7 @@ export class Page extends LitElement {
 
   /** Shows an action's outcome, and follows its job to the end. @param {ActionReply | null} reply */
   async follow(reply) {
-    const { title, done = 'Done' } = this.action ?? {};
+    const { title, done = 'Done', advice } = this.action ?? {};
     /** @type {ActionReply} */
     let answer = (reply?.moves ? reply.job : reply) ?? {};
     const secret = secretIn(answer);
@@ -135,6 +135,7 @@ export class Page extends LitElement {
     } else {
       const text = answer.state === 'cancelled' ? `Job ${answer.job_id} cancelled` : done;
       this.outcome = `${typeof text === 'function' ? text(answer) : text}.${restoredState(answer)}${jobWarning(answer)}`;
+      if (advice && answer.state === 'ok') this.outcome = `${this.outcome} ${advice(answer)}`.trim();
     }
     await this.load();
     return answer;

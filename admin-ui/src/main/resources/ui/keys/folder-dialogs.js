@@ -3,12 +3,12 @@
 // have written.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { jsonOf } from '../api/api.js';
+import { jsonOf, request } from '../api/api.js';
 import { bytesOf, encodedText, escaped, label, prefixOption } from '../api/bytes.js';
 import { curl } from '../api/commands.js';
 import { Dialog } from '../components/dialog.js';
 import { download } from '../components/download.js';
-import { bytes, count, plural } from '../components/format.js';
+import { bytes, count, duration, plural } from '../components/format.js';
 import { NAMED_KEYS, asCommands, firstNames } from '../components/parts.js';
 import { checked, scanPage, scanPages } from './kv.js';
 import { entriesOf } from './listing.js';
@@ -38,10 +38,14 @@ class FolderDialog extends Dialog {
 }
 
 class DeleteFolder extends FolderDialog {
-  static properties = { ...Dialog.properties, plan: { state: true }, typed: { state: true } };
+  static properties = { ...Dialog.properties, plan: { state: true }, typed: { state: true }, reach: { state: true } };
 
   constructor() {
     super();
+    /** @type {import('../api/session.js').Session} */
+    this.session;
+    /** The length of the history window in words; empty until it is read. */
+    this.reach = '';
     /** @type {{keys: number, isPartial: boolean, expiring: number, names: Uint8Array[]} | null} */
     this.plan = null;
     this.typed = '';
@@ -65,6 +69,21 @@ class DeleteFolder extends FolderDialog {
       }
       this.plan = plan;
     });
+    this.readReach().then(
+      (words) => (this.reach = words),
+      () => (this.reach = 'its length could not be read'),
+    );
+  }
+
+  /** A tenant's users can't read the cluster's history window, but the usage shows how far back the history goes. */
+  async readReach() {
+    const usual = 'by default 10 min';
+    if (!this.session.seesTenant()) return usual;
+    const path = /** @type {const} */ (`/admin/v1/tenants/${encodeURIComponent(this.session.user?.tenant ?? '')}`);
+    const own = (await request('GET', path)).history_window;
+    if (own) return own;
+    const since = (await request('GET', `${path}/usage`)).history?.since;
+    return since ? `currently about ${duration(Math.max(0, Date.now() - Date.parse(since)))}` : usual;
   }
 
   /** @param {string} path */
@@ -90,7 +109,10 @@ class DeleteFolder extends FolderDialog {
     const expiring = `${plan.keys > SAMPLED_KEYS ? 'at least ' : ''}${count(plan.expiring)}`;
     return html`This deletes ${keys}: ${firstNames(plan.names)}
       <ul>
-        <li>You can undo this within the history window, except for keys with a TTL or a lease.</li>
+        <li>
+          You can undo this within the history window${this.reach && ` (${this.reach})`}. Keys with a TTL or a lease
+          don't come back.
+        </li>
         ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${expiring}</li>` : nothing}
       </ul>`;
   }

@@ -107,6 +107,7 @@ class KeyEditor extends LitElement {
   /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
   submit(event) {
     event.preventDefault();
+    if (this.hasConflict()) return;
     const { text } = this.draft;
     const form = new FormData(event.currentTarget);
     const key = form.has('key') ? bytesOf(String(form.get('key'))) : this.key;
@@ -158,9 +159,9 @@ class KeyEditor extends LitElement {
           : nothing
       }
       <div class="maker">
-        <button class="primary" ?disabled=${this.busy}>Save</button>
+        <button class="primary" ?disabled=${this.busy || this.hasConflict()}>Save</button>
         <button type="button" @click=${this.discard}>Cancel</button>
-        ${this.invalid ? html`<button data-anyway>Save anyway</button>` : nothing}
+        ${this.invalid ? html`<button data-anyway ?disabled=${this.hasConflict()}>Save anyway</button>` : nothing}
       </div>
     </form>`;
   }
@@ -189,17 +190,30 @@ class KeyEditor extends LitElement {
     /></label>`;
   }
 
-  conflict() {
+  hasConflict() {
     const { current } = this;
     // While it saves, the change may be this editor's own.
-    if (this.busy || current === undefined || current?.mod_revision === this.draft.base?.mod_revision) return nothing;
+    return !this.busy && current !== undefined && current?.mod_revision !== this.draft.base?.mod_revision;
+  }
+
+  /** @param {import('./draft.js').Stored | null | undefined} base the version that the user has agreed to replace */
+  saveOver(base) {
+    this.change({ base });
+    this.querySelector('form')?.requestSubmit();
+  }
+
+  conflict() {
+    const { current } = this;
+    if (!this.hasConflict()) return nothing;
     const text = current
-      ? `Somebody else has changed this key meanwhile, to revision ${current.mod_revision}${byAuthor(current.modified_by)}. Nothing was overwritten. The changes below compare your value with theirs.`
-      : 'This key no longer exists. If you keep your changes, saving creates it again.';
+      ? `Somebody else has changed this key meanwhile, to revision ${current.mod_revision}${byAuthor(current.modified_by)}. Your value does not include their change, so saving it would undo that. The changes below compare your value with theirs.`
+      : 'This key no longer exists. You can create it again with your value.';
     return html`<div class="conflict">
       <p role="alert" class="notice warn">${icon('warn')}<span>${text}</span></p>
       <div class="maker">
-        <button type="button" class="small" @click=${() => this.change({ base: current })}>Keep my changes</button>
+        <button type="button" class="small" @click=${() => this.saveOver(current)}>
+          ${current ? 'Overwrite their change' : 'Create it again'}
+        </button>
         <button type="button" class="small" @click=${this.discard}>Discard my changes</button>
       </div>
     </div>`;

@@ -157,6 +157,8 @@ export class Key extends Page {
       const result = await single(this.exchange, { put }, 'precondition_failed');
       if (!result.code) return result.mod_revision;
       await this.reread();
+      // The editor explains a conflict itself.
+      if (!isNew && this.draft && this.stored?.mod_revision !== base?.mod_revision) return undefined;
       const reason = isNew ? 'A key with that name already exists.' : 'Nothing was saved, because the key has changed.';
       throw new ApiError(412, result.code, reason, '');
     });
@@ -347,6 +349,7 @@ function summary(stored) {
         : html` · expires in <q-relative-time left .at=${stored.expiresAt}></q-relative-time>`
     }${stored.lease ? ` · lease ${stored.lease}` : ''}
     ${stored.modified_at ? html`<br />Last changed ${dateTime(stored.modified_at)}${byAuthor(stored.modified_by)}` : nothing}
+    <br />Revisions of different keys can't be compared.
   </p>`;
 }
 

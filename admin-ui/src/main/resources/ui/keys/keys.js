@@ -330,7 +330,11 @@ class Keys extends Page {
   taskDialog(prefix) {
     switch (this.task) {
       case 'delete':
-        return html`<q-delete-folder .folder=${prefix} .exchange=${this.exchange}></q-delete-folder>`;
+        return html`<q-delete-folder
+          .session=${this.session}
+          .folder=${prefix}
+          .exchange=${this.exchange}
+        ></q-delete-folder>`;
       case 'copy':
         return html`<q-copy-folder .folder=${prefix} .exchange=${this.exchange}></q-copy-folder>`;
       case 'export':

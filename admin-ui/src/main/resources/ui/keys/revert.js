@@ -22,10 +22,10 @@ const FOLLOW_MS = 500;
 const PREVIEW_MS = 10_000;
 const PAGE_KEYS = 5_000;
 const EFFECTS = [
-  ['undelete', 'Brought back'],
-  ['overwrite', 'Given the earlier value'],
-  ['delete', 'Deleted, because created later'],
-  ['skip', 'Skipped, because of a TTL or a lease'],
+  ['undelete', 'To bring back'],
+  ['overwrite', 'To give the earlier value'],
+  ['delete', 'To delete, because created later'],
+  ['skip', 'To skip, because of a TTL or a lease'],
 ];
 
 /** Emits `changed` when the job has ended, and `undone` if it is closed after a success. */
@@ -162,7 +162,7 @@ class RevertDialog extends Dialog {
           ${
             body && (writes > 0 || plan?.isPartial)
               ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>
-                  Revert ${plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}
+                  ${verb} ${plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}
                 </button>`
               : nothing
           }`,
@@ -180,7 +180,7 @@ class RevertDialog extends Dialog {
       return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
     }
     return html`<div class="plan">
-      The keys return to their state of
+      The keys will return to their state of
       ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}
       <ul>
         ${EFFECTS.map(([effect, words]) => {
@@ -199,7 +199,8 @@ class RevertDialog extends Dialog {
 
 /** @param {Revert} revert @param {(position: string) => void} undo */
 function outcome({ job, restored, deleted, skipped, undo_position: position }, undo) {
-  if (!job.ended_at) return html`<p>Job ${job.job_id} is ${job.progress}. It continues if you close this dialog.</p>`;
+  if (!job.ended_at)
+    return html`<p>Job ${job.job_id} is restoring the keys. It continues if you close this dialog.</p>`;
   if (job.state !== 'ok') {
     return html`<p role="alert" class="notice bad">
       ${icon('stop')}<span>${job.error ?? job.warning ?? 'The revert was cancelled.'}</span>

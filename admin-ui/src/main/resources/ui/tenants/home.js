@@ -103,7 +103,9 @@ class LastBackup extends Page {
               ['Test restore', last ? testResult(last, lists.restores) : '–'],
               [
                 'Next backup',
-                next ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due')) : 'Not scheduled',
+                next
+                  ? when(next, (span) => (Date.parse(next) > Date.now() ? `in ${span}` : 'Due'))
+                  : html`No own schedule<small class="sub">Operators may back up the whole cluster</small>`,
               ],
             ])
           : this.loading('Loading the backups', 1)

@@ -110,9 +110,9 @@ final class AdminUiOnClusterIT {
     }
     screen.chooseInFirstRow("Restore in place…");
     screen.page.getByLabel("Only keys that begin with").fill("planned/");
-    screen.waitForText("2 keys are deleted.");
+    screen.waitForText("This will delete 2 keys.");
     screen.page.getByLabel("Only keys that begin with").fill("planned");
-    screen.waitForText("3 keys are deleted.");
+    screen.waitForText("This will delete 3 keys.");
     screen.button("Cancel").click();
   }
 
@@ -137,7 +137,8 @@ final class AdminUiOnClusterIT {
     screen.button("Schedule…").click();
     screen.page.locator("dialog [name=tenant]").selectOption("default");
     screen.button("Schedule").click();
-    screen.waitForText("0 3 * * *");
+    screen.waitForText("Schedule saved.");
+    screen.waitForText("Daily at 03:00 UTC");
     assertThat(cluster.admin().send("PUT", "/admin/v1/backup-schedules/default", SCHEDULE).status())
         .isEqualTo(200);
     screen.page.reload();
@@ -149,8 +150,8 @@ final class AdminUiOnClusterIT {
     assertThat(screen.page.locator("main").innerText()).doesNotContain("Europe/Berlin");
     assertThat(screen.axe()).isEmpty();
     screen.shoot("real-8-backups");
-    screen.button("End the schedule of default").click();
-    screen.button("End the schedule").click();
+    screen.button("Delete the schedule of default").click();
+    screen.button("Delete the schedule").click();
     screen.waitForText("No backups are scheduled.");
     screen.page.getByRole(AriaRole.LINK, named("Jobs")).click();
     screen.waitForText("Restore a backup into restored-by-ui");

@@ -374,14 +374,14 @@ final class AdminUiPagesIT {
     screen.enterValue("mine");
     var unusedToo = client.kv().put("tree/one", "theirs".getBytes(UTF_8));
     screen.waitForText("written");
-    screen.button("Save").click();
+    // The button is disabled as soon as the page has noticed the change.
+    screen.page.locator("form.editor").evaluate("form => form.requestSubmit()");
     screen.waitForText("Somebody else has changed this key meanwhile");
     assertThat(screen.axe()).isEmpty();
     screen.shoot("flow-conflict");
     assertThat(client.kv().get("tree/one").orElseThrow().value())
         .isEqualTo("theirs".getBytes(UTF_8));
-    screen.button("Keep my changes").click();
-    screen.button("Save").click();
+    screen.button("Overwrite their change").click();
     screen.waitForText("Saved as revision");
     assertThat(client.kv().get("tree/one").orElseThrow().value()).isEqualTo("mine".getBytes(UTF_8));
 

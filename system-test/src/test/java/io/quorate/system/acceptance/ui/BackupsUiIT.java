@@ -97,21 +97,36 @@ final class BackupsUiIT {
       }
     }
     open("default").chooseInFirstRow("Restore in place…");
-    screen.waitForText("6 keys come back, 1 changes, 2 are deleted.");
+    screen.waitForText("This will bring back 6 keys, change 1 and delete 2.");
     assertThat(screen.focused()).isEqualTo("Cancel");
     assertThat(screen.page.locator("dialog input").last().getAttribute("name")).isEqualTo("word");
     assertThat(screen.page.getByLabel("As of").count()).isZero();
 
     screen.page.getByLabel("Only keys that begin with").fill("config/");
-    screen.waitForText("6 keys come back, 1 changes, 1 is deleted.");
+    screen.waitForText("This will bring back 6 keys, change 1 and delete 1.");
+    screen.heading("Restore config/ of default in place").waitFor();
+    screen.button("Replace the keys with this prefix").waitFor();
     screen.waitForText(
-        "Brought back (6): config/1, config/2, config/3, config/4, config/5, config/6");
-    screen.waitForText("Changed (1): config/7");
-    screen.waitForText("Deleted (1): config/new");
+        "To bring back (6): config/1, config/2, config/3, config/4, config/5, config/6");
+    screen.waitForText("To change (1): config/7");
+    screen.waitForText("To delete (1): config/new");
     assertThat(screen.shoot("backups-in-place").axe()).isEmpty();
     screen.typeAt("Type default to confirm", "default\n");
-    screen.waitForJob("Restored in place. 6 keys brought back, 1 changed, 1 deleted.");
+    screen.waitForJob(
+        "Restored config/ of default in place. 6 keys brought back, 1 changed, 1 deleted.");
+    screen.waitForText("in place, with the prefix config/.");
     assertThat(screen.shoot("backups-restored").page.locator("main .primary").count()).isOne();
+  }
+
+  @Test
+  void aTallDialogOpensAtItsTitle() throws IOException {
+    Locator opener = open("system").button("Schedule…");
+    screen.page.setViewportSize(1280, 400);
+    opener.click();
+    screen.button("Schedule").waitFor();
+    assertThat(screen.focused()).isEqualTo("Schedule backups");
+    assertThat(screen.page.locator("dialog[open]").evaluate("dialog => dialog.scrollTop"))
+        .isEqualTo(0);
   }
 
   @Test
@@ -136,6 +151,12 @@ final class BackupsUiIT {
     Locator options = screen.page.locator("dialog [name=tenant] option");
     screen.button("Schedule").waitFor();
     assertThat(options.allTextContents()).containsExactly("Whole cluster", "default");
+    screen.waitForText("Daily at 03:00 UTC.");
+    assertThat(screen.page.locator("dialog [name=keep_days]").count()).isZero();
+    screen.page.locator("dialog [name=tenant]").selectOption("default");
+    screen.page.getByLabel("Test-restore each backup").check();
+    screen.page.locator("dialog [name=tenant]").selectOption("system");
+    assertThat(screen.page.getByLabel("Test-restore each backup").count()).isZero();
     screen.button("Schedule").click();
     screen.waitForText("Schedule saved.");
     assertThat(cluster.admin().get("/admin/v1/backup-schedules").findValuesAsText("tenant"))

@@ -86,7 +86,7 @@ final class DemoIT {
         Screen payments = signIn(chromium, "payments");
         Screen owner = signIn(chromium, "default");
         Screen staff = signIn(chromium, "system")) {
-      payments.waitForText("Not scheduled");
+      payments.waitForText("No own schedule");
       payments.waitForText("Write p99");
       assertThat(payments.shoot("readme/home").complaints()).isEmpty();
       owner.link("Keys").click();

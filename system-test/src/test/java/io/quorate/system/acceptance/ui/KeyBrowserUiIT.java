@@ -295,8 +295,8 @@ final class KeyBrowserUiIT {
     screen.shoot("keys-reverted").button("Undo the revert…").click();
     screen.waitForText("No leader at the moment.");
     screen.button("Try again").click();
-    screen.waitForText("Brought back (1): undo/b");
-    screen.button("Revert 2 keys").click();
+    screen.waitForText("To bring back (1): undo/b");
+    screen.button("Undo the revert of 2 keys").click();
     screen.waitForJob("2 restored, 0 deleted");
     assertThat(kv.scan("undo/")).isEqualTo(Map.of("undo/a", "new", "undo/b", "added"));
   }

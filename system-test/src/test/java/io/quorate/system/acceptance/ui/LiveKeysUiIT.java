@@ -141,18 +141,21 @@ final class LiveKeysUiIT {
     screen.waitForText("Somebody else has changed this key meanwhile");
     waitFor(".differences", "− theirs + mine");
     assertThat(screen.shoot("keys-conflict").axe()).isEmpty();
-    screen.button("Save").click();
-    screen.waitForText("Nothing was saved");
+    assertThat(screen.button("Save").isDisabled()).isTrue();
+    screen.page.getByLabel("Time to live").press("Enter");
     assertThat(kv.scan("draft/")).containsValue("theirs");
-    screen.button("Keep my changes").click();
-    assertThat(screen.page.getByLabel("Time to live").inputValue()).isIn("2 h", "1 h 59 min");
-
-    assertThat(kv.send("DELETE", "/v1/kv/draft/a", NONE).status()).isEqualTo(204);
-    screen.waitForText("This key no longer exists.");
-    screen.button("Keep my changes").click();
-    screen.button("Save").click();
+    screen.button("Overwrite their change").click();
     screen.waitForText("Saved as revision");
     assertThat(kv.scan("draft/")).containsValue("mine");
+
+    screen.button("Edit").click();
+    assertThat(screen.page.getByLabel("Time to live").inputValue()).isIn("2 h", "1 h 59 min");
+    screen.enterValue("again");
+    assertThat(kv.send("DELETE", "/v1/kv/draft/a", NONE).status()).isEqualTo(204);
+    screen.waitForText("This key no longer exists.");
+    screen.button("Create it again").click();
+    screen.waitForText("Saved as revision");
+    assertThat(kv.scan("draft/")).containsValue("again");
   }
 
   @Test

@@ -95,8 +95,8 @@ final class TeamPagesIT {
 
     kv.put("app/newer", "stays");
     screen.pressAt("Undo…");
-    screen.waitForText("Brought back (3)");
-    screen.pressAt("Revert 3 keys");
+    screen.waitForText("To bring back (3)");
+    screen.pressAt("Undo the deletion of 3 keys");
     screen.waitForJob("3 restored, 0 deleted");
     assertThat(kv.scan("app/")).hasSize(4).containsAllEntriesOf(rows);
   }

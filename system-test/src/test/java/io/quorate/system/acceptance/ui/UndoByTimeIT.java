@@ -113,8 +113,8 @@ final class UndoByTimeIT {
     screen.open("/ui/keys?prefix=users/").button("Revert…").click();
     screen.page.getByLabel("To the state before").fill(time);
     screen.button("Preview").click();
-    screen.waitForText("Brought back (2): users/ada, users/bob");
-    screen.waitForText("Deleted, because created later (1): users/eve");
+    screen.waitForText("To bring back (2): users/ada, users/bob");
+    screen.waitForText("To delete, because created later (1): users/eve");
     assertThat(screen.shoot("undo-2-revert").axe()).isEmpty();
     screen.page.getByLabel("Only bring back deleted keys").check();
     screen.button("Preview").click();
