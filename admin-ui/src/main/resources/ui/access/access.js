@@ -353,7 +353,11 @@ class Access extends Page {
     const list = table(
       'users',
       [
-        ['User', (user) => user.username],
+        [
+          'User',
+          (user) =>
+            html`${user.username}${user.service_account ? html`<small class="sub">Service account</small>` : nothing}`,
+        ],
         [
           'Roles',
           (user) => (isExternal(user.username) ? 'from single sign-on' : user.roles.join(', ') || 'none'),
@@ -364,7 +368,7 @@ class Access extends Page {
         ['Actions', (user) => this.changing(this.userActions(user)), 'actions'],
       ],
       users,
-      { isDim: (user) => user.disabled },
+      { isDim: (user) => user.disabled, key: (user) => user.username },
     );
     return this.section('users', 'Users', users.length, create, list);
   }
@@ -477,7 +481,6 @@ function rowButton(verb, name, act) {
 /** @param {User} user */
 function userState(user) {
   if (user.disabled) return 'Disabled';
-  if (user.service_account) return 'Service account';
   return user.one_time_password_until ? 'Must set a password' : 'Active';
 }
 

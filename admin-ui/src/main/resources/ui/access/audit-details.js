@@ -8,6 +8,9 @@ const OLD = 'old_';
 const SHOWN_LINES = 12;
 const SIZES = ['max_bytes', 'bytes_per_second'];
 
+/** Defaults that the cluster logs although nobody has set them. The download has them. */
+const DEFAULTS = ['trial: false', 'warn percent: from none to 80', 'warn percent: from 80 to none'];
+
 /** An issuer's grant. Only its value can contain a colon. */
 const GRANT = /^(.*?)=(.*):([^:]+):([^:]+)$/s;
 
@@ -37,10 +40,13 @@ function lines(name, details) {
   return [`${words}: ${now[0] || 'none'}${before.length > 0 && before[0] !== now[0] ? ` (was ${before[0]})` : ''}`];
 }
 
-/** @param {Record<string, unknown>} details */
-export function auditDetails(details) {
+/** @param {string} action @param {Record<string, unknown>} details */
+export function auditDetails(action, details) {
   const names = new Set(Object.keys(details).map((name) => (name.startsWith(OLD) ? name.slice(OLD.length) : name)));
-  const all = [...names].flatMap((name) => lines(name, details));
+  const all = [...names]
+    .flatMap((name) => lines(name, details))
+    .filter((line) => !DEFAULTS.includes(line))
+    .map((line) => (action === 'api_key.create' && line === 'roles: none' ? 'roles: those of its user' : line));
   const further = all.slice(SHOWN_LINES);
   return html`${all.slice(0, SHOWN_LINES).map((line) => html`<small class="sub">${line}</small>`)}
   ${

@@ -81,6 +81,9 @@ export const ACTIONS = {
 
 /** @param {string} action @param {string} [target] @param {Record<string, unknown>} [details] */
 export function actionText(action, target = '', details = {}) {
+  if (action === 'backup.schedule' && target === 'tenant/system')
+    return 'Change the backup schedule of the whole cluster';
+
   // The target of an API key is its id.
   const name =
     target.startsWith('api-key/') && details.name ? `"${details.name}"` : target.slice(target.indexOf('/') + 1);

@@ -16,7 +16,7 @@ const FILTERS = /** @type {const} */ ([
   ['actor', 'User', 'tenant/user'],
   ['action', 'Action', 'backup.*'],
   ['target', 'Target', 'tenant/acme'],
-  ['result', 'Result', 'ok'],
+  ['result', 'Result', 'Succeeded'],
   ['since', 'Since', '2h'],
   ['until', 'Until', '2026-12-31 14:05'],
 ]);
@@ -24,10 +24,24 @@ const FILTERS = /** @type {const} */ ([
 const RESULTS = { ok: { tone: 'ok', words: 'Succeeded' }, begun: { tone: 'off', words: 'Started' } };
 /** What the cluster logs by itself while it runs a job. */
 const JOB_STEPS = 'job.advance,job.end';
+const SIGN_INS = 'session.start,session.end,session.switch';
+/** The entries that are hidden until requested: the name in the address, the label, and the actions. */
+const SWITCHES = [
+  ['sessions', 'Show sign-ins', SIGN_INS],
+  ['steps', 'Show job steps', JOB_STEPS],
+];
 const PAGE_ROWS = 100;
 
 /** The API reads a + as a plus sign. @param {URLSearchParams} query */
 const encoded = (query) => query.toString().replaceAll('+', '%20');
+
+/** The API's name of a result that is given in the words of the table. @param {string} text */
+function resultCode(text) {
+  return Object.keys(RESULTS).find((code) => RESULTS[code].words.toLowerCase() === text.toLowerCase()) ?? text;
+}
+
+/** @param {string} code */
+const resultText = (code) => RESULTS[code]?.words ?? code;
 
 class Audit extends Page {
   static properties = {
@@ -61,19 +75,24 @@ class Audit extends Page {
     return new URLSearchParams(FILTERS.map(([name]) => [name, given.get(name) ?? '']).filter(([, text]) => text));
   }
 
-  /** A filter for an action or a job shows everything that it matches. */
-  needsSteps() {
+  /** A filter for an action, a job or a failure shows everything that it matches. @param {string} name of a switch */
+  needs(name) {
     const filters = this.filters();
-    return filters.has('action') || !!filters.get('target')?.startsWith('job/');
+    if (filters.has('action')) return true;
+    return name === 'steps' ? !!filters.get('target')?.startsWith('job/') : (filters.get('result') ?? 'ok') !== 'ok';
   }
 
-  showsSteps() {
-    return this.needsSteps() || new URLSearchParams(this.query).has('steps');
+  /** @param {string} name of a switch */
+  shows(name) {
+    return this.needs(name) || new URLSearchParams(this.query).has(name);
   }
 
-  /** @param {URLSearchParams} filters @param {boolean} withSteps */
-  show(filters, withSteps) {
-    if (withSteps) filters.set('steps', 'true');
+  /** @param {URLSearchParams} filters @param {string} [toggled] the switch that changes */
+  show(filters, toggled) {
+    const present = new URLSearchParams(this.query);
+    for (const [name] of SWITCHES) {
+      if (present.has(name) !== (name === toggled)) filters.set(name, 'true');
+    }
     navigate(this, `${ROOT}/ui/audit${filters.size > 0 ? `?${filters}` : ''}`);
   }
 
@@ -90,7 +109,8 @@ class Audit extends Page {
     const turn = ++this.turn;
     const query = this.filters();
     query.set('limit', String(PAGE_ROWS));
-    if (!this.showsSteps()) query.set('exclude_actions', JOB_STEPS);
+    const hidden = SWITCHES.filter(([name]) => !this.shows(name)).map(([, , actions]) => actions);
+    if (hidden.length > 0) query.set('exclude_actions', hidden.join(','));
     if (token) query.set('page_token', token);
     const page = await this.attempt(() => request('GET', `/admin/v1/audit?${encoded(query)}`));
     if (!page || turn !== this.turn) return;
@@ -103,9 +123,11 @@ class Audit extends Page {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const typed = (/** @type {string} */ name) =>
-      (name === 'since' || name === 'until' ? zonedTime : String)(String(form.get(name)));
+      (name === 'since' || name === 'until' ? zonedTime : name === 'result' ? resultCode : String)(
+        String(form.get(name)),
+      );
     const query = new URLSearchParams(FILTERS.map(([name]) => [name, typed(name)]).filter(([, text]) => text));
-    this.show(query, new URLSearchParams(this.query).has('steps'));
+    this.show(query);
   }
 
   /** The lines as they are stored, each with the checksum of the one before. */
@@ -137,7 +159,7 @@ class Audit extends Page {
                 autocomplete="off"
                 autocapitalize="none"
                 spellcheck="false"
-                .value=${given.get(name) ?? ''}
+                .value=${(name === 'result' ? resultText : String)(given.get(name) ?? '')}
             /></label>`,
         )}
         <button class="primary">${icon('search')}Filter</button>
@@ -147,18 +169,12 @@ class Audit extends Page {
             .map((action) => html`<option value=${action}></option>`)}
         </datalist>
         <datalist id="results">
-          ${['ok', 'begun', 'unauthenticated', 'permission_denied'].map((result) => html`<option value=${result}></option>`)}
+          ${['ok', 'begun', 'unauthenticated', 'permission_denied'].map((result) => html`<option value=${resultText(result)}></option>`)}
         </datalist>
       </form>
-      <label class="check"
-        ><input
-          type="checkbox"
-          .checked=${this.showsSteps()}
-          ?disabled=${this.needsSteps()}
-          @change=${() => this.show(this.filters(), !this.showsSteps())}
-        />
-        Show job steps</label
-      >
+      <div class="maker">
+        ${SWITCHES.map(([name, label]) => html`<label class="check"><input type="checkbox" .checked=${this.shows(name)} ?disabled=${this.needs(name)} @change=${() => this.show(this.filters(), name)} /> ${label}</label>`)}
+      </div>
       ${this.notices()} ${this.list()}
       ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older entries</button>` : nothing}
       ${
@@ -197,10 +213,9 @@ class Audit extends Page {
         ],
         [
           'Result',
-          ({ result }) =>
-            html`<span class="badge ${RESULTS[result]?.tone ?? 'bad'}">${RESULTS[result]?.words ?? result}</span>`,
+          ({ result }) => html`<span class="badge ${RESULTS[result]?.tone ?? 'bad'}">${resultText(result)}</span>`,
         ],
-        ['Details', ({ details }) => auditDetails(details ?? {}), 'whole'],
+        ['Details', ({ action, details }) => auditDetails(action, details ?? {}), 'whole'],
       ],
       this.entries,
     );

@@ -8,8 +8,8 @@ import { finishSignOn } from './sign-on.js';
 /** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
 /** @typedef {Pick<SignedIn, 'subject' | 'tenant' | 'roles'>} User */
 /**
- * @typedef {{title: string, use: string, text: string}} Secret a password, an API key or a token that the gateway
- *   returns only once
+ * @typedef {{title: string, use: string, text: string, facts?: string[]}} Secret a password, an API key or a token that
+ *   the gateway returns only once; `facts` are lines to pass on with it
  */
 
 const MIN_RETRY_MS = 1_000;

@@ -30,8 +30,8 @@ export function restorePlan(plan) {
       }
       ${plan.warning ? html`<li class="warn">Warning: ${plan.warning}.</li>` : nothing}
       <li>
-        The restore takes ${prefix ? 'up to ' : ''}about
-        ${duration(1000 * plan.estimated_seconds)}${at ? ', and more for the changes' : ''}.
+        The restore takes about
+        ${duration(1000 * plan.estimated_seconds)}${prefix ? ' or less' : ''}${at ? ', and more for the changes' : ''}.
       </li>
     </ul>`;
 }

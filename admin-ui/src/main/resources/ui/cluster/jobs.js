@@ -21,10 +21,8 @@ const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain|tenant\.mov
 /** @param {Job} job */
 function progress(job) {
   if (job.ended_at) {
-    return (
-      job.error ??
-      `Took ${duration(Math.max(0, Date.parse(job.ended_at) - Date.parse(job.started_at)))}.${restoredState(job)}`
-    );
+    const ms = Date.parse(job.ended_at) - Date.parse(job.started_at);
+    return job.error ?? `Took ${ms < 1000 ? 'less than 1 s' : duration(ms)}.${restoredState(job)}`;
   }
   return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
 }

@@ -6,10 +6,10 @@ import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
 import { curl, options } from '../api/commands.js';
 import { priorityField } from '../components/actions.js';
-import { bytes, count, dateTime } from '../components/format.js';
+import { bytes, count, dateTime, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
-import { table } from '../components/parts.js';
+import { stateOf, table } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 
 const REFRESH_MS = 2_000;
@@ -69,9 +69,25 @@ function moveAction(title, effect, path, cli, fields) {
   };
 }
 
-/** @param {import('../api/live.js').Overview} overview */
+/** The groups that can take shards: the healthy ones first, then by ascending size.
+ * @param {import('../api/live.js').Overview} overview */
 function dataGroups(overview) {
-  return overview.groups.map((group) => group.group_id).filter((id) => id !== 'meta');
+  const size = (/** @type {Api['Group']} */ group) => group.contents?.bytes ?? Number.MAX_VALUE;
+  return overview.groups
+    .filter((group) => group.group_id !== 'meta')
+    .toSorted((a, b) => Number(b.state === 'healthy') - Number(a.state === 'healthy') || size(a) - size(b));
+}
+
+/** A group as a choice, with its size and load. @param {Api['Group']} group @param {string} [note] */
+function groupChoice({ group_id: id, state, contents }, note) {
+  const rate = contents?.operations_per_second;
+  const facts = [
+    contents?.bytes == null ? 'size unknown' : bytes(contents.bytes),
+    rate != null && `${plural(rate, 'operation')}/s`,
+    state !== 'healthy' && stateOf(state).words.toLowerCase(),
+    note,
+  ];
+  return [id, `${id}: ${facts.filter(Boolean).join(', ')}`];
 }
 
 /**
@@ -83,8 +99,8 @@ function removeGroupAction(group, overview) {
   const choices = [
     ['', 'Choose a group for each tenant automatically'],
     ...dataGroups(overview)
-      .filter((id) => id !== group)
-      .map((id) => [id, id]),
+      .filter((other) => other.group_id !== group)
+      .map((other) => groupChoice(other)),
   ];
   return {
     ...moveAction(
@@ -119,9 +135,19 @@ class TenantShards extends Page {
       (await this.attempt(() => request('GET', `/admin/v1/tenants/${this.tenant}/shards`)))?.items ?? this.ranges;
   }
 
-  /** @param {string[]} groups */
-  move(groups) {
-    const unused = groups.find((id) => this.ranges.every(({ group }) => group !== id));
+  /** The groups that lack some of the tenant's shards, those that have none first. */
+  targets() {
+    const used = new Set(this.ranges.map(({ group }) => group));
+    const groups = this.overview ? dataGroups(this.overview) : [];
+    const partly = used.size > 1 ? groups.filter((group) => used.has(group.group_id)) : [];
+    return [
+      ...groups.filter((group) => !used.has(group.group_id)).map((group) => groupChoice(group)),
+      ...partly.map((group) => groupChoice(group, 'has some of its shards')),
+    ];
+  }
+
+  move() {
+    const choices = this.targets();
     this.open(
       moveAction(
         `Move ${this.tenant}`,
@@ -129,7 +155,7 @@ class TenantShards extends Page {
         `/admin/v1/tenants/${this.tenant}:move`,
         `tenant move ${this.tenant}`,
         [
-          { label: 'Target group', member: 'to', value: unused ?? groups[0], choices: groups.map((id) => [id, id]) },
+          { label: 'Target group', member: 'to', value: choices[0][0], choices },
           { label: 'Shards', member: 'shards', hint: 'Such as 3 or 0-7; empty for all' },
         ],
       ),
@@ -143,8 +169,8 @@ class TenantShards extends Page {
         <div class="section-head">
           <h2 id="placement">Placement</h2>
           ${
-            overview && ranges.length > 0 && this.session.mayOperate()
-              ? html`<button @click=${() => this.move(dataGroups(overview))}>Move…</button>`
+            ranges.length > 0 && this.targets().length > 0 && this.session.mayOperate()
+              ? html`<button @click=${() => this.move()}>Move…</button>`
               : nothing
           }
         </div>

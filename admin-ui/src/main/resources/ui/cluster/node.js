@@ -6,17 +6,17 @@ import { ROOT } from '../api/address.js';
 import { ONE_NODE } from '../charts/kinds.js';
 import { bytes, count, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
-import { Page } from '../components/page.js';
 import { badge, crumbs, face, findingList, table, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
 import { drainAction, maintenanceAction, removeNodeAction } from './actions.js';
+import { OutagePage, hosted } from './nodes.js';
 import '../charts/charts.js';
 
 /** @typedef {Api['Node']} Node */
 /** @typedef {Api['Group']} Group */
 
-class NodePage extends Page {
-  static properties = { ...Page.properties, nodeId: { attribute: false } };
+class NodePage extends OutagePage {
+  static properties = { ...OutagePage.properties, nodeId: { attribute: false } };
 
   constructor() {
     super();
@@ -36,7 +36,9 @@ class NodePage extends Page {
       const home = html`<a class="button" href="${ROOT}/ui/">Go to the overview</a>`;
       return face(`There is no node ${this.nodeId}`, this.outcome || 'The catalog does not know it.', { action: home });
     }
-    const groups = overview.groups.filter((group) => group.members.some((member) => member.node_id === node.node_id));
+    const groups = hosted(overview.groups, node.node_id);
+    const isDown = this.downNodes(overview).includes(node);
+    const findings = isDown ? node.findings.filter(({ code }) => code !== 'node_unreachable') : node.findings;
     const job = overview.jobs.find((one) => one.target === `node/${node.node_id}`);
     return html` ${crumbs([[`${ROOT}/ui/nodes`, 'Nodes']], node.node_id)}
       <div class="title">
@@ -45,7 +47,7 @@ class NodePage extends Page {
           node.maintenance ? html`<span class="badge off">${icon('pause')}Maintenance</span>` : nothing
         }
       </div>
-      ${facts(node)} ${this.notices()}
+      ${isDown ? this.outage(overview, node) : nothing} ${facts(node)} ${this.notices()}
       <div role="status">
         ${
           job
@@ -56,10 +58,10 @@ class NodePage extends Page {
         }
       </div>
       ${
-        node.findings.length > 0
+        findings.length > 0
           ? html`<section aria-labelledby="findings">
-              <h2 id="findings">Needs attention <span class="number">${node.findings.length}</span></h2>
-              ${findingList(node.findings)}
+              <h2 id="findings">Needs attention <span class="number">${findings.length}</span></h2>
+              ${findingList(findings)}
             </section>`
           : nothing
       }
@@ -72,15 +74,17 @@ class NodePage extends Page {
                   ${node.maintenance ? 'End maintenance…' : 'Begin maintenance…'}
                 </button>
                 ${
-                  groups.length > 0
-                    ? html`<button @click=${() => this.open(drainAction(node.node_id))}>
-                        Move its replicas to other nodes…
-                      </button>`
-                    : job
-                      ? nothing
-                      : html`<button @click=${() => this.open(removeNodeAction(node.node_id))}>
-                          Remove ${node.node_id} from the cluster…
+                  isDown
+                    ? nothing
+                    : groups.length > 0
+                      ? html`<button @click=${() => this.open(drainAction(node.node_id))}>
+                          Move its replicas to other nodes…
                         </button>`
+                      : job
+                        ? nothing
+                        : html`<button @click=${() => this.open(removeNodeAction(node.node_id))}>
+                            Remove ${node.node_id} from the cluster…
+                          </button>`
                 }
               </div>
             </section>`
@@ -93,10 +97,7 @@ class NodePage extends Page {
         .kinds=${ONE_NODE}
       ></q-charts>
       <section aria-labelledby="groups">
-        <h2 id="groups">
-          ${node.state === 'unreachable' ? 'Groups without this node' : 'If this node dies'}
-          <span class="number">${groups.length}</span>
-        </h2>
+        <h2 id="groups">Groups on this node <span class="number">${groups.length}</span></h2>
         ${
           groups.length > 0
             ? groupTable(node, groups)
@@ -141,7 +142,10 @@ function groupTable(node, groups) {
               ? 'learner'
               : 'voter',
       ],
-      ['Then', (group) => consequence(node, group)],
+      [
+        node.state === 'unreachable' ? 'While this node is down' : 'If this node dies',
+        (group) => consequence(node, group),
+      ],
     ],
     groups,
   );

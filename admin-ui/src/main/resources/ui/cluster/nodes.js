@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { ROOT } from '../api/address.js';
+import { request } from '../api/api.js';
 import { byName, bytes, count, dateTime, duration, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
@@ -18,6 +19,7 @@ import './autopilot.js';
  */
 
 const MAX_OUTAGES = 3;
+const AUTOPILOT_MS = 5_000;
 
 /** @param {Node[]} nodes */
 function nodeTable(nodes) {
@@ -56,18 +58,50 @@ function lastContact({ groups, checked_at: now }, id) {
   const silences = groups
     .flatMap(({ members }) => members)
     .flatMap((member) => (member.node_id === id ? (member.last_contact_ms ?? []) : []));
-  if (silences.length === 0) return 'No current leader has heard from it.';
+  if (silences.length === 0) return hosted(groups, id).length > 0 ? 'No current leader has heard from it.' : '';
   const ms = Math.min(...silences);
   return `Last contact: ${dateTime(new Date(Date.parse(now) - ms).toISOString())}, ${duration(ms)} ago.`;
 }
 
+/** The groups that have a replica on the node. @param {Api['Group'][]} groups @param {string} id */
+export function hosted(groups, id) {
+  return groups.filter((group) => group.members.some((member) => member.node_id === id));
+}
+
+/** Whether each replica of the node has another node to go to. @param {Overview} overview @param {string} id */
+function isReplaceable({ nodes, groups }, id) {
+  const own = hosted(groups, id);
+  const usable = nodes.filter((node) => node.state === 'up' && !node.maintenance);
+  return own.length > 0 && own.every((group) => usable.some((node) => hosted([group], node.node_id).length === 0));
+}
+
 /** A page that shows the nodes that are down, each with the next step as a button. */
 export class OutagePage extends Page {
-  static properties = { ...Page.properties, isAdding: { state: true } };
+  static properties = { ...Page.properties, isAdding: { state: true }, autopilot: { state: true } };
 
   constructor() {
     super();
     this.isAdding = false;
+    /** A sentence on what the autopilot does about the nodes that are down. */
+    this.autopilot = '';
+    this.autopilotDueAt = 0;
+  }
+
+  /** @param {Map<string, unknown>} changed */
+  updated(changed) {
+    const { overview } = this;
+    if (!overview || !changed.has('overview') || performance.now() < this.autopilotDueAt) return;
+    if (this.downNodes(overview).some((node) => isReplaceable(overview, node.node_id))) this.loadAutopilot();
+    else this.autopilot = '';
+  }
+
+  async loadAutopilot() {
+    this.autopilotDueAt = Infinity;
+    this.autopilot = await request('GET', '/admin/v1/autopilot').then(
+      ({ enabled, reason }) => (enabled ? `Autopilot: ${reason}.` : 'The autopilot is off, so it replaces no node.'),
+      () => "The autopilot's state is unknown.",
+    );
+    this.autopilotDueAt = performance.now() + AUTOPILOT_MS;
   }
 
   /** A change of members returns its job within its plan. @param {import('../components/change.js').DoneEvent} event */
@@ -133,26 +167,23 @@ export class OutagePage extends Page {
   }
 
   /** @param {Overview} overview @param {string} id @returns {[advice: string, button?: unknown]} */
-  remedy({ nodes, groups, jobs }, id) {
-    const has = (/** @type {Api['Group']} */ group, /** @type {string} */ node) =>
-      group.members.some((member) => member.node_id === node);
-    const hosted = groups.filter((group) => has(group, id));
+  remedy(overview, id) {
+    const { groups, jobs } = overview;
+    const own = hosted(groups, id);
     const isStopped = (/** @type {Api['Group']} */ group) => ['no_quorum', 'unreachable'].includes(group.state);
-    if (groups.some((group) => isStopped(group) && (group.group_id === 'meta' || has(group, id)))) {
+    if (groups.some((group) => isStopped(group) && (group.group_id === 'meta' || own.includes(group)))) {
       return ["Start it again. Without a quorum, its replicas can't be replaced."];
     }
     if (jobs.some((job) => job.target === `node/${id}`)) return ['Its replicas are being moved to other nodes.'];
-    if (hosted.length === 0) {
+    if (own.length === 0) {
       return [
         'It has no replicas. If it is lost, remove it.',
         html`<button @click=${() => this.open(removeNodeAction(id))}>Remove ${id}…</button>`,
       ];
     }
-    return hosted.every((group) =>
-      nodes.some((node) => node.state === 'up' && !node.maintenance && !has(group, node.node_id)),
-    )
+    return isReplaceable(overview, id)
       ? [
-          'Start it again. If it is lost, move its replicas to other nodes.',
+          `Start it again. If it is lost, replace it: its replicas move to other nodes. ${this.autopilot}`,
           html`<button @click=${() => this.open({ ...drainAction(id), title: `Replace ${id}`, act: `Replace ${id}` })}>
             Replace ${id}…
           </button>`,

@@ -148,7 +148,7 @@ function past(overview) {
 }
 
 /** @param {OverviewData} overview */
-function verdict({ cluster, health, groups }) {
+function verdict({ cluster, health, groups, nodes }) {
   const tolerated = cluster.failures_tolerated;
   if (health.state === 'unreachable') return 'No node answers this gateway. The fault may be the network between them.';
   if (health.state === 'no_quorum') {
@@ -160,6 +160,17 @@ function verdict({ cluster, health, groups }) {
   if (tolerated === 0) {
     const weakest = groups.filter((group) => group.failures_tolerated === 0);
     return `${serving}. Losing one more voter stops ${names(weakest)}.`;
+  }
+  const down = nodes.filter(({ state }) => state === 'unreachable');
+  if (
+    down.length > 0 &&
+    down.every(({ replicas }) => replicas === 0) &&
+    groups.every(({ state }) => state === 'healthy')
+  ) {
+    const ids = down.map((node) => node.node_id);
+    const which = ids.length <= NAMED ? list(ids) : `${ids.length} unreachable nodes`;
+    const isAll = health.findings.every(({ code }) => code === 'node_unreachable');
+    return `The data is safe: every group has all its replicas. ${isAll ? `Only the removal of ${which} remains` : `No group depends on ${which}`}.`;
   }
   return `${serving}, and any ${tolerated === 1 ? 'one node' : `${tolerated} nodes`} may fail.`;
 }

@@ -322,14 +322,11 @@ class ChangeDialog extends Dialog {
     return this.plan.map(
       (group) =>
         html`<div class="plan">
-          <div class="plan-step">
-            <strong>${group.group_id}</strong> will have the voters
-            ${group.voters.join(', ')}${
-              group.learners.length > 0 ? `, and the learners ${group.learners.join(', ')}` : ''
-            }
-          </div>
+          <div class="plan-step"><strong>${group.group_id}</strong> ${memberChange(group)}</div>
           <ul>
-            <li>It can lose ${group.failures_tolerated} of them (now ${group.failures_tolerated_before}).</li>
+            <li>
+              Node failures tolerated: ${group.failures_tolerated_before} now, ${group.failures_tolerated} afterwards.
+            </li>
             ${
               group.copy_bytes > 0
                 ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes continue.</li>`
@@ -340,6 +337,14 @@ class ChangeDialog extends Dialog {
         </div>`,
     );
   }
+}
+
+/** A voter that takes the place of another is told as a move. @param {Api['GroupPlan']} plan */
+function memberChange({ voters, voters_before: before = [], learners }) {
+  const left = before.filter((node) => !voters.includes(node));
+  const joined = voters.filter((node) => !before.includes(node));
+  if (left.length === 1 && joined.length === 1 && learners.length === 0) return `moves from ${left[0]} to ${joined[0]}`;
+  return `will have the voters ${voters.join(', ')}${learners.length > 0 ? `, and the learners ${learners.join(', ')}` : ''}`;
 }
 
 customElements.define('q-change', ChangeDialog);

@@ -114,7 +114,8 @@ export class Page extends LitElement {
     const { title, done = 'Done', advice } = this.action ?? {};
     /** @type {ActionReply} */
     let answer = (reply?.moves ? reply.job : reply) ?? {};
-    const secret = secretIn(answer);
+    const tenant = new URLSearchParams(this.action?.path.split('?')[1]).get('tenant') ?? this.session.user?.tenant;
+    const secret = secretIn(answer, tenant);
     if (secret) this.session.showSecret(secret);
     while (answer.job_id && !answer.ended_at && this.isConnected) {
       this.outcome = `${title}: job ${answer.job_id} is running.`;

@@ -1,6 +1,7 @@
 // @ts-check
 // Describes the secret in a response: what it is, whose it is, and how long it is valid.
 
+import { ROOT } from '../api/address.js';
 import { plural } from './format.js';
 
 /**
@@ -17,13 +18,15 @@ function validity(until) {
   return `valid for ${hours < 24 ? plural(hours, 'hour') : plural(Math.round(hours / 24), 'day')}`;
 }
 
-/** @param {SecretReply} reply @returns {import('../api/session.js').Secret | null} */
-export function secretIn(reply) {
+/** @param {SecretReply} reply @param {string} [tenant] of the secret's user @returns {import('../api/session.js').Secret | null} */
+export function secretIn(reply, tenant) {
+  const url = location.origin + ROOT;
   if (reply.one_time_password) {
     return {
       title: `One-time password for ${reply.username}, ${validity(reply.one_time_password_until)}`,
       use: `Send it to ${reply.username}, who chooses a new password at the first sign-in.`,
       text: reply.one_time_password,
+      facts: [`URL: ${url}/ui/`, `Tenant: ${tenant}`, `User name: ${reply.username}`],
     };
   }
   if (reply.api_key) {
@@ -31,6 +34,7 @@ export function secretIn(reply) {
       title: `API key "${reply.name}" for ${reply.username}, ${validity(reply.expires_at)}`,
       use: 'Store it where your application keeps its secrets.',
       text: reply.api_key,
+      facts: [`URL: ${url}`, `Tenant: ${tenant}`],
     };
   }
   if (reply.token) {

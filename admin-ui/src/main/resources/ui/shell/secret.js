@@ -2,12 +2,12 @@
 // The dialog for a secret that is shown only once. Only its button closes it, and the frame opens no other dialog
 // meanwhile.
 
-import { html } from '../vendor/lit/index.js';
+import { html, nothing } from '../vendor/lit/index.js';
 import { icon } from '../components/icons.js';
 import { copyButton } from '../components/parts.js';
 
 /** @param {import('../api/session.js').Secret} secret @param {() => void} dismiss */
-export function secretDialog({ title, use, text }, dismiss) {
+export function secretDialog({ title, use, text, facts }, dismiss) {
   // Browsers close a dialog at the second Escape, even if its `cancel` event is prevented.
   const reopen = (/** @type {Event & {currentTarget: HTMLDialogElement}} */ event) => event.currentTarget.showModal();
   const prevent = (/** @type {Event} */ event) => event.preventDefault();
@@ -16,6 +16,7 @@ export function secretDialog({ title, use, text }, dismiss) {
       <h2 id="secret-title" tabindex="-1" autofocus>${title}</h2>
       <p>${use}</p>
       <div class="secret-box"><code class="secret">${text}</code>${copyButton('to the clipboard', text, '')}</div>
+      ${facts ? html`<div class="secret-box"><span class="secret-facts">${facts.join('\n')}</span>${copyButton('the sign-in details', facts.join('\n'), '')}</div>` : nothing}
       <p class="notice warn">${icon('warn')}<span>Copy this now. It is not shown again.</span></p>
       <div class="buttons"><button type="button" class="primary" @click=${dismiss}>I have saved it</button></div>
     </form>

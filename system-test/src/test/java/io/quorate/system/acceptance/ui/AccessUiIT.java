@@ -83,6 +83,8 @@ final class AccessUiIT {
     screen.button("Create an API key").click();
 
     screen.heading("API key \"nightly\" for importer, valid for 30 days").waitFor();
+    assertThat(screen.page.locator("dialog.once").innerText())
+        .contains(":" + cluster.url().getPort(), "Tenant: default");
     try (QuorateClient importer =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
       var unused = importer.auth().loginWithApiKey(screen.page.locator("code.secret").innerText());
@@ -94,6 +96,7 @@ final class AccessUiIT {
     screen.waitForText("API key nightly revoked.");
     screen.link("Audit log").click();
     screen.waitForText("Create the API key \"nightly\"");
+    screen.waitForText("roles: those of its user");
     screen.waitForText("Revoke the API key \"nightly\"");
   }
 
@@ -147,11 +150,14 @@ final class AccessUiIT {
   }
 
   @Test
-  void theStepsOfJobsAreHiddenUntilRequested() throws IOException {
+  void signInsAndTheStepsOfJobsAreHiddenUntilRequested() throws IOException {
     staff("backup create --tenant default");
     open("system", "/ui/audit").waitForText("backup.create");
-    assertThat(screen.page.locator("tbody").innerText()).doesNotContain("job.end", "job.advance");
+    assertThat(screen.page.locator("tbody").innerText())
+        .doesNotContain("job.end", "job.advance", "session.start");
 
+    screen.page.getByLabel("Show sign-ins").check();
+    screen.waitForText("session.start");
     screen.page.getByLabel("Show job steps").check();
     screen.waitForText("End job");
     screen.open("/ui/audit?action=job.*").waitForText("End job");

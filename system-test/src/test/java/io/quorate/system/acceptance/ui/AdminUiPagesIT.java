@@ -479,7 +479,7 @@ final class AdminUiPagesIT {
     screen.shoot("flow-user");
     screen.page.getByLabel("Service account").check();
     screen.button("Create a user").click();
-    screen.page.getByRole(AriaRole.ROWHEADER, rowheader("bot")).waitFor();
+    screen.page.getByRole(AriaRole.ROWHEADER, rowheader("bot Service account")).waitFor();
     screen.button("Create an API key…").click();
     fill("Key name", "nightly bills");
     screen.page.locator("select[name=username]").selectOption("bot");
@@ -503,6 +503,7 @@ final class AdminUiPagesIT {
     screen.button("Set the limits").click();
     screen.waitForText("of 1.5 GiB");
     screen.open("/ui/audit").waitForText("max bytes: from none to 1536 MiB");
+    assertThat(screen.page.locator("tbody").innerText()).doesNotContain("warn percent");
     screen.waitForText("Change the role billing");
   }
 

@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.LongTest;
@@ -27,6 +28,9 @@ final class MoveUiIT {
                 Screen.WIDE)) {
       screen.open("/ui/tenants/default").signIn("system", "admin", cluster.password());
       screen.pressAt("Move…");
+      Locator target = screen.page.locator("dialog [name=to]");
+      target.selectOption("g1");
+      assertThat(target.textContent()).contains("g1: ", "has some of its shards");
       screen.typeAt("Shards", "8-11");
       screen.waitForText("Shards 8-11 of default move from g2 to g1");
       assertThat(screen.shoot("move-plan").axe()).isEmpty();

@@ -49,13 +49,19 @@ final class NodeReplacementIT {
       assertThat(screen.shoot("outage").axe()).isEmpty();
       addNode(screen, cluster);
 
-      screen.pressAt("Replace n2…");
-      screen.waitForText("It can lose 1 of them (now 0).");
+      screen.waitForText("Autopilot: ");
+      screen.open("/ui/nodes/n2").waitForText("Node n2 is unreachable.");
+      screen.waitForText("Autopilot: ");
+      screen.button("Replace n2…").waitFor();
+      screen.open("/ui/").pressAt("Replace n2…");
+      screen.waitForText("moves from n2 to n4");
+      screen.waitForText("Node failures tolerated: 0 now, 1 afterwards.");
       screen.shoot("real-4-plan");
       assertThat(screen.axe()).isEmpty();
       screen.typeAt("Type n2 to confirm", "n2");
       screen.pressAt("Replace n2");
       screen.waitForText("It has no replicas.");
+      screen.waitForText("The data is safe");
 
       screen.pressAt("Remove n2…");
       screen.typeAt("Type n2 to confirm", "n2");
