@@ -300,7 +300,7 @@ final class AdminUiIT {
     assertThat(screen.axe()).isEmpty();
     assertThat(screen.page.getByLabel("User name").inputValue()).isEqualTo("admin");
     // The pending request must not be resent as another user, or to another tenant.
-    assertThat(screen.page.getByLabel("Tenant").isEditable()).isFalse();
+    assertThat(screen.page.locator("input[name=tenant]").isEditable()).isFalse();
     assertThat(screen.page.getByLabel("User name").isEditable()).isFalse();
     screen.page.getByLabel("Password").fill(cluster.password());
     screen.button("Sign in").click();

@@ -245,7 +245,7 @@ final class ClusterMapUiIT {
         ReplicaStatus.newBuilder().setDataBytes(60 * MIB).setOperationsPerSecond(900);
     for (int i = 0; i < 2; i++) {
       int tenantId = FIRST_TENANT_ID + (group + i) % LARGE_TENANTS.size();
-      long bytes = (1 + group % 7) * 100 * MIB / (1 + 2 * i);
+      long bytes = (1 + group % 7) * 100L * MIB / (1 + 2 * i);
       catalog
           .addRoutesBuilder()
           .setTenantId(tenantId)
