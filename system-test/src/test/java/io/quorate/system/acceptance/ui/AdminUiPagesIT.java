@@ -419,7 +419,7 @@ final class AdminUiPagesIT {
     String partial = "{\"keys\":0,\"bytes\":0,\"complete\":false}";
     screen.page.route(
         "**/usage", route -> route.fulfill(new Route.FulfillOptions().setBody(partial)));
-    screen.waitForText("Keys–");
+    screen.page.locator("dt:text-is('Keys') + dd:has-text('–')").waitFor();
     screen.page.getByRole(AriaRole.LINK, named("Browse keys")).click();
     screen.page.getByRole(AriaRole.LINK, named("staff/")).click();
     screen.page.getByRole(AriaRole.LINK, named("sees")).click();
