@@ -45,6 +45,7 @@ final class NodeReplacementIT {
       cluster.node("n2").kill();
       screen.heading("Degraded").waitFor();
       screen.waitForText("Node n2 is unreachable.");
+      screen.page.locator("main summary").first().press("Enter");
       screen.waitForText("quorate cluster drain n2");
       assertThat(screen.shoot("outage").axe()).isEmpty();
       addNode(screen, cluster);
