@@ -5,6 +5,7 @@ import uPlot from '../vendor/uplot/uplot.js';
 import { clock, zone } from '../components/format.js';
 
 /** @typedef {import('uplot')} Plot */
+/** @typedef {import('uplot').Options} Options */
 /** @typedef {HTMLElement & {axis: [number, number], scale: import('./chart.js').Scale, marks: import('./chart.js').Mark[]}} Host */
 
 const MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720];
@@ -38,7 +39,7 @@ function ceiling(plot, lines) {
  * @param {Host} host
  * @param {import('./chart.js').DrawnLine[]} lines
  * @param {(index: number | null) => void} pointed gets the interval under the pointer
- * @returns {Omit<import('uplot').Options, 'width' | 'height'>}
+ * @returns {Omit<Options, 'width' | 'height'>}
  */
 export function plotOptions(host, lines, pointed) {
   const style = getComputedStyle(host);
