@@ -1,8 +1,8 @@
-package io.quorate.gateway.admin.cluster;
+package io.quorate.gateway.admin.metrics;
 
-import io.quorate.client.admin.MetricsInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.admin.MetricsInfo;
 import io.quorate.internal.v1.MetricsReply;
 import java.util.List;
 import java.util.function.UnaryOperator;

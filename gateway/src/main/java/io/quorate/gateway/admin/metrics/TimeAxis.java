@@ -1,4 +1,4 @@
-package io.quorate.gateway.admin.cluster;
+package io.quorate.gateway.admin.metrics;
 
 import io.quorate.client.admin.MetricsInfo;
 import io.quorate.internal.v1.MetricsReply;
