@@ -1,10 +1,10 @@
 package io.quorate.storage.cluster.rpc;
 
-import io.quorate.proto.metrics.LatencyCounts;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.quorate.proto.metrics.LatencyCounts;
 import java.util.concurrent.TimeUnit;
 
 /**
