@@ -2,24 +2,19 @@ package io.quorate.gateway.trace;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.proto.frame.NodeTimes;
+import io.quorate.proto.metrics.LineLimiter;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Log lines about slow batches of requests, with the milliseconds of each step. At most one a
- * second, so that an overload does not fill a disk. Thread-safe.
- */
+/** Log lines about slow batches of requests, with the milliseconds of each step. Thread-safe. */
 public final class SlowLog {
   public static final SlowLog OFF = new SlowLog(0);
 
   private static final Logger log = LoggerFactory.getLogger(SlowLog.class);
-  private static final long INTERVAL_NANOS = 1_000_000_000L;
 
   private final long slowNanos;
-  private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
-  private final AtomicLong skipped = new AtomicLong();
+  private final LineLimiter lines = new LineLimiter(System::nanoTime);
 
   /**
    * @param slowMs batches that take at least this long are logged; 0 disables the log
@@ -33,24 +28,20 @@ public final class SlowLog {
     if (nanos < slowNanos) {
       return;
     }
-    long now = System.nanoTime();
-    long next = nextNanos.get();
-    if (now - next < 0 || !nextNanos.compareAndSet(next, now + INTERVAL_NANOS)) {
-      skipped.incrementAndGet();
-      return;
-    }
-    log.warn(
-        "slow batch kind={} group={} node={} operations={} ms={} earlier_ms={} gateway_queue_ms={}{}"
-            + " skipped={}",
-        GatewayMetrics.label(batch.kind()),
-        batch.groupId(),
-        batch.nodeId(),
-        batch.operations(),
-        nanos / 1_000_000,
-        (batch.queuedNanos() - batch.sinceNanos()) / 1_000_000,
-        (batch.sentNanos() - batch.queuedNanos()) / 1_000_000,
-        afterwards(batch),
-        skipped.getAndSet(0));
+    lines.write(
+        skipped ->
+            log.warn(
+                "slow batch kind={} group={} node={} operations={} ms={} earlier_ms={} gateway_queue_ms={}{}"
+                    + " skipped={}",
+                GatewayMetrics.label(batch.kind()),
+                batch.groupId(),
+                batch.nodeId(),
+                batch.operations(),
+                nanos / 1_000_000,
+                (batch.queuedNanos() - batch.sinceNanos()) / 1_000_000,
+                (batch.sentNanos() - batch.queuedNanos()) / 1_000_000,
+                afterwards(batch),
+                skipped));
   }
 
   private static String afterwards(BatchTiming batch) {

@@ -53,6 +53,7 @@ import io.quorate.storage.platform.throttle.WorkClock;
 import io.quorate.storage.service.internal.TxnService;
 import io.quorate.storage.service.metrics.GroupMetrics;
 import io.quorate.storage.service.metrics.HistoryMetrics;
+import io.quorate.storage.service.metrics.SlowWrites;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -82,6 +83,7 @@ final class ReplicaWiring implements ReplicaFactory {
   final Replicas replicas;
   final Scrubber scrubber;
   final TxnService transactions;
+  final SlowWrites slowWrites;
   final DamageCounts damage = new DamageCounts();
 
   private final ProcessWiring process;
@@ -112,6 +114,7 @@ final class ReplicaWiring implements ReplicaFactory {
     this.directory = process.directory;
     this.log = log;
     this.onOpened = onOpened;
+    this.slowWrites = new SlowWrites(process.config.node().slowWriteMs(), process.registry);
     int threads = Math.min(READ_THREADS, process.memory.maxThreads());
     this.readThreads =
         new ThreadPoolExecutor(
@@ -209,6 +212,7 @@ final class ReplicaWiring implements ReplicaFactory {
     Group group =
         new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
     group.admitBy(tenantRules);
+    group.observeWith(slowWrites);
     TxnCoordinator.attach(group, txnCalls);
     onOpened.accept(group);
     HistoryMetrics history = new HistoryMetrics(process.registry, groupId);

@@ -59,7 +59,7 @@ final class StatusWiring {
     MetricsSampler sampler =
         NodeSampler.of(
             process.registry,
-            local.log::onSync,
+            listener -> local.log.onSync(listener.andThen(local.slowWrites::synced)),
             () -> replicas.led().count(),
             replicas::maxLagEntries);
     this.history =

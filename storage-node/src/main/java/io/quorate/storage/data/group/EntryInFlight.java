@@ -18,6 +18,8 @@ final class EntryInFlight implements AppliedProposal {
   private final LogEntry entry;
   private final Consumer<EntryInFlight> answered;
   private final GroupClock clock;
+  private final String groupId;
+  private final EntryObserver.Observation observation;
   private final long proposedNanos;
   private long committedNanos;
   private final AtomicBoolean isAnswered = new AtomicBoolean();
@@ -27,14 +29,18 @@ final class EntryInFlight implements AppliedProposal {
    *     already in flight while their replies are sent
    */
   EntryInFlight(
+      String groupId,
       List<QueuedCommands> waiting,
       LogEntry entry,
       GroupClock clock,
+      EntryObserver observer,
       Consumer<EntryInFlight> answered) {
     this.waiting = waiting;
     this.entry = entry;
     this.answered = answered;
     this.clock = clock;
+    this.groupId = groupId;
+    this.observation = observer.proposed();
     this.proposedNanos = clock.nanoTime();
   }
 
@@ -58,11 +64,16 @@ final class EntryInFlight implements AppliedProposal {
           new QueuedCommands.EntryTimes(proposedNanos, committedNanos, clock.nanoTime());
       answered.accept(this);
       int from = 0;
+      long bytes = 0;
+      long queuedNanos = 0;
       for (QueuedCommands pending : waiting) {
         int to = from + pending.operations();
         pending.applied(results.subList(from, to), times);
         from = to;
+        bytes += pending.bytes();
+        queuedNanos = Math.max(queuedNanos, pending.queuedNanos(times));
       }
+      observation.applied(groupId, from, bytes, times.after(queuedNanos));
     }
   }
 

@@ -152,6 +152,11 @@ public final class Group implements AutoCloseable {
     return clock;
   }
 
+  /** Sets the observer of the entries that are proposed from now on. */
+  public void observeWith(EntryObserver observer) {
+    proposer.observeWith(observer);
+  }
+
   /**
    * Writes operations in one log entry, in order; each succeeds or fails independently.
    *

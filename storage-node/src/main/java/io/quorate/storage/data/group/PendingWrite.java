@@ -2,7 +2,6 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -98,6 +97,11 @@ final class PendingWrite implements QueuedCommands {
   }
 
   @Override
+  public long queuedNanos(EntryTimes times) {
+    return times.proposedNanos() - arrivedNanos;
+  }
+
+  @Override
   public void addTo(EntryBuilder entry) {
     for (int i = 0; i < decoded.size(); i++) {
       if (isAccepted(i)) {
@@ -108,13 +112,7 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public void applied(List<CommandResult> results, EntryTimes times) {
-    NodeTimes steps =
-        new NodeTimes(
-            0,
-            (times.proposedNanos() - arrivedNanos) / 1_000,
-            (times.committedNanos() - times.proposedNanos()) / 1_000,
-            (times.appliedNanos() - times.committedNanos()) / 1_000);
-    done.accept(new Reply.Results<>(outcomes(results), steps));
+    done.accept(new Reply.Results<>(outcomes(results), times.after(queuedNanos(times))));
   }
 
   private List<Outcome> outcomes(List<CommandResult> results) {

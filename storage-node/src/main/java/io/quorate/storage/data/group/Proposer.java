@@ -35,6 +35,7 @@ final class Proposer {
   private final GroupLimits limits;
   private final GroupClock clock;
   private final BooleanSupplier writesWallTime;
+  private volatile EntryObserver observer = EntryObserver.NONE;
 
   // Guarded by this.
   private final WriteQueue queue;
@@ -58,6 +59,10 @@ final class Proposer {
     this.limits = limits;
     this.clock = clock;
     this.queue = new WriteQueue(limits, memory);
+  }
+
+  void observeWith(EntryObserver observer) {
+    this.observer = observer;
   }
 
   void submit(QueuedCommands pending) {
@@ -145,7 +150,8 @@ final class Proposer {
     }
     GroupClock.Stamp stamp = clock.now();
     EntryBuilder.Built built = build(batch, stamp.ms());
-    EntryInFlight entry = new EntryInFlight(batch, built.entry(), clock, this::answered);
+    EntryInFlight entry =
+        new EntryInFlight(replica.groupId(), batch, built.entry(), clock, observer, this::answered);
     boolean refused;
     synchronized (this) {
       refused = ended != null;

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.NodeTimes;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;
 import java.util.List;
@@ -14,13 +15,27 @@ interface QueuedCommands {
   /** Reports the cost per tenant; one tenant's cost may be reported in several parts. */
   void costs(Bill bill);
 
+  /** How long a client's request was queued before its entry was proposed; 0 for other commands. */
+  default long queuedNanos(EntryTimes times) {
+    return 0;
+  }
+
   void addTo(EntryBuilder entry);
 
   /** Delivers the results of the commands, in order. */
   void applied(List<CommandResult> results, EntryTimes times);
 
   /** When an entry was proposed, committed and applied, by the node's monotonic clock. */
-  record EntryTimes(long proposedNanos, long committedNanos, long appliedNanos) {}
+  record EntryTimes(long proposedNanos, long committedNanos, long appliedNanos) {
+    /** The times of a request that was queued for so long before. */
+    NodeTimes after(long queuedNanos) {
+      return new NodeTimes(
+          (queuedNanos + appliedNanos - proposedNanos) / 1_000,
+          queuedNanos / 1_000,
+          (committedNanos - proposedNanos) / 1_000,
+          (appliedNanos - committedNanos) / 1_000);
+    }
+  }
 
   /** The commands were not applied; with {@link ErrorCode#OUTCOME_UNKNOWN}, they may have been. */
   void failed(ErrorCode code, String detail);

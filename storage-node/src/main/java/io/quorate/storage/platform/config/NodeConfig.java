@@ -63,6 +63,7 @@ public record NodeConfig(
    * @param zone the failure domain, such as a data centre: replicas of a group are spread over
    *     zones; empty: not set
    * @param memoryBudgetBytes the heap that queues and buffers may take; 0: half of the heap
+   * @param slowWriteMs writes and syncs that take this long are logged; 0: none
    */
   public record Node(
       String id,
@@ -72,7 +73,8 @@ public record NodeConfig(
       HostPort metricsListen,
       int eventLoops,
       String zone,
-      long memoryBudgetBytes) {
+      long memoryBudgetBytes,
+      long slowWriteMs) {
     public Node {
       requireName("node.id", id);
       long most = Runtime.getRuntime().maxMemory() / 4 * 3;

@@ -96,6 +96,9 @@ public final class NodeConfigFile {
                   "Size of a group's keys and values above which the autopilot moves shards away"),
           Setting.number("autopilot.group_operations_per_second", 10_000, 10, 1_000_000_000)
               .means("Reads and writes of a group above which the autopilot moves shards away"),
+          Setting.number("log.slow_write_ms", 250, 0, 600_000)
+              .means(
+                  "Writes and syncs that take longer are logged, with what they waited for; 0: none"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text(
@@ -179,7 +182,8 @@ public final class NodeConfigFile {
             settings.address("node.metrics_listen"),
             settings.integer("node.event_loops"),
             settings.text("node.zone").orElse(""),
-            settings.number("node.memory_budget_bytes")),
+            settings.number("node.memory_budget_bytes"),
+            settings.number("log.slow_write_ms")),
         peers,
         settings.text("join.addresses").isEmpty()
             ? Optional.empty()

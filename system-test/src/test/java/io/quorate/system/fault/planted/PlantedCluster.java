@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -95,8 +96,16 @@ final class PlantedCluster implements AutoCloseable {
   void armOnly(ServerProcess process, Collection<Plant> plants)
       throws IOException, InterruptedException {
     arm(Set.of());
-    wish(process.id(), plants);
-    awaitSaid(process);
+    arm(List.of(process), plants);
+  }
+
+  /** Arms exactly these in some processes, and leaves the others as they are. */
+  void arm(List<ServerProcess> processes, Collection<Plant> plants)
+      throws IOException, InterruptedException {
+    for (ServerProcess process : processes) {
+      wish(process.id(), plants);
+      awaitSaid(process);
+    }
   }
 
   private void wish(String service, Collection<Plant> plants) throws IOException {

@@ -67,6 +67,17 @@ final class Faults {
     }
   }
 
+  static final class SlowSync {
+    private SlowSync() {}
+
+    @Advice.OnMethodEnter
+    static void enter() throws InterruptedException {
+      if (Switch.strikes(Plant.SLOW_SYNC)) {
+        Thread.sleep(500);
+      }
+    }
+  }
+
   static final class Power {
     private Power() {}
 

@@ -1,5 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
+import java.util.List;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
@@ -25,6 +26,19 @@ final class LogBugs {
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
     static boolean enter() {
       return Switch.strikes(Plant.FSYNC_SKIPPED);
+    }
+  }
+
+  static final class ExtraCopy {
+    private ExtraCopy() {}
+
+    @Advice.OnMethodEnter
+    static void enter(@Advice.FieldValue("operations") List<byte[]> operations) {
+      if (Switch.strikes(Plant.EXTRA_COPY)) {
+        for (byte[] operation : operations) {
+          System.arraycopy(operation.clone(), 0, operation, 0, operation.length);
+        }
+      }
     }
   }
 

@@ -24,6 +24,9 @@ public enum Plant {
   FSYNC_SKIPPED(
       Server.NODE,
       new Graft("data.raft.log.WriteAheadLog", "force", 0, LogBugs.FsyncSkipped.class)),
+  /** The leader copies each operation once more than it needs to. */
+  EXTRA_COPY(
+      Server.NODE, new Graft("data.group.PendingWrite", "addTo", 1, LogBugs.ExtraCopy.class)),
   /** Term and vote are kept in memory only. */
   VOTE_NOT_SAVED(
       Server.NODE, new Graft("data.raft.log.GroupLog", "save", 1, LogBugs.VoteNotSaved.class)),
@@ -194,6 +197,9 @@ public enum Plant {
   /** Fault: reverts and restores stop between deciding on a batch of writes and sending it. */
   STALLED_BATCH(
       Server.NODE, new Graft("background.backup.WriteBatch", "send", 0, Faults.StalledBatch.class)),
+  /** Fault: each sync of the write-ahead log takes half a second longer. */
+  SLOW_SYNC(
+      Server.NODE, new Graft("data.raft.log.WriteAheadLog", "force", 0, Faults.SlowSync.class)),
   /** Always there: what was not synced is known, for a power loss. Changes nothing else. */
   POWER(Server.NODE, new Graft("data.raft.log.WalFile", "open", 1, Faults.Power.class)),
   /** Always there: replicas compare their states every half second, not every half minute. */
