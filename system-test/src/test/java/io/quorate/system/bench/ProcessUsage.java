@@ -60,6 +60,11 @@ public final class ProcessUsage {
     return field(pid, "io", "write_bytes:");
   }
 
+  /** The system calls by which a process has read and written so far. */
+  public static long readsAndWrites(long pid) throws IOException {
+    return field(pid, "io", "syscr:") + field(pid, "io", "syscw:");
+  }
+
   private static long field(long pid, String file, String name) throws IOException {
     List<String> lines = Files.readAllLines(Path.of("/proc", Long.toString(pid), file));
     for (String line : lines) {

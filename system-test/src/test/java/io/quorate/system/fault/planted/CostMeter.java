@@ -1,0 +1,66 @@
+package io.quorate.system.fault.planted;
+
+import com.sun.management.ThreadMXBean;
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
+import io.quorate.system.bench.ProcessUsage;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.util.Arrays;
+import java.util.Objects;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+
+/** Reads what a running JVM has allocated, and how many reads and writes it has called. */
+final class CostMeter implements AutoCloseable {
+  /** Counts since the process started, or the difference of two readings. */
+  record Cost(double bytes, double systemCalls) {
+    Cost minus(Cost other) {
+      return new Cost(bytes - other.bytes, systemCalls - other.systemCalls);
+    }
+
+    Cost times(double factor) {
+      return new Cost(bytes * factor, systemCalls * factor);
+    }
+
+    Cost min(Cost other) {
+      return new Cost(Math.min(bytes, other.bytes), Math.min(systemCalls, other.systemCalls));
+    }
+  }
+
+  private final long pid;
+  private final JMXConnector connector;
+  private final ThreadMXBean threads;
+
+  CostMeter(long pid) throws IOException, AttachNotSupportedException {
+    this.pid = pid;
+    VirtualMachine jvm = VirtualMachine.attach(Long.toString(pid));
+    try {
+      connector = JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()));
+    } finally {
+      jvm.detach();
+    }
+    threads =
+        ManagementFactory.getPlatformMXBean(
+            connector.getMBeanServerConnection(), ThreadMXBean.class);
+  }
+
+  /** The threads that serve this meter are left out. */
+  Cost read() throws IOException {
+    long[] ids =
+        Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
+            .filter(Objects::nonNull)
+            .filter(thread -> !thread.getThreadName().matches("(RMI|JMX) .*"))
+            .mapToLong(ThreadInfo::getThreadId)
+            .toArray();
+    long bytes = Arrays.stream(threads.getThreadAllocatedBytes(ids)).filter(n -> n > 0).sum();
+    return new Cost((double) bytes, (double) ProcessUsage.readsAndWrites(pid));
+  }
+
+  @Override
+  public void close() throws IOException {
+    connector.close();
+  }
+}
