@@ -13,6 +13,7 @@ import com.microsoft.playwright.TimeoutError;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import com.microsoft.playwright.options.ViewportSize;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -196,8 +197,12 @@ final class Screen implements AutoCloseable {
   /** Saves a picture in target/screenshots, if the tests run with {@code -Dui.screenshots=true}. */
   Screen shoot(String name) {
     if (Boolean.getBoolean("ui.screenshots")) {
-      page.screenshot(
-          new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")).setFullPage(true));
+      // In a window as high as the page, the header and the navigation are where they belong.
+      ViewportSize window = page.viewportSize();
+      int height = (int) page.evaluate("document.documentElement.scrollHeight");
+      page.setViewportSize(window.width, height);
+      page.screenshot(new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
+      page.setViewportSize(window.width, window.height);
     }
     return this;
   }
