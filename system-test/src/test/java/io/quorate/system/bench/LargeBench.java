@@ -8,6 +8,7 @@ import io.quorate.system.bench.large.QuorateRound;
 import io.quorate.system.bench.profile.LayerProfile;
 import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -42,6 +43,18 @@ final class LargeBench extends Benchmark {
       description = "The sizes to measure (${DEFAULT-VALUE}).")
   List<Integer> sizes;
 
+  @Option(
+      names = "--value-bytes",
+      paramLabel = "N",
+      description = "The size of values (${DEFAULT-VALUE}).")
+  int valueBytes = LoadSpec.VALUE_BYTES;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Quorate's storage nodes (${DEFAULT-VALUE}).")
+  int nodes = 3;
+
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
   int rounds = 1;
 
@@ -67,7 +80,10 @@ final class LargeBench extends Benchmark {
 
   @Override
   Requirements requirements() {
-    return Requirements.ofClusters(1).plusKeys(Collections.max(sizes));
+    // Each node has its store and snapshots; the input, a backup and a restored copy come on top.
+    long bytes = new Dataset(Collections.max(sizes), valueBytes, isText).bytes();
+    int copies = nodes * (phases.contains(Phase.RESTORE) ? 5 : 3) + 2;
+    return Requirements.ofClusters(1).plusDisk((bytes * copies) >> 30);
   }
 
   @Override
@@ -80,8 +96,8 @@ final class LargeBench extends Benchmark {
     for (int round = 1; round <= rounds; round++) {
       for (int keys : new TreeSet<>(sizes)) {
         System.out.println(ResultTable.cell("round %d of %d, %,d keys", round, rounds, keys));
-        Dataset dataset = new Dataset(keys, isText);
-        QuorateRound.run(dataset, phases, results.recorder(keys), profile);
+        Dataset dataset = new Dataset(keys, valueBytes, isText);
+        QuorateRound.run(nodes, dataset, phases, results.recorder(keys), profile);
         if (!isWithoutEtcd && (etcdSizes == null || etcdSizes.contains(keys))) {
           EtcdRound.run(dataset, phases, results.recorder(keys));
         }
@@ -91,8 +107,10 @@ final class LargeBench extends Benchmark {
       comparison.note(
           (round == 1 ? "Each figure was measured once." : "Medians of " + round + " rounds.")
               + other);
-      page.publish("large", comparison);
-      if (sizes.size() > 1) {
+      if (isWithoutEtcd && sizes.size() > 1) {
+        page.publish("growth", results.growth());
+      } else {
+        page.publish("large", comparison);
         System.out.println(results.growth().text());
       }
     }

@@ -122,9 +122,14 @@ public final class QuorateSide implements Side {
     new Preload(workload, client.kv(), stored -> {}).run();
   }
 
+  /** Stops renewing the token, and leaves the cluster running. */
+  public void signOut() {
+    credentials.close();
+  }
+
   @Override
   public void close() throws IOException {
-    credentials.close();
+    signOut();
     try {
       cluster.discard();
     } catch (InterruptedException e) {

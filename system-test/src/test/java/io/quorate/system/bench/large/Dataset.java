@@ -2,8 +2,10 @@ package io.quorate.system.bench.large;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.system.workload.LoadSpec;
+import io.quorate.cli.bench.workload.Mix;
+import io.quorate.cli.bench.workload.Workload;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,7 +21,7 @@ import java.util.stream.IntStream;
  *
  * @param isText whether values are letters, which need no base64 in JSON, instead of any bytes
  */
-public record Dataset(int keys, boolean isText) {
+public record Dataset(int keys, int valueBytes, boolean isText) {
   private static final KeySpace KEY_SPACE = new KeySpace("", 0);
 
   private static final int SAMPLES = 1_000;
@@ -29,6 +31,15 @@ public record Dataset(int keys, boolean isText) {
       throw new IllegalArgumentException(
           "the number of keys must be from " + SAMPLES + " to " + KeySpace.MAX_KEYS + ": " + keys);
     }
+    if (valueBytes < 4 || valueBytes % 4 != 0) {
+      throw new IllegalArgumentException(
+          "the size of values must be a multiple of 4: " + valueBytes);
+    }
+  }
+
+  /** Requests for random keys of this dataset. */
+  Workload workload(Mix mix) {
+    return new Workload(mix, Distribution.UNIFORM, keys, KEY_SPACE, valueBytes, 1);
   }
 
   byte[] key(int number) {
@@ -36,14 +47,14 @@ public record Dataset(int keys, boolean isText) {
   }
 
   byte[] value(int number) {
-    byte[] random = new byte[isText ? LoadSpec.VALUE_BYTES / 4 * 3 : LoadSpec.VALUE_BYTES];
+    byte[] random = new byte[isText ? valueBytes / 4 * 3 : valueBytes];
     new SplittableRandom(number).nextBytes(random);
     return isText ? Base64.getUrlEncoder().encode(random) : random;
   }
 
   /** The size of all keys and values. */
-  long bytes() {
-    return (long) keys * (key(0).length + LoadSpec.VALUE_BYTES);
+  public long bytes() {
+    return (long) keys * (key(0).length + valueBytes);
   }
 
   /** The numbers of the first key, the last key, and random ones that differ from call to call. */

@@ -10,7 +10,9 @@ public enum Phase {
   START,
   BACKUP,
   RESTORE,
-  HEAP;
+  HEAP,
+  REQUESTS,
+  SNAPSHOT;
 
   /** Its name on the command line. */
   @Override

@@ -14,6 +14,10 @@ enum Quantity {
   EMPTY_START("Start of an empty cluster", "s"),
   BACKUP("Backup", "s"),
   RESTORE("Restore into a new tenant", "s"),
+  GETS("Gets of random keys", "a second"),
+  PUTS("Puts of random keys", "a second"),
+  PUT_P99("p99 of those puts", "ms"),
+  SNAPSHOT("Snapshots of all groups", "s"),
   HEAP("Largest heap of a node", "MB");
 
   final String title;
@@ -25,6 +29,6 @@ enum Quantity {
   }
 
   String format(double value) {
-    return cell("%,.1f %s", value, unit);
+    return cell(value < 1_000 ? "%,.1f %s" : "%,.0f %s", value, unit);
   }
 }

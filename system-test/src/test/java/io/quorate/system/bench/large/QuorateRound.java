@@ -4,20 +4,25 @@ import static io.quorate.system.harness.ResultTable.cell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.bench.load.LoadResult;
+import io.quorate.cli.bench.workload.Mix;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.system.bench.CpuMeter;
 import io.quorate.system.bench.Jobs;
 import io.quorate.system.bench.JvmMemory;
 import io.quorate.system.bench.ProcessUsage;
 import io.quorate.system.bench.QuorateSide;
+import io.quorate.system.bench.Subject;
 import io.quorate.system.bench.WriteBack;
 import io.quorate.system.bench.profile.LayerProfile;
+import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.ServerProcess;
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +38,9 @@ import java.util.Set;
 public final class QuorateRound {
   /** Bounds what hangs. */
   static final Duration DEADLINE = Duration.ofHours(1);
+
+  private static final Duration TURN = Duration.ofSeconds(30);
+  private static final int CONNECTIONS = 64;
 
   private final DevCluster cluster;
   private final Dataset dataset;
@@ -52,10 +60,11 @@ public final class QuorateRound {
 
   /** Runs a round, and removes all of its files except the processes' logs. */
   public static void run(
-      Dataset dataset, Set<Phase> phases, Recorder recorder, LayerProfile profile)
+      int nodes, Dataset dataset, Set<Phase> phases, Recorder recorder, LayerProfile profile)
       throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
-    try (DevCluster cluster = DevCluster.start("large", new DevCluster.Options(groups, Map.of()))) {
+    var options = new DevCluster.Options(nodes, groups, Map.of(), false);
+    try (DevCluster cluster = DevCluster.start("large", options)) {
       try {
         new QuorateRound(cluster, dataset, recorder, profile).run(phases);
       } finally {
@@ -106,6 +115,46 @@ public final class QuorateRound {
     if (phases.contains(Phase.HEAP)) {
       recorder.add(Quantity.HEAP, largestHeapBytes / 1e6, "");
     }
+    // Last, because the puts replace the values that the other phases check.
+    if (phases.contains(Phase.REQUESTS)) {
+      requests();
+    }
+    if (phases.contains(Phase.SNAPSHOT)) {
+      snapshots();
+    }
+  }
+
+  private void requests() throws IOException, InterruptedException {
+    QuorateSide side = new QuorateSide(cluster);
+    try {
+      recorder.add(Quantity.GETS, turn(side, Quantity.GETS, Mix.GETS).perSecond(), "");
+      LoadResult puts = turn(side, Quantity.PUTS, Mix.PUTS);
+      recorder.add(Quantity.PUTS, puts.perSecond(), "");
+      recorder.add(Quantity.PUT_P99, puts.percentileMs(99), "");
+    } finally {
+      side.signOut();
+    }
+  }
+
+  /** Measures the second of two turns, and fails if a request fails. */
+  private LoadResult turn(QuorateSide side, Quantity quantity, Mix mix)
+      throws IOException, InterruptedException {
+    LoadSpec spec = LoadSpec.http(mix, CONNECTIONS).of(dataset.workload(mix));
+    Subject.Load load = Subject.of("Quorate", side, spec).load();
+    var unusedWarmUp = load.run(TURN);
+    LoadResult result = profiled(quantity, () -> load.run(TURN));
+    if (result.failed() > 0) {
+      throw new IOException(quantity.title + " failed: " + result.errors());
+    }
+    return result;
+  }
+
+  private void snapshots() throws IOException {
+    long begun = System.nanoTime();
+    for (AdminApi.Group group : cluster.admin().dataGroups()) {
+      cluster.admin().snapshot(group.groupId(), cluster.nodeIds().get(0));
+    }
+    recorder.elapsed(Quantity.SNAPSHOT, begun, Map.of());
   }
 
   private void load(Path file) throws IOException, InterruptedException {
