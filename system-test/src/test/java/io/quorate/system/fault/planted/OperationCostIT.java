@@ -68,7 +68,6 @@ final class OperationCostIT {
   private final Map<String, CostMeter> meters = new LinkedHashMap<>();
   private final Map<String, Cost> idlePerNano = new LinkedHashMap<>();
   private PlantedCluster planted;
-  private KvApi kv;
 
   @BeforeAll
   void start() throws Exception {
@@ -76,7 +75,6 @@ final class OperationCostIT {
     planted = PlantedCluster.start("operation-costs");
     DevCluster cluster = planted.cluster();
     Leaders.everything(cluster, cluster.node("n1"));
-    kv = new KvApi(cluster);
     meters.put("gateway", new CostMeter(cluster.gateway().pid()));
     meters.put("leader", new CostMeter(cluster.node("n1").pid()));
     meters.put("follower", new CostMeter(cluster.node("n2").pid()));
@@ -92,10 +90,13 @@ final class OperationCostIT {
 
   @AfterAll
   void stop() throws IOException {
-    try (PlantedCluster unusedCluster = planted;
-        KvApi unusedKv = kv) {
+    try {
       for (CostMeter meter : meters.values()) {
         meter.close();
+      }
+    } finally {
+      if (planted != null) {
+        planted.close();
       }
     }
   }
@@ -126,6 +127,12 @@ final class OperationCostIT {
 
   /** The cost of one operation, by load and server. */
   private Map<String, Cost> measure(Load load) throws Exception {
+    try (KvApi kv = new KvApi(planted.cluster())) {
+      return measure(load, kv);
+    }
+  }
+
+  private Map<String, Cost> measure(Load load, KvApi kv) throws Exception {
     byte[] value = "v".repeat(load.valueBytes).getBytes(StandardCharsets.UTF_8);
     assertThat(kv.send("PUT", "/v1/kv/key", value).status()).isIn(200, 201);
     byte[] body = load.method.equals("PUT") ? value : new byte[0];
