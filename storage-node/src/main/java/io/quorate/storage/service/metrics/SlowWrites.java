@@ -7,11 +7,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.metrics.LineLimiter;
 import io.quorate.storage.data.group.EntryObserver;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -59,7 +56,7 @@ public final class SlowWrites implements EntryObserver {
    * @param slowMs writes and syncs that take at least this long are reported; 0: none
    */
   public SlowWrites(long slowMs, MeterRegistry registry) {
-    this(slowMs, registry, collectorPauses(), System::nanoTime);
+    this(slowMs, registry, new CollectorPauses()::totalMs, System::nanoTime);
   }
 
   /**
@@ -79,21 +76,6 @@ public final class SlowWrites implements EntryObserver {
               .tag("waited_for", cause.label())
               .register(registry));
     }
-  }
-
-  /** Concurrent collectors also report their cycles, during which the process runs. */
-  private static LongSupplier collectorPauses() {
-    List<GarbageCollectorMXBean> collectors =
-        ManagementFactory.getGarbageCollectorMXBeans().stream()
-            .filter(collector -> !collector.getName().endsWith("Cycles"))
-            .toList();
-    return () -> {
-      long totalMs = 0;
-      for (GarbageCollectorMXBean collector : collectors) {
-        totalMs += collector.getCollectionTime();
-      }
-      return totalMs;
-    };
   }
 
   /** Records a sync of the Raft log that has just ended. */

@@ -86,6 +86,17 @@ final class SlowWritesTest {
   }
 
   @Test
+  void realCollectionsCount() {
+    CollectorPauses pauses = new CollectorPauses();
+    long before = pauses.totalMs();
+    for (int i = 0; i < 1_000 && pauses.totalMs() == before; i++) {
+      System.gc();
+    }
+
+    assertThat(pauses.totalMs()).isGreaterThan(before);
+  }
+
+  @Test
   void zeroTurnsItOff() {
     SlowWrites off = new SlowWrites(0, registry);
     off.synced(9_000 * MS);
