@@ -22,8 +22,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Compares the bytes that each server allocates for an operation, and its system calls, with
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.TestInstance;
  * count, so the cheapest of several rounds counts, less what an idle server spends in that time.
  */
 @SlowTest(seconds = 60)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class OperationCostIT {
   private static final Path RECORDED =
@@ -102,6 +106,7 @@ final class OperationCostIT {
   }
 
   @Test
+  @Order(1) // It writes the file that the other test reads.
   void noOperationCostsMoreThanRecorded() throws Exception {
     planted.disarm();
     Map<String, Cost> measured = new TreeMap<>();
