@@ -107,10 +107,8 @@ final class LargeBench extends Benchmark {
       comparison.note(
           (round == 1 ? "Each figure was measured once." : "Medians of " + round + " rounds.")
               + other);
-      if (isWithoutEtcd && sizes.size() > 1) {
-        page.publish("growth", results.growth());
-      } else {
-        page.publish("large", comparison);
+      page.publish("large", comparison);
+      if (sizes.size() > 1) {
         System.out.println(results.growth().text());
       }
     }

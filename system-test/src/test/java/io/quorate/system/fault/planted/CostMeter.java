@@ -34,6 +34,7 @@ final class CostMeter implements AutoCloseable {
   private final JMXConnector connector;
   private final ThreadMXBean threads;
 
+  @SuppressWarnings("BanJNDI") // The address is that of a JVM which the test has started.
   CostMeter(long pid) throws IOException, AttachNotSupportedException {
     this.pid = pid;
     VirtualMachine jvm = VirtualMachine.attach(Long.toString(pid));

@@ -196,10 +196,10 @@ final class OperationCostIT {
           Cost above = cost.minus(recorded.get(name));
           Cost allowed = Load.valueOf(name.split(" ", -1)[0]).allowedAbove(recorded.get(name));
           if (above.bytes() > allowed.bytes()) {
-            excesses.add("%s allocates %.0f bytes more".formatted(name, above.bytes()));
+            excesses.add(name + " allocates " + Math.round(above.bytes()) + " bytes more");
           }
           if (above.systemCalls() > allowed.systemCalls()) {
-            excesses.add("%s makes %.1f system calls more".formatted(name, above.systemCalls()));
+            excesses.add(name + " makes " + Math.round(above.systemCalls()) + " system calls more");
           }
         });
     return excesses;
