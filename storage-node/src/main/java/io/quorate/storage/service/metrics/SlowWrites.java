@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.metrics.LineLimiter;
 import io.quorate.storage.data.group.EntryObserver;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +40,32 @@ public final class SlowWrites implements EntryObserver {
 
     String label() {
       return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private record Waits(long queueMs, long syncMs, long quorumMs, long applyMs, long gcMs) {
+    static Waits of(NodeTimes times, long stalledMs, long gcMs) {
+      long logMs = times.loggedMicros() / 1_000;
+      long syncMs = Math.min(stalledMs, logMs);
+      return new Waits(
+          times.queuedMicros() / 1_000,
+          syncMs,
+          logMs - syncMs,
+          times.appliedMicros() / 1_000,
+          gcMs);
+    }
+
+    Cause cause() {
+      long longestMs = Math.max(Math.max(queueMs, syncMs), Math.max(quorumMs, applyMs));
+      // A pause is not a step of its own: it lengthens the step that it interrupts.
+      if (2 * gcMs >= longestMs) {
+        return Cause.GC;
+      } else if (queueMs == longestMs) {
+        return Cause.QUEUE;
+      } else if (syncMs == longestMs) {
+        return Cause.SYNC;
+      }
+      return quorumMs == longestMs ? Cause.QUORUM : Cause.APPLY;
     }
   }
 
@@ -100,34 +125,14 @@ public final class SlowWrites implements EntryObserver {
       if (times.totalMicros() / 1_000 >= slowMs) {
         long syncMs = stalledMs.get() - stalledBefore;
         long gcMs = pausedMs.getAsLong() - pausedBefore;
-        report(groupId, operations, bytes, times.totalMicros() / 1_000, waits(times, syncMs, gcMs));
+        report(
+            groupId, operations, bytes, times.totalMicros() / 1_000, Waits.of(times, syncMs, gcMs));
       }
     };
   }
 
-  private static Map<Cause, Long> waits(NodeTimes times, long stalledMs, long gcMs) {
-    long logMs = times.loggedMicros() / 1_000;
-    long syncMs = Math.min(stalledMs, logMs);
-    return new EnumMap<>(
-        Map.of(
-            Cause.GC,
-            gcMs,
-            Cause.QUEUE,
-            times.queuedMicros() / 1_000,
-            Cause.SYNC,
-            syncMs,
-            Cause.QUORUM,
-            logMs - syncMs,
-            Cause.APPLY,
-            times.appliedMicros() / 1_000));
-  }
-
-  private void report(String groupId, int operations, long bytes, long ms, Map<Cause, Long> waits) {
-    Map.Entry<Cause, Long> longest =
-        Collections.max(waits.entrySet(), Map.Entry.comparingByValue());
-    // A pause is not a step of its own: it lengthens the step that it interrupts.
-    long gcMs = waits.getOrDefault(Cause.GC, 0L);
-    Cause cause = 2 * gcMs >= longest.getValue() ? Cause.GC : longest.getKey();
+  private void report(String groupId, int operations, long bytes, long ms, Waits waits) {
+    Cause cause = waits.cause();
     Objects.requireNonNull(counts.get(cause)).increment(operations);
     writeLines.write(
         skipped ->
@@ -139,11 +144,11 @@ public final class SlowWrites implements EntryObserver {
                 operations,
                 bytes,
                 ms,
-                waits.get(Cause.QUEUE),
-                waits.get(Cause.SYNC),
-                waits.get(Cause.QUORUM),
-                waits.get(Cause.APPLY),
-                gcMs,
+                waits.queueMs(),
+                waits.syncMs(),
+                waits.quorumMs(),
+                waits.applyMs(),
+                waits.gcMs(),
                 skipped));
   }
 }
