@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -86,13 +87,11 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
 
   public boolean flag(String name) {
     String text = text(name);
-    if (text == null || text.equalsIgnoreCase("false") || text.equals("0")) {
-      return false;
-    }
-    if (text.equalsIgnoreCase("true") || text.equals("1")) {
-      return true;
-    }
-    throw invalidField(name, "must be true or false");
+    return switch (text == null ? "false" : text.toLowerCase(Locale.ROOT)) {
+      case "true", "1" -> true;
+      case "false", "0" -> false;
+      default -> throw invalidField(name, "must be true or false");
+    };
   }
 
   /** A decimal number between two bounds, or the default when it is absent. */

@@ -109,9 +109,9 @@ class RawQueryFuzzTest {
     byte[] value = query.bytes("keys_only");
     String text = value == null ? "false" : new String(value, UTF_8);
     try {
-      assertThat(Boolean.toString(query.flag("keys_only"))).isEqualTo(text);
+      assertThat(text).matches(query.flag("keys_only") ? "(?i)true|1" : "(?i)false|0");
     } catch (QuorateException refused) {
-      assertThat(text).isNotIn("true", "false");
+      assertThat(text).doesNotMatch("(?i)true|false|1|0");
     }
   }
 }
