@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @SlowTest(seconds = 35)
 final class ConsumerProjectIT {
-  private static final String VERSION = "0.1.0-SNAPSHOT";
+  private static final String VERSION = "0.5.0";
   private static final String PAGE = "docs/JAVA.md";
   private static final String SECTION = "A first program";
 
