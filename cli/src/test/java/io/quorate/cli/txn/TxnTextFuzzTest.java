@@ -18,7 +18,16 @@ import java.util.Locale;
 class TxnTextFuzzTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> MEMBERS =
-      List.of("value", "version", "create_revision", "mod_revision", "lease", "exists");
+      List.of(
+          "value",
+          "version",
+          "create_revision",
+          "mod_revision",
+          "lease",
+          "exists",
+          "number",
+          "count",
+          "digest");
 
   @FuzzTest
   void whatIsAcceptedCanBeWrittenOut(byte[] input) throws IOException, TxnSyntaxException {
@@ -50,7 +59,8 @@ class TxnTextFuzzTest {
     }
     String field = member.replace("_revision", "");
     JsonNode right = json.path(member);
-    text.append(field).append('(').append(quoted(json.path("key"))).append(')');
+    JsonNode keyOrPrefix = json.path(json.has("key") ? "key" : "start");
+    text.append(field).append('(').append(quoted(keyOrPrefix)).append(')');
     text.append(json.path("op").asText("="));
     text.append(field.equals("value") ? quoted(right) : right.asText()).append('\n');
   }
@@ -60,6 +70,9 @@ class TxnTextFuzzTest {
     JsonNode members = json.path(name);
     switch (name) {
       case "delete_range" -> text.append("del --prefix ").append(quoted(members.path("prefix")));
+      case "range" ->
+          text.append(members.path("limit").asInt() == 0 ? "count " : "range ")
+              .append(quoted(members.path("prefix")));
       case "increment" ->
           text.append("increment ")
               .append(quoted(members.path("key")))

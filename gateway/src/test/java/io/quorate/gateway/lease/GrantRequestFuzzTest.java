@@ -10,6 +10,7 @@ import io.quorate.proto.op.Limits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.Map;
@@ -36,19 +37,24 @@ class GrantRequestFuzzTest {
     JsonObject json = (JsonObject) Json.decodeValue(Buffer.buffer(body));
     assertThat(Set.of("ttl", "id", "scope")).containsAll(json.fieldNames());
     assertThat(request.ttlMs()).isBetween(Limits.MIN_TTL_MS, Limits.MAX_TTL_MS);
-    assertThat(BigInteger.valueOf(request.ttlMs())).isEqualTo(millis(json.getValue("ttl")));
+    assertThat(BigDecimal.valueOf(request.ttlMs()))
+        .isEqualByComparingTo(millis(json.getValue("ttl")));
     BigInteger id =
         json.containsKey("id") ? new BigInteger(json.getValue("id").toString()) : BigInteger.ZERO;
     assertThat(BigInteger.valueOf(request.chosenId())).isEqualTo(id);
     assertThat(request.scope()).isEqualTo(bytes(json.getValue("scope")));
   }
 
-  private static BigInteger millis(Object ttl) {
-    String text = ttl.toString();
-    String number = text.replaceFirst("[a-z]+$", "");
-    String unit = text.substring(number.length());
-    long unitMs = UNITS_MS.getOrDefault(unit.isEmpty() ? "s" : unit, 0L);
-    return new BigInteger(number).multiply(BigInteger.valueOf(unitMs));
+  /** The sum of parts such as {@code 1.5h} and {@code 30m}. */
+  private static BigDecimal millis(Object ttl) {
+    BigDecimal sum = BigDecimal.ZERO;
+    for (String part : ttl.toString().split("(?<=[a-z])(?![a-z])(?=.)", -1)) {
+      String number = part.replaceFirst("[a-z]+$", "");
+      String unit = part.substring(number.length());
+      long unitMs = UNITS_MS.getOrDefault(unit.isEmpty() ? "s" : unit, 0L);
+      sum = sum.add(new BigDecimal(number).multiply(BigDecimal.valueOf(unitMs)));
+    }
+    return sum;
   }
 
   private static byte[] bytes(Object json) {

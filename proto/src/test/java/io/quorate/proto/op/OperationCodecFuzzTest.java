@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.quorate.proto.bytes.ByteReader;
-import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 
 /**
@@ -15,14 +14,15 @@ class OperationCodecFuzzTest {
 
   @FuzzTest
   void whatDecodesIsWhatWasEncoded(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    WriteContext context;
     Operation operation;
     try {
-      operation = OperationCodec.read(new ByteReader(bytes));
+      context = WriteContext.read(in);
+      operation = OperationCodec.read(context, in);
     } catch (MalformedException refused) {
       return;
     }
-    ByteWriter out = new ByteWriter(bytes.length);
-    OperationCodec.write(operation, out);
-    assertThat(out.toByteArray()).isEqualTo(bytes);
+    assertThat(OperationCodec.encode(context, operation)).isEqualTo(bytes);
   }
 }

@@ -134,16 +134,24 @@ public final class Outcomes {
       case DELETED -> new Outcome.Deleted(in.varint(), in.varint(), in.flag());
       case CONDITION_FAILED -> new Outcome.ConditionFailed(in.varint());
       case REFUSED -> new Outcome.Refused(ErrorCode.ofId(in.u8()));
-      case REFUSED_WITH_DETAIL ->
-          new Outcome.Refused(ErrorCode.ofId(in.u8()), in.string("detail", MAX_DETAIL_BYTES));
+      case REFUSED_WITH_DETAIL -> {
+        Outcome.Refused refused =
+            new Outcome.Refused(ErrorCode.ofId(in.u8()), in.string("detail", MAX_DETAIL_BYTES));
+        WriteFrames.requireExtension(!refused.detail().isEmpty(), "a detail");
+        yield refused;
+      }
       case COMMITTED -> new Outcome.Committed(in.flag(), in.varint(), StepResults.read(in));
-      case COMMITTED_IN_GROUPS ->
-          new Outcome.Committed(
-              in.flag(),
-              in.varint(),
-              StepResults.read(in),
-              in.varint(),
-              in.list("revisions", Limits.MAX_TXN_OPERATIONS, ByteReader::varint));
+      case COMMITTED_IN_GROUPS -> {
+        Outcome.Committed committed =
+            new Outcome.Committed(
+                in.flag(),
+                in.varint(),
+                StepResults.read(in),
+                in.varint(),
+                in.list("revisions", Limits.MAX_TXN_OPERATIONS, ByteReader::varint));
+        WriteFrames.requireExtension(committed.transactionId() != 0, "a transaction's id");
+        yield committed;
+      }
       case STEP_REFUSED ->
           new Outcome.StepRefused(
               in.flag(),

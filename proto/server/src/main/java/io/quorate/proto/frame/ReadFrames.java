@@ -368,20 +368,29 @@ public final class ReadFrames {
     return switch (kind) {
       case FOUND -> new ReadResult.Found(RecordFrames.readEntry(in));
       case ABSENT -> new ReadResult.Absent(in.varint());
-      case PAGE, PAGE_AFTER_COMMIT ->
-          new ReadResult.Page(
-              in.varint(),
-              in.flag(),
-              in.list("rows", Limits.MAX_SCAN_ROWS, RecordFrames::readEntry),
-              kind == PAGE ? 0 : in.varint());
+      case PAGE, PAGE_AFTER_COMMIT -> {
+        ReadResult.Page page =
+            new ReadResult.Page(
+                in.varint(),
+                in.flag(),
+                in.list("rows", Limits.MAX_SCAN_ROWS, RecordFrames::readEntry),
+                kind == PAGE ? 0 : in.varint());
+        WriteFrames.requireExtension(kind == PAGE || page.lastCommit() != 0, "a last commit");
+        yield page;
+      }
       case COMMIT_POINT -> TenantFrames.commitPoint(in);
-      case CHANGED, CHANGED_IN_PARTS ->
-          new ReadResult.Changed(
-              in.varint(),
-              in.list("changes", Limits.MAX_REPLY_CHANGES, RecordFrames::readChange),
-              kind == CHANGED
-                  ? List.of()
-                  : in.list("parts", Limits.MAX_CHANGES, ReadFrames::readPart));
+      case CHANGED, CHANGED_IN_PARTS -> {
+        ReadResult.Changed changed =
+            new ReadResult.Changed(
+                in.varint(),
+                in.list("changes", Limits.MAX_REPLY_CHANGES, RecordFrames::readChange),
+                kind == CHANGED
+                    ? List.of()
+                    : in.list("parts", Limits.MAX_CHANGES, ReadFrames::readPart));
+        WriteFrames.requireExtension(
+            kind == CHANGED || !changed.parts().isEmpty(), "a list of parts");
+        yield changed;
+      }
       case COMPACTED -> new ReadResult.Compacted(in.varint(), in.varint());
       case REFUSED -> new ReadResult.Refused(ErrorCode.ofId(in.u8()), in.string("detail", 1 << 16));
       case LEASE_FOUND -> LeaseFrames.found(in);

@@ -63,11 +63,19 @@ final class StepResults {
     };
   }
 
+  private static Entry entry(ByteReader in) {
+    Entry entry = RecordFrames.readEntry(in);
+    if (entry.modified() != null) {
+      throw new MalformedException("the result of a step has no time and no author");
+    }
+    return entry;
+  }
+
   private static StepResult result(ByteReader in, int depth) {
     int kind = in.u8();
     return switch (kind) {
       case NOTHING -> new StepResult.Got(null);
-      case GOT -> new StepResult.Got(RecordFrames.readEntry(in));
+      case GOT -> new StepResult.Got(entry(in));
       case WRITTEN -> new StepResult.Written(in.varint(), in.varint());
       case DELETED -> new StepResult.Deleted(in.varint());
       case COUNTED -> new StepResult.Counted(in.i64(), in.varint(), in.varint());
@@ -75,7 +83,7 @@ final class StepResults {
           new StepResult.Rows(
               in.varint(),
               in.flag(),
-              in.list("rows", Limits.MAX_TXN_RANGE_KEYS, RecordFrames::readEntry));
+              in.list("rows", Limits.MAX_TXN_RANGE_KEYS, StepResults::entry));
       case NESTED -> new StepResult.Nested(in.flag(), read(in, depth + 1));
       default -> throw new MalformedException("unknown kind of a step's result: " + kind);
     };

@@ -52,6 +52,7 @@ public final class WriteFrames {
   static int readWait(ByteReader in) {
     int first = in.u8();
     int waitMs = first == WAIT ? in.boundedVarint("wait", MAX_WAIT_MS) : 0;
+    requireExtension(first != WAIT || waitMs != 0, "a wait");
     requireVersion(first == WAIT ? in.u8() : first);
     return waitMs;
   }
@@ -86,6 +87,13 @@ public final class WriteFrames {
 
   public static Reply<Outcome> readReply(byte[] frame) {
     return readReply(new ByteReader(frame), "outcomes", Outcomes::read);
+  }
+
+  /** A value has one encoding, so a kind that adds a field to another must have that field. */
+  static void requireExtension(boolean isPresent, String what) {
+    if (!isPresent) {
+      throw new MalformedException(what + " is announced, but empty");
+    }
   }
 
   private static void requireVersion(int version) {

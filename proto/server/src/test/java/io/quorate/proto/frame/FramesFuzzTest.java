@@ -28,6 +28,7 @@ class FramesFuzzTest {
               frame,
               out -> {
                 WriteFrames.Request request = WriteFrames.readRequest(new ByteReader(frame));
+                WriteFrames.writeWait(request.waitMs(), out);
                 WriteFrames.beginRequest(request.groupId(), request.operations().size(), out);
                 request.operations().forEach(out::bytes);
               });
@@ -35,11 +36,15 @@ class FramesFuzzTest {
           identical(
               frame,
               out -> ReadFrames.writeRequest(ReadFrames.readRequest(new ByteReader(frame)), out));
-      case 2 -> likewise(frame, out -> WriteFrames.writeReply(WriteFrames.readReply(frame), out));
+      case 2 ->
+          likewise(
+              frame, out -> WriteFrames.writeReplyWithDetails(WriteFrames.readReply(frame), out));
       default ->
           likewise(
               frame,
-              out -> ReadFrames.writeReply(ReadFrames.readReply(new ByteReader(frame)), out));
+              out ->
+                  ReadFrames.writeReplyWithAuthors(
+                      ReadFrames.readReply(new ByteReader(frame)), out));
     }
   }
 
