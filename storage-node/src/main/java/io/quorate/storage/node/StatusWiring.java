@@ -46,6 +46,7 @@ final class StatusWiring {
             readiness::current,
             () -> process.feed.current().map(PlacementText::of),
             config.metricsTls() ? process.tls : Optional.empty());
+    local.log.onSyncStart(local.slowWrites::syncStarts);
     this.metrics =
         new NodeMetrics(
             process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);

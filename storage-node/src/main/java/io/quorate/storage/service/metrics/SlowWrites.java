@@ -7,11 +7,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.metrics.LineLimiter;
 import io.quorate.storage.data.group.EntryObserver;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,10 @@ public final class SlowWrites implements EntryObserver {
    * that takes this part of the threshold counts as a stall.
    */
   private static final int STALL_DIVISOR = 4;
+
+  private static final int KEPT_STALLS = 64;
+
+  private record Stall(long startNanos, long endNanos) {}
 
   private enum Cause {
     GC,
@@ -71,11 +76,12 @@ public final class SlowWrites implements EntryObserver {
 
   private final long slowMs;
   private final LongSupplier pausedMs;
+  private final LongSupplier nanoTime;
   private final LineLimiter writeLines;
   private final LineLimiter syncLines;
   private final Map<Cause, Counter> counts = new EnumMap<>(Cause.class);
-  private final AtomicLong stalledMs = new AtomicLong();
-  private final AtomicLong pausedMsAtLastSync;
+  private final Deque<Stall> stalls = new ArrayDeque<>();
+  private volatile long pausedMsAtSyncStart;
 
   /**
    * @param slowMs writes and syncs that take at least this long are reported; 0: none
@@ -90,40 +96,68 @@ public final class SlowWrites implements EntryObserver {
   SlowWrites(long slowMs, MeterRegistry registry, LongSupplier pausedMs, LongSupplier nanoTime) {
     this.slowMs = slowMs == 0 ? Long.MAX_VALUE : slowMs;
     this.pausedMs = pausedMs;
-    this.pausedMsAtLastSync = new AtomicLong(pausedMs.getAsLong());
+    this.nanoTime = nanoTime;
     this.writeLines = new LineLimiter(nanoTime);
     this.syncLines = new LineLimiter(nanoTime);
     for (Cause cause : Cause.values()) {
       counts.put(
           cause,
           Counter.builder("quorate_slow_writes")
-              .description("Writes that took longer than log.slow_write_ms at this leader")
+              .description(
+                  "Operations in applied log entries that took longer than log.slow_write_ms at this leader")
               .tag("waited_for", cause.label())
               .register(registry));
     }
   }
 
-  /** Records a sync of the Raft log that has just ended. */
+  /** Records the start of a sync of the Raft log. Syncs don't overlap. */
+  public void syncStarts() {
+    pausedMsAtSyncStart = pausedMs.getAsLong();
+  }
+
+  /** Records a sync that has just ended. */
   public void synced(long nanos) {
     long ms = NANOSECONDS.toMillis(nanos);
-    long paused = pausedMs.getAsLong();
-    long gcMs = Math.min(ms, paused - pausedMsAtLastSync.getAndSet(paused));
     if (ms >= slowMs / STALL_DIVISOR) {
-      stalledMs.addAndGet(ms);
+      long nowNanos = nanoTime.getAsLong();
+      keep(new Stall(nowNanos - nanos, nowNanos));
     }
     if (ms >= slowMs) {
+      long gcMs = Math.min(ms, pausedMs.getAsLong() - pausedMsAtSyncStart);
       syncLines.write(
           skipped -> LOG.warn("slow log sync ms={} gc_ms={} skipped={}", ms, gcMs, skipped));
     }
   }
 
+  private synchronized void keep(Stall stall) {
+    if (stalls.size() == KEPT_STALLS) {
+      stalls.removeFirst();
+    }
+    stalls.addLast(stall);
+  }
+
+  /**
+   * How long this node's disk stalled between an entry's proposal and its commit. A stall that
+   * outlasted the commit did not delay it, because the followers were a quorum without this node.
+   */
+  private synchronized long stalledMs(long proposedNanos, long loggedMicros) {
+    long nanos = 0;
+    for (Stall stall : stalls) {
+      long end = stall.endNanos() - proposedNanos;
+      if (end > 0 && NANOSECONDS.toMillis(end) <= loggedMicros / 1_000 + 1) {
+        nanos += end - Math.max(0, stall.startNanos() - proposedNanos);
+      }
+    }
+    return NANOSECONDS.toMillis(nanos);
+  }
+
   @Override
   public Observation proposed() {
-    long stalledBefore = stalledMs.get();
     long pausedBefore = pausedMs.getAsLong();
+    long proposedNanos = nanoTime.getAsLong();
     return (groupId, operations, bytes, times) -> {
       if (times.totalMicros() / 1_000 >= slowMs) {
-        long syncMs = stalledMs.get() - stalledBefore;
+        long syncMs = stalledMs(proposedNanos, times.loggedMicros());
         long gcMs = pausedMs.getAsLong() - pausedBefore;
         report(
             groupId, operations, bytes, times.totalMicros() / 1_000, Waits.of(times, syncMs, gcMs));

@@ -38,7 +38,7 @@ final class SlowWritesTest {
   @Test
   void aSlowSyncIsLoggedAndExplainsTheWrite() {
     Observation entry = slow.proposed();
-    slow.synced(300 * MS);
+    sync(300);
     apply(entry, 2, 305, 4);
 
     assertThat(lines())
@@ -50,11 +50,11 @@ final class SlowWritesTest {
 
   @Test
   void fastSyncsOfOtherGroupsAndEarlierStallsExplainNothing() {
-    slow.synced(150 * MS);
+    sync(150);
     pausedMs += 400;
     Observation entry = slow.proposed();
     for (int i = 0; i < 100; i++) {
-      slow.synced(3 * MS);
+      sync(3);
     }
     apply(entry, 0, 300, 0);
 
@@ -62,9 +62,40 @@ final class SlowWritesTest {
   }
 
   @Test
+  void onlyThePartOfAStallAfterTheProposalCounts() {
+    slow.syncStarts();
+    nanos += 999 * MS;
+    Observation entry = slow.proposed();
+    nanos += MS;
+    slow.synced(1_000 * MS);
+    apply(entry, 0, 301, 0);
+
+    assertThat(lines()).last().asString().contains("waited_for=quorum", "sync_ms=1 quorum_ms=300");
+  }
+
+  @Test
+  void aStallThatOutlastsTheCommitExplainsNothing() {
+    Observation entry = slow.proposed();
+    sync(400);
+    apply(entry, 0, 300, 110);
+
+    assertThat(count("quorum")).isEqualTo(3);
+  }
+
+  @Test
+  void aPauseBeforeASyncDoesNotExcuseTheDisk() {
+    pausedMs += 400;
+    sync(300);
+
+    assertThat(lines()).containsExactly("slow log sync ms=300 gc_ms=0 skipped=0");
+  }
+
+  @Test
   void aPauseDuringASyncIsNotTheDisksFault() {
     Observation entry = slow.proposed();
+    slow.syncStarts();
     pausedMs += 290;
+    nanos += 300 * MS;
     slow.synced(300 * MS);
     apply(entry, 0, 301, 0);
 
@@ -103,6 +134,12 @@ final class SlowWritesTest {
     apply(off.proposed(), 9_000, 9_000, 9_000);
 
     assertThat(lines()).isEmpty();
+  }
+
+  private void sync(long ms) {
+    slow.syncStarts();
+    nanos += ms * MS;
+    slow.synced(ms * MS);
   }
 
   private static void apply(Observation entry, long queueMs, long logMs, long applyMs) {

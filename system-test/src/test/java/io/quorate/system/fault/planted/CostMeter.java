@@ -8,12 +8,17 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Reads what a running JVM has allocated, and how many reads and writes it has called. */
+/**
+ * Reads what a running JVM has allocated, and how many reads and writes it has called. Linux counts
+ * neither syncs nor a socket's {@code send} and {@code recv} among these.
+ */
 final class CostMeter implements AutoCloseable {
   /** Counts since the process started, or the difference of two readings. */
   record Cost(double bytes, double systemCalls) {
@@ -33,6 +38,7 @@ final class CostMeter implements AutoCloseable {
   private final long pid;
   private final JMXConnector connector;
   private final ThreadMXBean threads;
+  private final Map<Long, Long> bytesByThread = new HashMap<>();
 
   @SuppressWarnings("BanJNDI") // The address is that of a JVM which the test has started.
   CostMeter(long pid) throws IOException, AttachNotSupportedException {
@@ -48,7 +54,7 @@ final class CostMeter implements AutoCloseable {
             connector.getMBeanServerConnection(), ThreadMXBean.class);
   }
 
-  /** The threads that serve this meter are left out. */
+  /** The threads that serve this meter are left out. A thread that ends keeps its last count. */
   Cost read() throws IOException {
     long[] ids =
         Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
@@ -56,7 +62,11 @@ final class CostMeter implements AutoCloseable {
             .filter(thread -> !thread.getThreadName().matches("(RMI|JMX) .*"))
             .mapToLong(ThreadInfo::getThreadId)
             .toArray();
-    long bytes = Arrays.stream(threads.getThreadAllocatedBytes(ids)).filter(n -> n > 0).sum();
+    long[] allocated = threads.getThreadAllocatedBytes(ids);
+    for (int i = 0; i < ids.length; i++) {
+      bytesByThread.merge(ids[i], Math.max(0, allocated[i]), Math::max);
+    }
+    long bytes = bytesByThread.values().stream().mapToLong(Long::longValue).sum();
     return new Cost((double) bytes, (double) ProcessUsage.readsAndWrites(pid));
   }
 

@@ -9,9 +9,12 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.SlowTest;
 import java.nio.file.Files;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,7 @@ final class SlowWriteLogIT {
     try {
       planted.arm(List.of(leader), Set.of(Plant.SLOW_SYNC));
       writeUntilLogged(leader, "slow write group=g\\d waited_for=sync .* sync_ms=[4-9]\\d\\d ");
+      assertThat(usualCause(leader)).isEqualTo("sync");
     } finally {
       followers.get(0).resume();
     }
@@ -58,6 +62,7 @@ final class SlowWriteLogIT {
     planted.arm(followers, Set.of(Plant.SLOW_SYNC));
 
     writeUntilLogged(leader, "slow write group=g\\d waited_for=quorum .* quorum_ms=[4-9]\\d\\d ");
+    assertThat(usualCause(leader)).isEqualTo("quorum");
     for (ServerProcess follower : followers) {
       writeUntilLogged(follower, "slow log sync ms=[5-9]\\d\\d ");
     }
@@ -67,6 +72,20 @@ final class SlowWriteLogIT {
     planted.disarm();
     Leaders.everything(cluster, cluster.node(nodeId));
     return cluster.node(nodeId);
+  }
+
+  /** The most frequent cause in a node's next five lines. */
+  private String usualCause(ServerProcess node) throws Exception {
+    int start = Files.readString(node.log()).length();
+    for (int i = 0; i < 5; i++) {
+      writeUntilLogged(node, "waited_for=\\w+ ");
+    }
+    Map<String, Long> counts =
+        Pattern.compile("waited_for=(\\w+) ")
+            .matcher(Files.readString(node.log()).substring(start))
+            .results()
+            .collect(Collectors.groupingBy(cause -> cause.group(1), Collectors.counting()));
+    return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
   private void writeUntilLogged(ServerProcess node, String line) throws Exception {

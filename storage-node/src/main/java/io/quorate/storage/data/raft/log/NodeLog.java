@@ -50,6 +50,7 @@ public final class NodeLog implements AutoCloseable {
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("log-cleaner", true));
   private final List<Consumer<Throwable>> failureListeners = new CopyOnWriteArrayList<>();
   private final AtomicLong writtenBytes = new AtomicLong();
+  private volatile Runnable syncStartListener = () -> {};
   private volatile LongConsumer syncListener = nanos -> {};
   private volatile @Nullable Throwable failure;
   // Guards the log and the index; held while either is changed.
@@ -101,6 +102,8 @@ public final class NodeLog implements AutoCloseable {
   }
 
   private void commit(List<LogCommits.Write> writes) {
+    syncStartListener.run();
+    long start = System.nanoTime();
     synchronized (writing) {
       if (failure != null) {
         return;
@@ -110,7 +113,6 @@ public final class NodeLog implements AutoCloseable {
           wal.append(write.change);
           writtenBytes.addAndGet(write.change.bytes());
         }
-        long start = System.nanoTime();
         wal.sync();
         syncListener.accept(System.nanoTime() - start);
       } catch (Throwable e) {
@@ -128,7 +130,14 @@ public final class NodeLog implements AutoCloseable {
     return writtenBytes.get();
   }
 
-  /** Sets the listener that receives the duration of each sync, in nanoseconds. */
+  void onSyncStart(Runnable listener) {
+    syncStartListener = listener;
+  }
+
+  /**
+   * Sets the listener that receives the duration of each sync, in nanoseconds. That includes the
+   * writes before it, which can wait for a new segment or for the cleaner.
+   */
   void onSync(LongConsumer listener) {
     syncListener = listener;
   }

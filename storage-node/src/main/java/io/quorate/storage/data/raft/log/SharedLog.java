@@ -211,6 +211,11 @@ public final class SharedLog implements AutoCloseable {
     return log.writtenBytes();
   }
 
+  /** Sets the listener that is called before each sync. */
+  public void onSyncStart(Runnable listener) {
+    log.onSyncStart(listener);
+  }
+
   /** Sets the listener that receives the duration of each sync, in nanoseconds. */
   public void onSync(LongConsumer listener) {
     log.onSync(listener);
