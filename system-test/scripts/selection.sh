@@ -9,7 +9,7 @@ marked_tests() {
       module = substr(FILENAME, 3); sub(/\/src\/.*/, "", module)
       class = FILENAME; sub(/.*src\/test\/java\//, "", class); sub(/\.java$/, "", class); gsub("/", ".", class)
     }
-    $0 ~ marker { tier = substr($1, 2, 4); seconds = $3 + 0 }
+    $0 ~ marker { tier = substr($1, 2, 4); gsub("_", ""); seconds = $3 + 0 }
     seconds && /^(final |public )*class / { print seconds, class, module, tier; seconds = 0 }
     seconds && /^  void / { sub(/\(.*/, "", $2); print seconds, class "#" $2, module, tier; seconds = 0 }'
 }

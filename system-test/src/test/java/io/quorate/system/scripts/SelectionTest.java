@@ -46,6 +46,15 @@ final class SelectionTest {
         .doesNotHaveDuplicates();
   }
 
+  @Test
+  void aDurationMayHaveAnUnderscore() throws Exception {
+    assertThat(lines("marked_tests Long"))
+        .filteredOn(line -> line.contains(".SimulatedTransactionsTest#"))
+        .singleElement()
+        .asString()
+        .startsWith("1800 ");
+  }
+
   private List<String> share(int seed, String changed) throws Exception {
     return lines("schedule 100 %s '%s' <<<'%s' | expected_tests".formatted(seed, changed, TESTS))
         .stream()
