@@ -46,7 +46,6 @@ final class StatusWiring {
             readiness::current,
             () -> process.feed.current().map(PlacementText::of),
             config.metricsTls() ? process.tls : Optional.empty());
-    local.log.onSyncStart(local.slowWrites::syncStarts);
     this.metrics =
         new NodeMetrics(
             process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
@@ -57,6 +56,7 @@ final class StatusWiring {
     metrics.bindTenants(process.feed::current);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
+    local.log.onSyncStart(local.slowWrites::syncStarts);
     MetricsSampler sampler =
         NodeSampler.of(
             process.registry,

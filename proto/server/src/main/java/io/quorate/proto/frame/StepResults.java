@@ -66,7 +66,7 @@ final class StepResults {
   private static Entry entry(ByteReader in) {
     Entry entry = RecordFrames.readEntry(in);
     if (entry.modified() != null) {
-      throw new MalformedException("the result of a step has no time and no author");
+      throw new MalformedException("the result of a step must not have a time or an author");
     }
     return entry;
   }

@@ -144,6 +144,7 @@ public final class SlowWrites implements EntryObserver {
     long nanos = 0;
     for (Stall stall : stalls) {
       long end = stall.endNanos() - proposedNanos;
+      // The entry reads the clock a moment later than this class, hence the extra millisecond.
       if (end > 0 && NANOSECONDS.toMillis(end) <= loggedMicros / 1_000 + 1) {
         nanos += end - Math.max(0, stall.startNanos() - proposedNanos);
       }
