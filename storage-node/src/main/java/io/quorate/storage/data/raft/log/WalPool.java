@@ -33,6 +33,8 @@ public final class WalPool {
   // On a small disk, the reserved free space must hold several segments.
   private static final int SEGMENTS_PER_DISK = 128;
   private static final int ZEROS_BYTES = 64 << 10;
+  // A sync of the log waits for the zeros that the disk was given before it.
+  private static final int ZEROS_PER_SYNC = 4 * ZEROS_BYTES;
   private static final int LARGE_SYNC_BYTES = 48 << 10;
 
   private final Path directory;
@@ -44,6 +46,9 @@ public final class WalPool {
 
   /** The average over the previous segment. */
   private volatile long bytesPerSync;
+
+  /** Whether the writer waits for a file. Until it has one, the log has nothing to sync. */
+  private volatile boolean isWriterWaiting;
 
   /** A file open for writing, with the segment number for its header. */
   record Taken(Path path, long number, long bytes, WalFile file) {}
@@ -75,7 +80,16 @@ public final class WalPool {
   }
 
   /** Takes a file of at least this size. */
-  synchronized Taken take(long atLeast) throws IOException {
+  Taken take(long atLeast) throws IOException {
+    isWriterWaiting = true;
+    try {
+      return takeOrCreate(atLeast);
+    } finally {
+      isWriterWaiting = false;
+    }
+  }
+
+  private synchronized Taken takeOrCreate(long atLeast) throws IOException {
     long number = nextNumber++;
     Path path = directory.resolve(name(number, IN_USE));
     if (atLeast > segmentBytes) {
@@ -107,6 +121,9 @@ public final class WalPool {
       // Holes read as zeros too, but reserve no space.
       boolean isSparse = bytesPerSync >= LARGE_SYNC_BYTES && hasAmpleSpace();
       for (long at = isSparse ? bytes - ZEROS_BYTES : 0; at < bytes; at += zeros.capacity()) {
+        if (at > 0 && at % ZEROS_PER_SYNC == 0 && !isWriterWaiting) {
+          file.force();
+        }
         file.write(zeros.clear(), at);
       }
       file.force();

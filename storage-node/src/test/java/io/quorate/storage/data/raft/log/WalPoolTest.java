@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WalPoolTest {
   @TempDir Path directory;
   private long written;
+  private final List<Long> writtenAtSyncs = new ArrayList<>();
 
   @ParameterizedTest
   @CsvSource({
@@ -34,6 +38,20 @@ class WalPoolTest {
     assertThat(taken.path()).hasBinaryContent(new byte[segment]);
   }
 
+  @Test
+  void aSpareIsSyncedInSmallSteps() throws IOException {
+    new WalPool(directory, this::counting, 1 << 20, 1, 0).prepare();
+
+    assertThat(writtenAtSyncs).containsExactly(256L << 10, 512L << 10, 768L << 10, 1024L << 10);
+  }
+
+  @Test
+  void aSegmentThatTheWriterWaitsForIsSyncedOnce() throws IOException {
+    new WalPool(directory, this::counting, 1 << 20, 1, 0).take(100).file().close();
+
+    assertThat(writtenAtSyncs).containsExactly(1L << 20);
+  }
+
   private WalFile counting(Path path) throws IOException {
     WalFile file = WalFile.open(path);
     return new WalFile() {
@@ -45,6 +63,7 @@ class WalPoolTest {
 
       @Override
       public void force() throws IOException {
+        writtenAtSyncs.add(written);
         file.force();
       }
 
