@@ -85,14 +85,17 @@ final class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "node, '', 60, 500",
-    "gateway, '', 60, 1000",
-    "node, -XX:InlineSmallCode=2500, 60, 2500",
-    "node, -XX:Tier4InvocationThreshold=9000, 200, 500"
+    "node, 2, '', 60, 500",
+    "gateway, 2, '', 60, 1000",
+    "node, 3, '', 60, 2500",
+    "gateway, 3, '', 60, 2500",
+    "node, 2, -XX:InlineSmallCode=2500, 60, 2500",
+    "node, 2, -XX:Tier4InvocationThreshold=9000, 200, 500"
   })
-  void serversCompileEarlyAndInlineLittleUnlessTheUserDecides(
-      String server, String options, String threshold, String inlinedBytes) throws Exception {
-    assertThat(flags(server, options, Map.of()))
+  void serversCompileEarlyAndInlineLittleOnFewCoresUnlessTheUserDecides(
+      String server, int cores, String options, String threshold, String inlinedBytes)
+      throws Exception {
+    assertThat(flags(server, "-XX:ActiveProcessorCount=" + cores + " " + options, Map.of()))
         .containsEntry("Tier3InvocationThreshold", threshold)
         .containsEntry("InlineSmallCode", inlinedBytes);
   }
