@@ -37,7 +37,7 @@ public final class MeasuringLoop {
       names = "--warm-up",
       paramLabel = "SECONDS",
       description = "The longest warm-up for a load (${DEFAULT-VALUE}).")
-  int warmUpSeconds = 90;
+  int warmUpSeconds = 180;
 
   @Option(
       names = "--quick",

@@ -17,8 +17,11 @@ final class WarmUp {
 
   static final Duration SLICE = Duration.ofSeconds(3);
 
-  /** The cost is flat when this many slices in a row were not cheaper than the cheapest before. */
-  private static final int FLAT_SLICES = 3;
+  /**
+   * The cost is flat when this many slices in a row were not cheaper than the cheapest before. A
+   * slow spell of the machine, or a snapshot, hides the decline for several slices.
+   */
+  private static final int FLAT_SLICES = 10;
 
   /** A slice is cheaper if it costs less than this share. Smaller differences are noise. */
   private static final double CHEAPER = 0.95;

@@ -2,6 +2,7 @@ package io.quorate.system.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
 final class WarmUpTest {
@@ -18,16 +19,23 @@ final class WarmUpTest {
 
   @Test
   void noiseAroundTheLowestCostIsFlat() {
-    assertThat(slicesUntilFlat(0, 400, 200, 100, 98, 120, 99, 100)).isEqualTo(6);
+    assertThat(slicesUntilFlat(0, 400, 200, 100, 98, 120, 99, 100, 97, 130, 99, 101, 98, 100, 99))
+        .isEqualTo(13);
+  }
+
+  @Test
+  void aSlowSpellDuringTheDeclineIsNotFlat() {
+    assertThat(slicesUntilFlat(0, 400, 253, 256, 248, 336, 290, 200, 150, 140, 110, 100)).isZero();
   }
 
   @Test
   void aSlowDeclineIsNotFlat() {
-    assertThat(slicesUntilFlat(0, 100, 98, 96, 94, 92, 90, 88, 86, 84)).isZero();
+    assertThat(slicesUntilFlat(0, 100, 99, 98, 97, 96, 95, 94, 93, 92, 91, 90, 89, 88)).isZero();
   }
 
   @Test
   void aConstantCostIsNotFlatWhileTheCompilersHaveABacklog() {
-    assertThat(slicesUntilFlat(1_000, 400, 400, 400, 400, 400, 400)).isZero();
+    assertThat(slicesUntilFlat(1_000, DoubleStream.generate(() -> 400).limit(20).toArray()))
+        .isZero();
   }
 }
