@@ -103,14 +103,24 @@ final class LargeBench extends Benchmark {
         }
       }
       // After each round, so that a run that is interrupted leaves its results.
-      ResultTable comparison = results.comparison();
-      comparison.note(
+      publish(
+          results,
           (round == 1 ? "Each figure was measured once." : "Medians of " + round + " rounds.")
               + other);
-      page.publish("large", comparison);
-      if (sizes.size() > 1) {
-        System.out.println(results.growth().text());
-      }
     }
+  }
+
+  /** The manual has the comparison at one size, and the growth between several. */
+  private void publish(LargeResults results, String note) throws IOException {
+    ResultTable comparison = results.comparison();
+    comparison.note(note);
+    if (sizes.size() == 1) {
+      page.publish("large", comparison);
+      return;
+    }
+    System.out.println(comparison.text());
+    ResultTable growth = results.growth();
+    growth.note(note);
+    page.publish("growth", growth);
   }
 }
