@@ -186,7 +186,7 @@ public final class NodeLog implements AutoCloseable {
       }
       try {
         // Without a spare file, a full disk would fail the whole log when it begins a segment.
-        pool.prepare();
+        pool.prepareAtOnce();
       } catch (IOException e) {
         LOG.warn("{} stays in use, since no new segment can be created", damaged.path(), e);
         return true;

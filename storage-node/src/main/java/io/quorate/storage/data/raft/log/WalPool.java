@@ -111,6 +111,16 @@ public final class WalPool {
     }
   }
 
+  /** Prepares a spare with a single sync, for a caller that blocks the writer meanwhile. */
+  void prepareAtOnce() throws IOException {
+    isWriterWaiting = true;
+    try {
+      prepare();
+    } finally {
+      isWriterWaiting = false;
+    }
+  }
+
   synchronized boolean isEmpty() {
     return spares.isEmpty();
   }

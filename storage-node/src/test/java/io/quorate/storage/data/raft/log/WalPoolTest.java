@@ -52,6 +52,13 @@ class WalPoolTest {
     assertThat(writtenAtSyncs).containsExactly(1L << 20);
   }
 
+  @Test
+  void aSpareThatBlocksTheWriterIsSyncedOnce() throws IOException {
+    new WalPool(directory, this::counting, 1 << 20, 1, 0).prepareAtOnce();
+
+    assertThat(writtenAtSyncs).containsExactly(1L << 20);
+  }
+
   private WalFile counting(Path path) throws IOException {
     WalFile file = WalFile.open(path);
     return new WalFile() {
