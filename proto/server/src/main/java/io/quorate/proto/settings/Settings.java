@@ -86,12 +86,12 @@ public final class Settings {
       List<Setting> schema,
       Function<Settings, T> type) {
     Path absolute = file.toAbsolutePath().normalize();
+    Settings settings = new Settings(absolute.resolveSibling(""), schema);
     try {
       String text = TextFile.read(absolute);
       if (!(YamlText.parse(text) instanceof Map<?, ?> tree)) {
         throw new ConfigException("holds no settings");
       }
-      Settings settings = new Settings(absolute.resolveSibling(""), schema);
       settings.flatten("", tree);
       settings.override(environment);
       settings.warnOfRetypedText(YamlText.unquoted(text));
@@ -99,8 +99,23 @@ public final class Settings {
     } catch (IOException e) {
       throw new ConfigException(file + ": can't be read: " + e.getMessage(), e);
     } catch (ConfigException e) {
-      throw new ConfigException(file + ": " + e.getMessage(), e);
+      String message = file + ": " + e.getMessage();
+      throw new ConfigException(message + settings.overridesOf(e, environment), e);
     }
+  }
+
+  /** Names the variables that set the keys of an error, since the file has other values or none. */
+  private String overridesOf(ConfigException error, Map<String, String> environment) {
+    List<String> words = List.of(String.valueOf(error.getMessage()).split("[^\\w.]+"));
+    return schema.keySet().stream()
+        .filter(key -> environment.containsKey(variable(key)))
+        .filter(key -> words.stream().anyMatch(word -> isNamed(key, word)))
+        .map(key -> " (the environment variable " + variable(key) + " overrides the file)")
+        .collect(Collectors.joining());
+  }
+
+  private static boolean isNamed(String key, String word) {
+    return (word + ".").startsWith(key.replace(".*", "") + ".");
   }
 
   /**

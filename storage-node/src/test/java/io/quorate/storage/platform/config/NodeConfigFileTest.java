@@ -145,6 +145,19 @@ class NodeConfigFileTest {
     assertThat(config.peers()).containsOnlyKeys("n2", "n3");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "QUORATE_LOG_SLOW_WRITE_MS, -1",
+    "QUORATE_NODE_LISTEN, nowhere",
+    "QUORATE_PEERS, n1=nowhere"
+  })
+  void namesOnlyTheVariableThatHasTheWrongValue(String variable, String text) {
+    assertThatThrownBy(() -> read(GOOD, Map.of(variable, text, "QUORATE_NODE_ZONE", "a")))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageEndingWith("(the environment variable " + variable + " overrides the file)")
+        .hasMessageNotContaining("QUORATE_NODE_ZONE");
+  }
+
   @Test
   void namesAnUnknownKeyAndTheNearestKnownOne() {
     assertThatThrownBy(() -> read(GOOD.replace("election_timeout_ms", "election_timout"), Map.of()))
