@@ -98,7 +98,7 @@ public final class NodeConfigFile {
               .means("Reads and writes of a group above which the autopilot moves shards away"),
           Setting.number("log.slow_write_ms", 250, 0, 600_000)
               .means(
-                  "Writes and syncs that take longer are logged, with what they waited for; 0: none"),
+                  "Writes and syncs that take longer are logged, and the writes counted; 0: none"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text(
