@@ -8,7 +8,7 @@ import picocli.CommandLine;
     name = "system-test/bench",
     description = {
       "Run a benchmark. The method is in docs/BENCHMARKS.md.",
-      "The deadline is 20 minutes, or 180 if arguments select what is measured."
+      "The deadline is 30 minutes, or 180 if arguments select what is measured."
     },
     subcommands = {
       EtcdBench.class,

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
  */
 @CommandLine.Command(
     name = "etcd",
-    description = "Compare Quorate with the first etcd on the PATH (10 minutes, or 35 with --all).")
+    description = "Compare Quorate with the first etcd on the PATH (10 minutes, or 40 with --all).")
 final class EtcdBench extends Benchmark {
   @Mixin final ResultPage page = new ResultPage(PAGE);
   @Mixin final MeasuringLoop loop = new MeasuringLoop();

@@ -36,7 +36,8 @@ public final class MeasuringLoop {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "The longest warm-up for a load (${DEFAULT-VALUE}).")
+      description =
+          "The longest warm-up for a load (${DEFAULT-VALUE}). It takes at least 33 to become warm.")
   int warmUpSeconds = 180;
 
   @Option(
