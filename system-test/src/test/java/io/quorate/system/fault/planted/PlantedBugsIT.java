@@ -13,7 +13,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
  * -Dplanted.only=snapshot} selects by a regular expression, {@code -Dplanted.rounds=5} repeats
  * them, and {@code -Dplanted.seed=N} replays the choices.
  */
-@LongTest(seconds = 150)
+@LongTest(seconds = 180)
 @Order(85)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PlantedBugsIT {
@@ -44,9 +43,13 @@ final class PlantedBugsIT {
   private PlantedCluster planted;
   private int runs;
 
-  @BeforeAll
-  void start() throws Exception {
-    planted = PlantedCluster.start("planted");
+  /**
+   * Each scenario has a new cluster. Some bugs leave a state that the log does not produce, so a
+   * replica that later rebuilds its store rightly stops.
+   */
+  private void startAnew() throws Exception {
+    stop();
+    planted = PlantedCluster.start("planted-" + runs);
   }
 
   @AfterAll
@@ -56,10 +59,7 @@ final class PlantedBugsIT {
     }
   }
 
-  /**
-   * In this order. What comes last leaves marks: replicas that agree on something that their logs
-   * do not say, which no restart may follow.
-   */
+  /** {@link Plant#DROPPED_TAIL} ends its scenario, because the next snapshot finds its damage. */
   private static List<ScenarioCase> cases() {
     return List.of(
         ScenarioCase.of(
@@ -123,17 +123,17 @@ final class PlantedBugsIT {
             new Contention(Set.of(Plant.OLD_ROUTE)),
             by(Detector.FINAL_READS, Plant.EPOCH_IGNORED)),
         ScenarioCase.of(
-            "clients alone, leaving marks",
+            "writes that are applied wrongly",
             new Contention(Set.of()),
             by(Detector.LINEARIZABILITY, Plant.CONDITION_IGNORED),
             by(Detector.LINEARIZABILITY, Plant.LOST_DELETE),
             by(Detector.FINAL_READS, Plant.DROPPED_TAIL)),
         ScenarioCase.of(
-            "transactions, leaving marks",
+            "transactions that are applied wrongly",
             new TransactionContention(),
             by(Detector.TRANSACTIONS, Plant.TORN_TRANSACTION)),
         ScenarioCase.of(
-            "keys that end while leaders change, leaving marks",
+            "keys that end while leaders change",
             new ExpiringKeys(),
             by(Detector.EXPIRY, Plant.CLOCK_AHEAD),
             by(Detector.WATCHES, Plant.END_NOT_TOLD),
@@ -174,6 +174,7 @@ final class PlantedBugsIT {
   }
 
   private void nothingIsFound(ScenarioCase scenarioCase) throws Exception {
+    startAnew();
     Findings findings = run(scenarioCase, Set.of());
     assertThat(findings.isNothing())
         .as("seed %d, %s: %s", SEED, scenarioCase.fault(), findings)
