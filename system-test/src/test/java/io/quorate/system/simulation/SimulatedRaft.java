@@ -264,7 +264,8 @@ final class SimulatedRaft implements FakeReplica {
             fits,
             fits ? match : 0,
             lastIndex,
-            append.round()));
+            // The sender may lead again in this term, and then counts its rounds anew.
+            append.term() == disk.term ? append.round() : 0));
   }
 
   private void install(ReplicaMessage.Install install) {

@@ -86,6 +86,12 @@ final class SimulationTest {
     assertThat(Simulation.run(795, Mistake.NONE, home, null).history()).isNotEmpty();
   }
 
+  /** A node leads twice in a row, and gets a late reply to a message of its first term. */
+  @Test
+  void theModelConfirmsNoReadByARoundOfAnEarlierTerm() {
+    assertThat(Simulation.run(159, Mistake.NONE, home, null).history()).isNotEmpty();
+  }
+
   /** The last of these seeds runs on MapDB. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 17})
