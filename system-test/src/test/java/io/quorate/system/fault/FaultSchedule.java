@@ -32,7 +32,7 @@ final class FaultSchedule {
   Slot next() {
     FaultKind first = take(0);
     Slot.Planned planned = new Slot.Planned(first, first.duration(random));
-    if (random.nextDouble() < overlapping) {
+    if (random.nextDouble() < overlapping && first.canOverlap()) {
       Optional<FaultKind> second = takeBeside(first);
       if (second.isPresent()) {
         long millis = planned.duration().toMillis();
@@ -60,7 +60,7 @@ final class FaultSchedule {
       coming.add(take(0));
     }
     return coming.stream()
-        .filter(kind -> kind.medium() != first.medium())
+        .filter(kind -> kind.medium() != first.medium() && kind.canOverlap())
         .findFirst()
         .map(kind -> take(coming.indexOf(kind)));
   }

@@ -110,7 +110,8 @@ public final class FaultContext {
     return cluster.groupsNow().stream().filter(group -> !group.groupId().equals("meta")).toList();
   }
 
-  private List<String> freeNodes() {
+  /** The nodes that no fault has hit. */
+  List<String> freeNodes() {
     return cluster.nodeIds().stream().filter(node -> !taken.contains(node)).toList();
   }
 

@@ -172,6 +172,11 @@ public enum FaultKind {
     return medium;
   }
 
+  /** A kind without a duration runs to its end when injected, and no other fault ends meanwhile. */
+  public boolean canOverlap() {
+    return mostMs > 1;
+  }
+
   /** How long it lasts, this time. */
   public Duration duration(Random random) {
     return Duration.ofMillis(leastMs + random.nextInt(mostMs - leastMs + 1));

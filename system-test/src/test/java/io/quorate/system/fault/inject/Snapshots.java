@@ -2,10 +2,13 @@ package io.quorate.system.fault.inject;
 
 import io.quorate.system.harness.AdminApi;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** Every replica makes a snapshot, under load, and none may be missed. */
 final class Snapshots implements Fault {
+  private static final Duration SLOW_REFUSAL = Duration.ofSeconds(3);
+
   private final FaultContext context;
 
   Snapshots(FaultContext context) {
@@ -14,21 +17,29 @@ final class Snapshots implements Fault {
 
   @Override
   public String inject() throws Exception {
-    int refused = make(context, context.cluster().nodeIds());
-    return "all groups on all nodes" + (refused == 0 ? "" : ", " + refused + " refused");
+    List<String> nodes = context.freeNodes();
+    int refused = make(context, nodes);
+    return "all groups on " + nodes + (refused == 0 ? "" : ", " + refused + " refused");
   }
 
-  /** Makes a snapshot of each group of data on these nodes; returns how many were refused. */
+  /**
+   * Makes a snapshot of each group of data on these nodes, and returns how many were refused. It
+   * gives up after a slow refusal, because another fault can't end until this method returns.
+   */
   static int make(FaultContext context, List<String> nodes) throws Exception {
     AdminApi admin = context.admin();
     int refused = 0;
     for (AdminApi.Group group : context.dataGroups()) {
       for (String node : nodes) {
+        long startNanos = System.nanoTime();
         try {
           admin.snapshot(group.groupId(), node);
         } catch (IOException e) {
           // A snapshot is already in progress, or another fault has hit the node.
           refused++;
+          if (System.nanoTime() - startNanos > SLOW_REFUSAL.toNanos()) {
+            return refused;
+          }
         }
       }
     }

@@ -27,8 +27,9 @@ final class Transfers implements Fault {
       try {
         done.add(what + (admin.transferLeader(group.groupId(), target) ? "" : " (refused)"));
       } catch (IOException e) {
-        // Beside another fault it may fail; what matters is what clients see.
+        // Beside another fault it may fail. Further timeouts would delay the end of that fault.
         done.add(what + " (" + e.getMessage() + ")");
+        break;
       }
     }
     return String.join(", ", done);
