@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Every replica makes a snapshot, under load, and none may be missed. */
+/** Requests a snapshot of every data replica on the nodes that no other fault has hit. */
 final class Snapshots implements Fault {
   private static final Duration SLOW_REFUSAL = Duration.ofSeconds(3);
 
@@ -18,6 +18,9 @@ final class Snapshots implements Fault {
   @Override
   public String inject() throws Exception {
     List<String> nodes = context.freeNodes();
+    if (nodes.isEmpty()) {
+      throw new NoVictimException("another fault has hit all nodes");
+    }
     int refused = make(context, nodes);
     return "all groups on " + nodes + (refused == 0 ? "" : ", " + refused + " refused");
   }
