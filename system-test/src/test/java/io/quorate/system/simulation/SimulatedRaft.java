@@ -264,7 +264,7 @@ final class SimulatedRaft implements FakeReplica {
             fits,
             fits ? match : 0,
             lastIndex,
-            // The sender may lead again in this term, and then counts its rounds anew.
+            // ReadIndex round numbers restart in each term, so a stale request confirms none.
             append.term() == disk.term ? append.round() : 0));
   }
 

@@ -47,7 +47,7 @@ final class PlantedBugsIT {
    * Each scenario has a new cluster. Some bugs leave a state that the log does not produce, so a
    * replica that later rebuilds its store rightly stops.
    */
-  private void startAnew() throws Exception {
+  private void replaceCluster() throws Exception {
     stop();
     planted = PlantedCluster.start("planted-" + runs);
   }
@@ -174,7 +174,7 @@ final class PlantedBugsIT {
   }
 
   private void nothingIsFound(ScenarioCase scenarioCase) throws Exception {
-    startAnew();
+    replaceCluster();
     Findings findings = run(scenarioCase, Set.of());
     assertThat(findings.isNothing())
         .as("seed %d, %s: %s", SEED, scenarioCase.fault(), findings)
