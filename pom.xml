@@ -135,7 +135,7 @@
     <maven-site.version>3.21.0</maven-site.version>
     <maven-surefire.version>3.5.4</maven-surefire.version>
 
-    <!-- Where a module's build goes; the quick one has its own, since what it compiled was not judged. -->
+    <!-- Where a module's build goes; the quick one has its own, since scripts change its classes and jars. -->
     <target.dir>target</target.dir>
 
     <!-- MapDB unmaps by sun.nio.ch, JRaft and Netty reach into java.nio. The launcher opens the same packages. -->
@@ -150,8 +150,6 @@
     <enforcer.phase>validate</enforcer.phase>
     <test.phase>test</test.phase>
     <test-setup.phase>process-test-classes</test-setup.phase>
-    <!-- The profile "full" puts ErrorProne here. -->
-    <test.compiler.plugin>-proc:none</test.compiler.plugin>
     <!-- Maven ends a JVM that has run tests for this long. -->
     <surefire.timeout>1800</surefire.timeout>
     <failsafe.timeout>1800</failsafe.timeout>
@@ -899,19 +897,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format-check</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
@@ -958,13 +943,8 @@
 
   <profiles>
     <profile>
-      <!-- The normal build: ErrorProne, NullAway, and any warning fails. Turned off by -Dquick. -->
+      <!-- The static checks, which CI always activates: ErrorProne, NullAway and the format. Any warning fails the build. -->
       <id>strict</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -1004,7 +984,8 @@
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                      <arg>${test.compiler.plugin}</arg>
+                      <!-- A test may pass null to see it rejected, so NullAway is off. -->
+                      <arg>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -1012,6 +993,46 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Maven would keep classes that were compiled without ErrorProne. -->
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-check</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
       <properties>
         <!-- Records hold arrays on purpose: keys and values are not copied on the hot path.
@@ -1022,41 +1043,13 @@
       </properties>
     </profile>
     <profile>
-      <!-- The second tier: the slow tests, ErrorProne for the code of tests, and the release packages. -->
+      <!-- The second tier: the slow tests and the release packages. -->
       <id>full</id>
       <properties>
         <it.excluded>long</it.excluded>
         <packages.phase>package</packages.phase>
-        <!-- A test may pass null to see it rejected, so NullAway is off. -->
-        <test.compiler.plugin>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</test.compiler.plugin>
         <failsafe.timeout>3600</failsafe.timeout>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Maven would keep test classes that were compiled without ErrorProne. -->
-                <id>unchecked-test-classes</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.testOutputDirectory}</directory>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- A test that -Dtest names runs even if it is slow. -->
@@ -1083,7 +1076,17 @@
       </properties>
     </profile>
     <profile>
-      <!-- "mvn -DskipTests package" builds the release packages. -->
+      <!-- "mvn -Prelease -pl deploy -am package" builds the release packages, and compiles no tests. -->
+      <id>release</id>
+      <properties>
+        <packages.phase>package</packages.phase>
+        <maven.test.skip>true</maven.test.skip>
+        <test.phase>none</test.phase>
+        <test-setup.phase>none</test-setup.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- "mvn -DskipTests package" builds the release packages too, and compiles the tests. -->
       <id>packages</id>
       <activation>
         <property>
@@ -1104,7 +1107,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- For the edit-and-test loop: mvn -o -q -Dquick ... compiles and tests, and judges nothing. -->
+      <!-- For the edit-and-test loop: mvn -o -q -Dquick ... compiles and tests, and builds no packages. -->
       <id>quick</id>
       <activation>
         <property>
@@ -1114,7 +1117,6 @@
       <properties>
         <target.dir>target/quick</target.dir>
         <test.quiet>false</test.quiet>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.phase>none</enforcer.phase>
         <packages.phase>none</packages.phase>
         <!-- The profile "image" binds the packages' plugins again. -->
