@@ -25,7 +25,6 @@ import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.ListBackups;
 import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.TryBackup;
-import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
 import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.client.admin.JobInfo;
@@ -285,7 +284,7 @@ public final class BackupCommand extends CommandGroup {
 
   @Command(
       name = "schedule",
-      header = "Schedule a tenant's backups; omitted options are unchanged.",
+      header = "Schedule backups of a tenant or group; omitted options are unchanged.",
       description = {
         "To back up the whole cluster, give \"system\" as TENANT.",
         "The cron expression has five fields: minute, hour, day of month, month and day of week.",
@@ -295,19 +294,21 @@ public final class BackupCommand extends CommandGroup {
         "  quorate backup schedule acme --cron '0 3 * * *'",
         "  quorate backup schedule acme --cron '0 * * * *' --time-zone Europe/Berlin --keep 48",
         "  quorate backup schedule acme --cron '0 3 * * *' --keep-weeks 5 --keep-months 12 --try",
-        "  quorate backup schedule acme --cron '0 4 * * *' --keep-weeks 0 --no-try"
+        "  quorate backup schedule acme --cron '0 4 * * *' --keep-weeks 0 --no-try",
+        "  quorate backup schedule --group g1 --cron @daily"
       })
   void schedule(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant,
+      @Mixin ScheduleSubject subject,
       @Mixin ScheduleOptions schedule) {
+    String tenant = subject.tenant();
     Admin admin = options.admin();
     BackupScheduleInfo present =
         admin.call(new ListBackupSchedules()).stream()
-            .filter(one -> one.tenant().equals(tenant))
+            .filter(subject::has)
             .findFirst()
             .orElse(null);
-    BackupScheduleInfo set = admin.call(schedule.request(tenant, present));
+    BackupScheduleInfo set = admin.call(subject.schedule(schedule.request(tenant, present)));
     if (present != null) {
       shell.say(ScheduleOptions.changes(present, set));
     }
@@ -316,12 +317,11 @@ public final class BackupCommand extends CommandGroup {
 
   @Command(
       name = "unschedule",
-      header = "End the backup schedule of a tenant; its backups stay.",
+      header = "End the backup schedule of a tenant or group; its backups stay.",
       footer = "  quorate backup unschedule acme")
-  void unschedule(
-      @Mixin GatewayOptions options,
-      @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant) {
-    var unused = options.admin().call(new UnscheduleBackups(tenant));
+  void unschedule(@Mixin GatewayOptions options, @Mixin ScheduleSubject subject) {
+    AdminRequest<Void> request = subject.unschedule();
+    var unused = options.admin().call(request);
   }
 
   @Command(
@@ -334,7 +334,7 @@ public final class BackupCommand extends CommandGroup {
 
   private static Table<BackupScheduleInfo> schedules() {
     return Table.of(BackupScheduleInfo.class)
-        .text("TENANT", BackupScheduleInfo::tenant)
+        .text("TENANT", ScheduleSubject::name)
         .text("CRON", BackupScheduleInfo::cron)
         .text("TIME ZONE", BackupScheduleInfo::timeZone)
         .number("KEEP", BackupScheduleInfo::keep)

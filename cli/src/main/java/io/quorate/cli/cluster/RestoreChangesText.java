@@ -5,6 +5,7 @@ import io.quorate.client.admin.RestoreChanges;
 import io.quorate.client.admin.RestoreComparison;
 import io.quorate.client.admin.RevertPreview.RevertedKey;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that a restore in place would change, or has changed, in words. */
@@ -13,10 +14,7 @@ final class RestoreChangesText {
 
   /** The named keys, one a line, and then the counts. */
   static String preview(RestoreComparison comparison) {
-    RestoreChanges changes = comparison.changes();
-    if (changes == null) {
-      return "warning: the restore would fail: " + comparison.failure();
-    }
+    RestoreChanges changes = Objects.requireNonNull(comparison.changes());
     long all = changes.undeleted() + changes.overwritten() + changes.deleted() + changes.skipped();
     String incomplete = comparison.incomplete();
     if (all == 0) {

@@ -4,7 +4,6 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
-import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
@@ -66,13 +65,14 @@ public final class RestoreCommand extends CommandGroup {
       description = {
         "By default, a tenant's backup is restored into a new tenant, a group's in place, and a",
         "cluster's into a new cluster. The estimated duration assumes a busy cluster. The plan of a",
-        "restore in place counts the keys that would change, and names them to the tenant's owners."
+        "restore in place counts the keys that would change, and names them to the tenant's owners.",
+        "The exit code is 6 if the restore can't run now."
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
         "  quorate restore plan acme-20261231-3f9a1c-12 --in-place acme --prefix users/"
       })
-  void plan(
+  int plan(
       @Mixin ResultOptions options,
       @Mixin BackupChoice choice,
       @Option(names = "--into", paramLabel = "TENANT", description = "The new tenant.")
@@ -101,7 +101,7 @@ public final class RestoreCommand extends CommandGroup {
     } else if (source != null) {
       BackupCommand.warnIfOfAnother(shell, found, "--source", source);
     }
-    RestorePlanText.print(
+    return RestorePlanText.print(
         options,
         found,
         admin.call(
@@ -122,9 +122,9 @@ public final class RestoreCommand extends CommandGroup {
           "this command can't restore %s with these options; see: quorate restore plan %1$s"
               .formatted(backup));
     }
-    RestorePlanText.print(options, found, plan);
+    int code = RestorePlanText.print(options, found, plan);
     shell.say(DryRun.NOTE);
-    return ExitCode.OK;
+    return code;
   }
 
   /**
@@ -232,7 +232,8 @@ public final class RestoreCommand extends CommandGroup {
       description = {
         "The current keys are backed up first; restore that backup to undo this. Then keys that",
         "differ are written, and those that the backup lacks are deleted, one by one while the",
-        "tenant stays online. Keys with a lease are not changed."
+        "tenant stays online. Keys with a lease are not changed. A group's backup goes to wherever its",
+        "shards are now, also after the group was removed."
       },
       footer = {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme",

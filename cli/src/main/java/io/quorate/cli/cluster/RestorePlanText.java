@@ -1,28 +1,53 @@
 package io.quorate.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.Units;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.RestoreComparison;
 import io.quorate.client.admin.RestorePlan;
+import io.quorate.client.admin.RestoredShards;
+import java.util.stream.Collectors;
 
 /** Prints the plan of a restore, as a sentence or with all members of its backup. */
 final class RestorePlanText {
   private RestorePlanText() {}
 
-  static void print(ResultOptions options, BackupInfo found, RestorePlan plan) {
+  /** Returns the exit code, which says whether the restore can run. */
+  static int print(ResultOptions options, BackupInfo found, RestorePlan plan) {
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
-    result.setAll((ObjectNode) JsonOutput.tree(plan));
+    ObjectNode planned = (ObjectNode) JsonOutput.tree(plan);
+    // The backup has a member of that name.
+    planned.set("restored_tenants", planned.remove("tenants"));
+    result.setAll(planned);
     options.print(result, unused -> text(plan, found) + consequences(plan));
+    return plan.obstacle() == null ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   /** The lines about the changed keys and about possible damage, each after a line break. */
   static String consequences(RestorePlan plan) {
     RestoreComparison comparison = plan.comparison();
-    return (comparison == null ? "" : "\n" + RestoreChangesText.preview(comparison))
-        + (plan.warning() == null ? "" : "\nwarning: " + plan.warning());
+    return plan.tenants().stream()
+            .map(tenant -> "\n  " + line(tenant))
+            .collect(Collectors.joining())
+        + (comparison == null || comparison.changes() == null
+            ? ""
+            : "\n" + RestoreChangesText.preview(comparison))
+        + (plan.warning() == null ? "" : "\nwarning: " + plan.warning())
+        + (plan.obstacle() == null ? "" : "\nerror: the restore would fail: " + plan.obstacle());
+  }
+
+  private static String line(RestoredShards tenant) {
+    if (tenant.skipped() != null) {
+      return tenant.name() + ": not restored, because " + tenant.skipped();
+    }
+    String groups = String.join(", ", tenant.groups());
+    return tenant.otherShards() == null
+        ? "%s: all shards, now in %s".formatted(tenant.name(), groups)
+        : "%s: shards %s, now in %s; shards %s keep their current keys"
+            .formatted(tenant.name(), tenant.shards(), groups, tenant.otherShards());
   }
 
   private static String text(RestorePlan plan, BackupInfo backup) {

@@ -102,8 +102,9 @@ final class ScheduleOptions {
     compare.accept("try", BackupScheduleInfo::trial);
     compare.accept("priority", BackupScheduleInfo::priority);
     return changes.isEmpty()
-        ? after.tenant() + " already has this schedule"
-        : "changed the schedule of %s: %s".formatted(after.tenant(), String.join(", ", changes));
+        ? ScheduleSubject.name(after) + " already has this schedule"
+        : "changed the schedule of %s: %s"
+            .formatted(ScheduleSubject.name(after), String.join(", ", changes));
   }
 
   /** The request replaces the whole schedule, so an omitted option keeps its current value. */

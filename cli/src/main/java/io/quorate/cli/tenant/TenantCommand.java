@@ -9,6 +9,7 @@ import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.MoveRequests.ListShards;
+import io.quorate.client.admin.MoveRequests.ReserveGroups;
 import io.quorate.client.admin.MoveRequests.ShardRange;
 import io.quorate.client.admin.MoveRequests.ShareGroups;
 import io.quorate.client.admin.TenantInfo;
@@ -157,6 +158,18 @@ public final class TenantCommand extends CommandGroup {
             .formatted(lost, tenant.name),
         tenant.name);
     options.print(admin.call(new AcceptLoss(tenant.name)), TenantCommand::state);
+  }
+
+  @Command(
+      name = "reserve-groups",
+      header = "Reserve the groups that have a tenant's shards.",
+      description =
+          "Other tenants get no further shards there. Their current shards stay until you move them.",
+      footer = "  quorate tenant reserve-groups acme")
+  void reserveGroups(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(
+        options.admin().call(new ReserveGroups(tenant.name)),
+        info -> "reserved for " + info.name() + ": " + String.join(", ", info.allowedGroups()));
   }
 
   @Command(

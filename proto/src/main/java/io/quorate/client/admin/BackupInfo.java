@@ -98,10 +98,27 @@ public record BackupInfo(
           @Nullable String lostShards,
       @Schema("The tenant's rules for keeping versions, which a restored tenant gets")
           @JsonInclude(JsonInclude.Include.NON_EMPTY)
-          List<VersionRuleInfo> keepVersions) {
+          List<VersionRuleInfo> keepVersions,
+      @Schema("The groups that were reserved for it") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          List<String> reservedGroups,
+      @Schema("Its shards in a group's backup, such as `0-3,8`; absent from an earlier version")
+          @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable String savedShards) {
     public Tenant {
       groups = Lists.copyOrEmpty(groups);
       keepVersions = Lists.copyOrEmpty(keepVersions);
+      reservedGroups = Lists.copyOrEmpty(reservedGroups);
+    }
+
+    /** Creates a tenant whose reserved groups and saved shards are not recorded. */
+    public Tenant(
+        String name,
+        int tenantId,
+        int shards,
+        List<String> groups,
+        @Nullable String lostShards,
+        List<VersionRuleInfo> keepVersions) {
+      this(name, tenantId, shards, groups, lostShards, keepVersions, List.of(), null);
     }
 
     /** Creates a tenant without rules for keeping versions. */

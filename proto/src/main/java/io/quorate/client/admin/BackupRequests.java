@@ -42,7 +42,7 @@ public interface BackupRequests {
       summary = "Start a backup of a group",
       description =
           "The backup has the keys of all tenants in this Raft group, and can only be"
-              + " restored in place.",
+              + " restored in place, to wherever its shards are then.",
       status = 201)
   record CreateGroupBackup(
       @Schema(example = "g1") String group, @JobPriority @Nullable String priority)
@@ -200,13 +200,56 @@ public interface BackupRequests {
   record UnscheduleBackups(@Schema(example = "default") String tenant)
       implements AdminRequest<Void> {}
 
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "PUT /admin/v1/groups/{group}/backup-schedule",
+      summary = "Set a group's backup schedule",
+      description =
+          "Each backup has the shards that are in the group at that time. The schedule ends when the group is removed.")
+  record ScheduleGroupBackups(
+      @Schema(example = "g1") String group,
+      @Schema(
+              value =
+                  "Minute, hour, day of month, month and day of week; or a macro such as `@daily`",
+              example = "0 3 * * *")
+          String cron,
+      @Schema(value = "Such as `Europe/Berlin`; absent: UTC") @Nullable String timeZone,
+      @Schema(value = "Number of latest backups to keep; absent: 7", minimum = 1, maximum = 1_000)
+          @Nullable Integer keep,
+      @Schema(
+              value =
+                  "Also keep the last backup of each of this many days; `keep_weeks` and"
+                      + " `keep_months` work alike",
+              minimum = 0,
+              maximum = 1_000)
+          @Nullable Integer keepDays,
+      @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepWeeks,
+      @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepMonths,
+      @Schema(
+              value = "Also keep all backups younger than this, such as `30d`",
+              format = Schema.TIME_SPAN)
+          @Nullable String keepWithin,
+      @JobPriority @Nullable String priority,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,
+      @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
+      implements AdminRequest<BackupScheduleInfo> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "DELETE /admin/v1/groups/{group}/backup-schedule",
+      summary = "Delete a group's backup schedule",
+      description = "Existing backups are kept.",
+      status = 204)
+  record UnscheduleGroupBackups(@Schema(example = "g1") String group)
+      implements AdminRequest<Void> {}
+
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(
       value = "POST /admin/v1/backups/{backup}:plan-restore",
       summary = "Show what a restore would do",
       description =
           "Changes nothing. Without `target`, a tenant backup is restored into a new"
-              + " tenant, a group backup into that group, and a cluster backup without `source`"
+              + " tenant, a group backup in place, and a cluster backup without `source`"
               + " into a new cluster. A restore in place is compared with the current keys, for at most five seconds.")
   record PlanRestore(
       @Schema(example = "default-20261231-0-1") String backup,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A tenant's schedule of automatic backups, and their retention. */
+/** A schedule of automatic backups, and their retention. */
 public record BackupScheduleInfo(
     String tenant,
     String cron,
@@ -23,7 +23,8 @@ public record BackupScheduleInfo(
             value = "Of its backups and test restores",
             values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
         String priority,
-    @Nullable String etag)
+    @Nullable String etag,
+    @Schema("The group that it backs up; the tenant is then `system`") @Nullable String group)
     implements Tagged {
   /** Derives the words from the rules if they are missing, as they are from an older gateway. */
   public BackupScheduleInfo {
@@ -39,6 +40,38 @@ public record BackupScheduleInfo(
       addPeriodic(rules, keepMonths, "month");
       retention = String.join(", ", rules);
     }
+  }
+
+  /** Creates the schedule of a tenant or of the cluster. */
+  public BackupScheduleInfo(
+      String tenant,
+      String cron,
+      String timeZone,
+      int keep,
+      int keepDays,
+      int keepWeeks,
+      int keepMonths,
+      boolean trial,
+      String nextAt,
+      @Nullable String keepWithin,
+      String retention,
+      String priority,
+      @Nullable String etag) {
+    this(
+        tenant,
+        cron,
+        timeZone,
+        keep,
+        keepDays,
+        keepWeeks,
+        keepMonths,
+        trial,
+        nextAt,
+        keepWithin,
+        retention,
+        priority,
+        etag,
+        null);
   }
 
   /** Creates a schedule without an entity tag. */

@@ -40,7 +40,8 @@ public record JobInfo(
     @Schema("Whether it is a test restore, whose tenant is deleted afterwards") boolean trial,
     @Schema(
             "What a successful restore in place has changed; null if an earlier version did a part of it")
-        @Nullable RestoreChanges changes) {
+        @Nullable RestoreChanges changes,
+    @Schema("The group that it backs up, or whose backup it restores") @Nullable String group) {
   public static final String LOW = "low";
   public static final String NORMAL = "normal";
   public static final String HIGH = "high";
@@ -54,6 +55,50 @@ public record JobInfo(
   public JobInfo {
     priority = Objects.requireNonNullElse(priority, NORMAL);
     description = Objects.requireNonNullElse(description, kind + " " + target);
+  }
+
+  /** Creates a job without a group. */
+  public JobInfo(
+      String jobId,
+      String kind,
+      String target,
+      String state,
+      String subject,
+      String startedAt,
+      @Nullable String endedAt,
+      @Nullable String progress,
+      @Nullable String restart,
+      @Nullable String error,
+      @Nullable String tenant,
+      @Nullable String savedAs,
+      @Nullable String reachedAt,
+      @Nullable String warning,
+      String priority,
+      @Nullable JobTransfer transfer,
+      String description,
+      boolean trial,
+      @Nullable RestoreChanges changes) {
+    this(
+        jobId,
+        kind,
+        target,
+        state,
+        subject,
+        startedAt,
+        endedAt,
+        progress,
+        restart,
+        error,
+        tenant,
+        savedAs,
+        reachedAt,
+        warning,
+        priority,
+        transfer,
+        description,
+        trial,
+        changes,
+        null);
   }
 
   /** Creates a job without the counts of a restore in place. */
@@ -216,7 +261,8 @@ public record JobInfo(
         bytes,
         description,
         trial,
-        changes);
+        changes,
+        group);
   }
 
   public boolean isSame(JobInfo other) {

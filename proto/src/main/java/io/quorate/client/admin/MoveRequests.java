@@ -51,6 +51,15 @@ public interface MoveRequests {
   record ShareGroups(@Schema(example = "default") String tenant)
       implements AdminRequest<TenantInfo> {}
 
+  @RequiredPermission(Permission.TENANT_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/tenants/{tenant}:reserve-groups",
+      summary = "Reserve the groups that have a tenant's shards",
+      description =
+          "Other tenants get no further shards there. Their current shards stay until you move them.")
+  record ReserveGroups(@Schema(example = "default") String tenant)
+      implements AdminRequest<TenantInfo> {}
+
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
       value = "POST /admin/v1/groups/{group}:remove",

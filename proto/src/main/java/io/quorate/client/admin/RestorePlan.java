@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a restore would do. */
@@ -26,7 +27,52 @@ public record RestorePlan(
         boolean replacedKeysUpperBound,
     @Schema("What the restore can damage; null: nothing") @Nullable String warning,
     @Schema("Of a restore in place, for callers who may start it; otherwise null")
-        @Nullable RestoreComparison comparison) {
+        @Nullable RestoreComparison comparison,
+    @Schema("Why the restore can't run now; null: no reason was found") @Nullable String obstacle,
+    @Schema("For a group's backup, its tenants; otherwise empty") List<RestoredShards> tenants) {
+  /** An older gateway reports an obstacle only in the comparison. */
+  public RestorePlan {
+    tenants = Lists.copyOrEmpty(tenants);
+    if (obstacle == null && comparison != null) {
+      obstacle = comparison.failure();
+    }
+  }
+
+  /** Creates a plan without an obstacle and without tenants. */
+  public RestorePlan(
+      String backupId,
+      String kind,
+      @Nullable String source,
+      @Nullable String target,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      long replacedKeys,
+      long estimatedSeconds,
+      @Nullable String at,
+      @Nullable String prefix,
+      boolean replacedKeysUpperBound,
+      @Nullable String warning,
+      @Nullable RestoreComparison comparison) {
+    this(
+        backupId,
+        kind,
+        source,
+        target,
+        createdAt,
+        keys,
+        sizeBytes,
+        replacedKeys,
+        estimatedSeconds,
+        at,
+        prefix,
+        replacedKeysUpperBound,
+        warning,
+        comparison,
+        null,
+        List.of());
+  }
+
   /** Creates a plan without a comparison. */
   public RestorePlan(
       String backupId,

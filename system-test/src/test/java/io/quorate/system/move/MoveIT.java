@@ -269,8 +269,6 @@ final class MoveIT {
     putAll("first");
     String first = TenantContents.of(owner);
     String backup = Json.parse(cli("backup create --tenant saved -o json")).required("id").asText();
-    String ofGroup = Json.parse(cli("backup create --group g2 -o json")).required("id").asText();
-    String ofSource = Json.parse(cli("backup create --group g1 -o json")).required("id").asText();
     String added = cli("cluster add-group --yes").strip();
     cluster.awaitServing();
     kv.put("in-g1", bytes("v"));
@@ -294,10 +292,6 @@ final class MoveIT {
           }
         });
     assertThat(cli("cluster add-group --dry-run")).doesNotContain(added);
-    assertThat(attempt("restore in-place " + ofGroup + " g2 --yes").toString())
-        .contains("shards have moved to or from group g2");
-    assertThat(attempt("restore in-place " + ofSource + " g1 --yes").toString())
-        .contains("shards have moved to or from group g1");
 
     Instant afterMoves = Instant.now();
     cli("restore start " + backup + " --into copy --at latest");

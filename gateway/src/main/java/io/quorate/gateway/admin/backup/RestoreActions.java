@@ -89,8 +89,8 @@ public record RestoreActions(
               isStaff && request.source() != null
                   ? request.source()
                   : named == null ? backup.tenants().get(0).name() : backup.tenant();
-          int shards = RestoreChecks.shardsOf(source, backup);
-          restore.setBackupId(backup.backupId()).setSource(source).setByOwner(!isStaff);
+          restore.mergeFrom(RestoreRequests.newTenant(backup, source, call.caller()).build());
+          int shards = restore.getTenant().getShards();
           restore
               .getTenantBuilder()
               .setName(Objects.requireNonNullElse(request.into(), ""))
@@ -111,13 +111,10 @@ public record RestoreActions(
               + " one of its tenants into a new one");
     }
     RestoreBackupRequest.Builder trial =
-        RestoreBackupRequest.newBuilder()
-            .setBackupId(backup.backupId())
-            .setSource(backup.tenant())
-            .setByOwner(!call.caller().isStaff())
+        RestoreRequests.newTenant(backup, backup.tenant(), call.caller())
+            .clearReservedGroups()
             .setPriority(BackupActions.priority(call, call.request().priority()))
             .setTrial(true);
-    trial.getTenantBuilder().setShards(backup.shards());
     return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
   }
 
@@ -134,12 +131,7 @@ public record RestoreActions(
         .compose(
             backup -> {
               RestoreChecks.requireTarget(request.target(), backup, backups.catalogs().current());
-              restore.setBackupId(backup.backupId());
-              if (backup.group() == null) {
-                restore.setTenant(request.target());
-              } else {
-                restore.setGroup(backup.group());
-              }
+              restore.mergeFrom(RestoreRequests.inPlace(backup, request.target()).build());
               return backups.begin(call, CatalogChange.newBuilder().setRestoreInPlace(restore));
             });
   }
@@ -163,13 +155,13 @@ public record RestoreActions(
                 throw QuorateException.invalid(
                     "backup %s is not a cluster backup".formatted(backup.backupId()));
               }
-              restore.setBackupId(backup.backupId());
+              restore.mergeFrom(RestoreRequests.cluster(backup).build());
               return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
             });
   }
 
   /** Fails if a group has keys of tenants, or if that is not known. */
-  private static void requireEmpty(GroupInfo group) {
+  static void requireEmpty(GroupInfo group) {
     if (group.keys() > 0) {
       throw ErrorCode.CONFLICT.error(
           "this cluster has keys: a cluster backup can only be restored into a new, empty cluster");

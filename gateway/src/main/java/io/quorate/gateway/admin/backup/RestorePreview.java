@@ -54,9 +54,13 @@ public record RestorePreview(
     RestorePlan plan =
         new RestorePlanner(backups.catalogs().current(), request, backup)
             .plan(call.caller().isStaff());
-    return plan.kind().equals("in_place")
-        ? counted(plan, backup, call.caller())
-        : Future.succeededFuture(plan);
+    return new RestoreDryRun(client, views)
+        .checked(plan, backup, call)
+        .compose(
+            checked ->
+                plan.kind().equals("in_place")
+                    ? counted(checked, backup, call.caller())
+                    : Future.succeededFuture(checked));
   }
 
   private Future<RestorePlan> counted(RestorePlan plan, BackupInfo backup, Principal caller) {
@@ -65,10 +69,10 @@ public record RestorePreview(
         group == null
             ? backups.catalogs().tenantOf(caller, plan.target()).getTenantId()
             : Principal.SYSTEM_TENANT_ID;
-    boolean hasPrefix = plan.prefix() != null;
+    boolean isPart = plan.prefix() != null || group != null;
     // Counts by prefix reveal the names of keys, so only callers who can restore the keys get them.
     if (!caller.has(Permission.BACKUP_RESTORE) || isSuspended(caller)) {
-      return allKeys(tenantId, group).map(all -> replacing(plan, all, hasPrefix, null));
+      return allKeys(tenantId, plan).map(all -> replacing(plan, all, isPart, null));
     }
     byte[] prefix = Objects.requireNonNullElse(plan.prefix(), "").getBytes(UTF_8);
     boolean mayRead =
@@ -90,8 +94,7 @@ public record RestorePreview(
               return found.getIncomplete().isEmpty() && found.getFailure().isEmpty()
                   ? Future.succeededFuture(
                       replacing(plan, found.getCurrentKeys(), false, comparison))
-                  : allKeys(tenantId, group)
-                      .map(all -> replacing(plan, all, hasPrefix, comparison));
+                  : allKeys(tenantId, plan).map(all -> replacing(plan, all, isPart, comparison));
             });
   }
 
@@ -130,9 +133,18 @@ public record RestorePreview(
         null);
   }
 
-  private Future<Long> allKeys(int tenantId, @Nullable String group) {
-    return group != null
-        ? views.get().map(view -> view.group(group).map(GroupInfo::keys).orElse(0L))
+  private Future<Long> allKeys(int tenantId, RestorePlan plan) {
+    return tenantId == Principal.SYSTEM_TENANT_ID
+        ? views
+            .get()
+            .map(
+                view ->
+                    plan.tenants().stream()
+                        .flatMap(tenant -> tenant.groups().stream())
+                        .distinct()
+                        .flatMap(group -> view.group(group).stream())
+                        .mapToLong(GroupInfo::keys)
+                        .sum())
         : client
             .usage(tenantId)
             .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
@@ -154,6 +166,8 @@ public record RestorePreview(
         plan.prefix(),
         isUpperBound,
         plan.warning(),
-        comparison);
+        comparison,
+        plan.obstacle(),
+        plan.tenants());
   }
 }

@@ -2,7 +2,9 @@ package io.quorate.gateway.admin.backup;
 
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.ScheduleBackups;
+import io.quorate.client.admin.BackupRequests.ScheduleGroupBackups;
 import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
+import io.quorate.client.admin.BackupRequests.UnscheduleGroupBackups;
 import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
@@ -10,12 +12,16 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.proto.time.Timestamps;
@@ -32,6 +38,10 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
   public void mount(ActionRoutes routes) {
     routes.serve(
         ListBackupSchedules.class, call -> Future.succeededFuture(schedules(call.caller())));
+    routes.serve(ScheduleGroupBackups.class, this::putGroupSchedule);
+    routes.serve(
+        UnscheduleGroupBackups.class,
+        call -> scheduleGroup(call, CatalogChange.newBuilder(), call.request().group()).mapEmpty());
     routes.serve(ScheduleBackups.class, this::putSchedule);
     routes.serve(
         UnscheduleBackups.class,
@@ -40,9 +50,8 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   private List<BackupScheduleInfo> schedules(Principal caller) {
-    return catalogs.current().getTenantsList().stream()
-        .filter(TenantRecord::hasBackupSchedule)
-        .filter(tenant -> caller.isStaff() || tenant.getTenantId() == caller.tenantId())
+    return ScheduledSubject.all(catalogs.current())
+        .filter(one -> caller.isStaff() || one.tenant().getTenantId() == caller.tenantId())
         .map(ScheduleActions::schedule)
         .toList();
   }
@@ -58,6 +67,36 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
         ActionRoutes.conditional(request.ifMatch(), request.ifNoneMatch()),
         request.tenant(),
         permitted(call));
+  }
+
+  private Future<BackupScheduleInfo> putGroupSchedule(Call<ScheduleGroupBackups> call) {
+    ScheduleGroupBackups request = call.request();
+    ScheduleBackups settings =
+        new ScheduleBackups(
+            Principal.SYSTEM_TENANT,
+            request.cron(),
+            request.timeZone(),
+            request.keep(),
+            request.keepDays(),
+            request.keepWeeks(),
+            request.keepMonths(),
+            false,
+            request.keepWithin(),
+            request.priority());
+    CatalogChange.Builder change =
+        ActionRoutes.conditional(request.ifMatch(), request.ifNoneMatch());
+    change.getScheduleBackupsBuilder().setSchedule(schedule(settings));
+    return scheduleGroup(call, change, request.group());
+  }
+
+  private Future<BackupScheduleInfo> scheduleGroup(
+      Call<?> call, CatalogChange.Builder change, String group) {
+    // An older leader would look for a tenant.
+    FormatLevel.LONG_RUNNING.require(catalogs.current(), "a group's backup schedule");
+    change.getScheduleBackupsBuilder().setGroup(group);
+    return client
+        .change(call.actor(), change)
+        .map(changed -> schedule(ScheduledSubject.of(changed.getGroup())));
   }
 
   /** The requested schedule, if the caller may set it. */
@@ -103,6 +142,13 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
       CatalogChange.Builder change,
       String tenant,
       @Nullable BackupSchedule schedule) {
+    if (call.caller().isStaff()
+        && catalogs.tenants().find(tenant).isEmpty()
+        && Memberships.group(catalogs.current(), tenant).isPresent()) {
+      throw ErrorCode.NOT_FOUND.error(
+          "%s is a group, not a tenant: use --group %1$s, or /admin/v1/groups/%1$s/backup-schedule"
+              .formatted(tenant));
+    }
     ScheduleBackupsRequest.Builder request =
         ScheduleBackupsRequest.newBuilder()
             .setTenant(catalogs.tenantOf(call.caller(), tenant).getName());
@@ -111,13 +157,14 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
     }
     return client
         .change(call.actor(), change.setScheduleBackups(request))
-        .map(changed -> schedule(changed.getTenant()));
+        .map(CatalogChanged::getTenant)
+        .map(changed -> schedule(new ScheduledSubject(changed, "", changed.getBackupSchedule())));
   }
 
-  private static BackupScheduleInfo schedule(TenantRecord tenant) {
-    BackupSchedule schedule = tenant.getBackupSchedule();
+  private static BackupScheduleInfo schedule(ScheduledSubject subject) {
+    BackupSchedule schedule = subject.schedule();
     return new BackupScheduleInfo(
-        tenant.getName(),
+        subject.tenant().getName(),
         schedule.getCron(),
         schedule.getTimeZone(),
         schedule.getKeep(),
@@ -129,7 +176,8 @@ public record ScheduleActions(CatalogSource catalogs, CatalogClient client) {
         schedule.getKeepWithinMs() == 0 ? null : TimeSpan.text(schedule.getKeepWithinMs()),
         "",
         JobPriorities.name(schedule.getPriority()),
-        DefinitionTags.of(DefinitionTags.settings(schedule)));
+        DefinitionTags.of(DefinitionTags.settings(schedule)),
+        subject.group().isEmpty() ? null : subject.group());
   }
 
   private Stream<BackupSchedule> current(String tenant) {

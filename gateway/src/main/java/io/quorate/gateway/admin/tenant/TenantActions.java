@@ -1,5 +1,6 @@
 package io.quorate.gateway.admin.tenant;
 
+import io.quorate.client.admin.MoveRequests.ReserveGroups;
 import io.quorate.client.admin.MoveRequests.ShareGroups;
 import io.quorate.client.admin.NewTenant;
 import io.quorate.client.admin.StorageQuota;
@@ -71,6 +72,9 @@ public record TenantActions(
     routes.serve(
         ShareGroups.class,
         call -> change(call, CatalogChange.newBuilder().setShareGroups(call.request().tenant())));
+    routes.serve(
+        ReserveGroups.class,
+        call -> change(call, CatalogChange.newBuilder().setReserveGroups(call.request().tenant())));
   }
 
   /** Owners see their tenant, and those that they have restored from its backups. */

@@ -194,6 +194,11 @@ public final class CatalogKeys {
     return SCHEDULED_BACKUPS + padded(10, tenantId) + "/";
   }
 
+  /** The prefix of the backups that a group's schedule has made. */
+  public static String scheduledGroupBackups(String groupId) {
+    return SCHEDULED_BACKUPS + "group/" + groupId + "/";
+  }
+
   /**
    * The prefixes of all records that are purged with a tenant. A new kind of per-tenant record must
    * be added here.

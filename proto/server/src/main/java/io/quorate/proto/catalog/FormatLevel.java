@@ -51,10 +51,13 @@ public enum FormatLevel {
    */
   TRANSACTIONS(12),
   /** The time and the author of each change, and versions that outlast the history window. */
-  AUTHORS(13);
+  AUTHORS(13),
+
+  /** Backup schedules of groups, and restores of a group's backup that follow its shards. */
+  LONG_RUNNING(14);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = AUTHORS;
+  public static final FormatLevel SUPPORTED = LONG_RUNNING;
 
   private final int number;
 

@@ -48,6 +48,18 @@ public final class LostShards {
     return ranges.toString();
   }
 
+  /** Reads what {@link #text(BitSet)} has written. */
+  public static BitSet parse(String text) {
+    BitSet shards = new BitSet();
+    if (!text.isEmpty()) {
+      for (String range : text.split(",", -1)) {
+        String[] ends = range.split("-", 2);
+        shards.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);
+      }
+    }
+    return shards;
+  }
+
   /** Says how the shards of a damaged tenant can serve again. */
   public static String remedy(String tenant) {
     return "Restore the tenant in place from a backup that is older than the recovery, or let the shards serve without their keys: quorate tenant accept-loss "

@@ -68,6 +68,7 @@ public record BackupJob(JobRecord record) implements Job {
     }
     report.savedAs = record.hasOverwrite() ? record.getBackup().getBackupId() : null;
     report.warning = warning(work);
+    report.group = work.getGroup().isEmpty() ? null : work.getGroup();
     report.trial = work.getTrial();
     // The backup that comes first has one part for each group.
     if (record.getResult().equals("ok")
@@ -94,8 +95,11 @@ public record BackupJob(JobRecord record) implements Job {
         : "Restore a backup into " + subject;
   }
 
-  private static @Nullable String warning(BackupWork work) {
+  private @Nullable String warning(BackupWork work) {
     List<String> limits = new ArrayList<>();
+    if (!record.getWarning().isEmpty()) {
+      limits.add(record.getWarning());
+    }
     if (work.getByClocks()) {
       limits.add(
           "an earlier version wrote these files, so each group is restored to a time of its own");

@@ -15,6 +15,7 @@ public final class JobReport {
   @Nullable String progress;
   @Nullable String restart;
   @Nullable String tenant;
+  @Nullable String group;
   @Nullable String savedAs;
   @Nullable String reachedAt;
   @Nullable String warning;
@@ -55,7 +56,8 @@ public final class JobReport {
         transfer != null && transfer.bytesTotal() > 0 ? transfer : null,
         description,
         trial,
-        changes);
+        changes,
+        group);
   }
 
   /** Whether the job failed. A successful backup may still carry an error from its test restore. */

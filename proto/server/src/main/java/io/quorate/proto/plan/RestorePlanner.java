@@ -3,12 +3,15 @@ package io.quorate.proto.plan;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.RestorePlan;
+import io.quorate.client.admin.RestoredShards;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.backup.GroupBackup;
 import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,9 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
   }
 
   private RestorePlan planned(String kind, @Nullable String source, @Nullable String target) {
+    TornTransactions torn = TornTransactions.of(catalog);
+    List<RestoredShards> tenants =
+        backup.group() == null ? List.of() : new GroupBackup(backup, torn.tenants()).tenants();
     return new RestorePlan(
         backup.backupId(),
         kind,
@@ -75,8 +81,11 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
         prefix(),
         false,
         Optional.ofNullable(backup.group())
-            .flatMap(groupId -> TornTransactions.of(catalog).ofGroupRestore(groupId))
-            .orElse(null));
+            .flatMap(groupId -> torn.ofGroupRestore(groupId, tenants))
+            .orElse(null),
+        null,
+        null,
+        tenants);
   }
 
   private long estimatedSeconds() {

@@ -1,5 +1,6 @@
 package io.quorate.proto.plan;
 
+import io.quorate.client.admin.RestoredShards;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
@@ -9,7 +10,9 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.TenantDirectory;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,8 +54,13 @@ public record TornTransactions(TenantDirectory tenants, boolean hasLevel) {
   }
 
   /** The warning in the plan that restores the backup of one group. */
-  public Optional<String> ofGroupRestore(String groupId) {
-    return names(tenant -> mayHaveSpanned(tenant, groupId))
+  public Optional<String> ofGroupRestore(String groupId, List<RestoredShards> restored) {
+    Set<String> partial =
+        restored.stream()
+            .filter(tenant -> tenant.otherShards() != null)
+            .map(RestoredShards::name)
+            .collect(Collectors.toSet());
+    return names(tenant -> hasLevel && partial.contains(tenant.getName()))
         .map(
             names ->
                 "restoring only %s can tear transactions over several groups of %s. Unless a tenant runs no such transactions, restore it from a backup of the tenant or of the cluster"

@@ -2,11 +2,13 @@ package io.quorate.proto.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.admin.RestoredShards;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +72,11 @@ class TornTransactionsTest {
   void theRestoreOfAGroupNamesTheTenantsThatSpanIt() {
     tenant("bank", in("g1"), in("g2"));
     tenant("together", in("g1"), in("g1"));
-    assertThat(TornTransactions.of(catalog.build()).ofGroupRestore("g1").orElseThrow())
+    List<RestoredShards> restored =
+        List.of(
+            new RestoredShards("bank", "0", "1", List.of("g1"), null),
+            new RestoredShards("together", "0-1", null, List.of("g1"), null));
+    assertThat(TornTransactions.of(catalog.build()).ofGroupRestore("g1", restored).orElseThrow())
         .startsWith("restoring only g1 can tear transactions over several groups of tenant bank.");
   }
 

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
@@ -48,7 +49,7 @@ record BackupCleanup(
     try {
       Set<String> present = new HashSet<>(store.backupIds());
       present.forEach(this::deleteIfAbandoned);
-      records.scheduled(job.getBackup().getTenant().getTenantId()).stream()
+      records.scheduled(job.getBackup()).stream()
           .map(ScheduledBackup::getBackupId)
           .filter(backupId -> !present.contains(backupId))
           .forEach(gone::add);
@@ -86,14 +87,17 @@ record BackupCleanup(
         .ifPresent(id -> store.cleanUp(() -> store.deleteIfIncomplete(backupId)));
   }
 
-  /** The backups that the tenant's current schedule does not keep. */
+  /** The backups that the current schedule does not keep. */
   private List<String> expired(JobRecord job, Set<String> present) {
     BackupWork work = job.getBackup();
     TenantRecord tenant = work.getTenant();
     Optional<BackupSchedule> schedule =
-        catalog.get().getTenantsList().stream()
-            .filter(one -> one.getTenantId() == tenant.getTenantId() && one.hasBackupSchedule())
-            .map(TenantRecord::getBackupSchedule)
+        ScheduledSubject.all(catalog.get())
+            .filter(
+                one ->
+                    one.tenant().getTenantId() == tenant.getTenantId()
+                        && one.group().equals(work.getGroup()))
+            .map(ScheduledSubject::schedule)
             .findFirst();
     // The older backups of the cluster may have the only copy of a damaged tenant's keys.
     boolean isIncomplete =
@@ -102,8 +106,9 @@ record BackupCleanup(
     if (work.getKeep() == 0 || schedule.isEmpty() || isIncomplete) {
       return List.of();
     }
-    List<ScheduledBackup> made = new ArrayList<>(ofEarlierVersions(tenant, present));
-    records.scheduled(tenant.getTenantId()).stream()
+    List<ScheduledBackup> made =
+        new ArrayList<>(work.getGroup().isEmpty() ? ofEarlierVersions(tenant, present) : List.of());
+    records.scheduled(work).stream()
         .filter(recorded -> present.contains(recorded.getBackupId()))
         .forEach(made::add);
     made.removeIf(backup -> backup.getBackupId().equals(work.getBackupId()));

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.QuorateException;
@@ -99,6 +100,12 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
                 Collectors.groupingBy(
                     ShardRangeRecord::getTenantId,
                     Collectors.mapping(ShardRangeRecord::getGroupId, Collectors.toList())));
+    Map<Integer, String> savedShards = new HashMap<>();
+    if (!work.getGroup().isEmpty()) {
+      ShardScopes.byTenant(ShardScopes.narrow(catalog, work).getRoutesList())
+          .forEach((tenantId, shards) -> savedShards.put(tenantId, LostShards.text(shards)));
+      tenants = tenants.filter(one -> savedShards.containsKey(one.getTenantId()));
+    }
     return new BackupInfo(
         BackupInfo.FORMAT,
         work.getBackupId(),
@@ -121,7 +128,9 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
                             .distinct()
                             .toList(),
                         LostShards.isDamaged(one) ? LostShards.text(one) : null,
-                        VersionRuleRecords.infos(one)))
+                        VersionRuleRecords.infos(one),
+                        one.getAllowedGroupsList(),
+                        savedShards.get(one.getTenantId())))
             .toList(),
         work.getGroup().isEmpty() ? null : work.getGroup(),
         work.hasCut() ? Instant.ofEpochMilli(work.getCut().getAtMs()).toString() : null,

@@ -1,7 +1,9 @@
 package io.quorate.storage.background.backup;
 
+import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.cluster.catalog.CatalogRecord;
@@ -13,9 +15,9 @@ record BackupRecords(Group meta) {
   /** Further ones are expired in a later run, since names sort by day. */
   private static final int MAX_SCHEDULED = 100_000;
 
-  /** The backups that a tenant's schedule has made and not deleted. */
-  List<ScheduledBackup> scheduled(int tenantId) {
-    byte[] start = CatalogKeys.bytes(CatalogKeys.scheduledBackups(tenantId));
+  /** The backups that the schedule of a backup's tenant or group has made and not deleted. */
+  List<ScheduledBackup> scheduled(BackupWork work) {
+    byte[] start = CatalogKeys.bytes(ScheduledSubject.recordsOf(work));
     return meta
         .readOwnLocally(keys -> keys.list(start, KeyPrefix.end(start), MAX_SCHEDULED))
         .stream()

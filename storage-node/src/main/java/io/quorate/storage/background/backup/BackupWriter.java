@@ -55,7 +55,10 @@ public record BackupWriter(
     LongAdder copied) {
   static final ScanBudget PAGE = new ScanBudget(1_000, 1 << 20, false, false);
 
-  /** Writes a group's part. The caller holds the history. */
+  /**
+   * Writes a group's part. The caller holds the history, and narrows the catalog to the work's
+   * scope.
+   */
   public BackupPart write(BackupWork work, Group group, CatalogView catalog) {
     try (StateView view = group.confirmedView()) {
       long revision = revision(work, group.groupId(), view);
@@ -103,6 +106,11 @@ public record BackupWriter(
     int lastShard = 0;
     if (groupId.equals(CatalogKeys.GROUP)) {
       ranges.addAll(OwnKeys.ranges(CatalogKeys.RESTORED));
+    } else if (work.hasScope()) {
+      ranges.addAll(
+          rows(
+              catalog.getRoutesList().stream()
+                  .filter(route -> route.getGroupId().equals(groupId))));
     } else if (work.getTenant().getShards() == 0) {
       ranges.addAll(allTenants(view, groupId, catalog));
     } else {

@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -32,6 +34,11 @@ public final class RestoredCatalog {
   private final BackupContents backup;
   private final ArchivedCatalog changes;
   private final Set<Integer> tenantIds = new HashSet<>();
+  private final Set<String> reservedGroups = new TreeSet<>();
+  private final Map<Integer, Integer> groupCounts = new HashMap<>();
+
+  /** In how many groups a tenant had its shards. */
+  public record GroupCount(int tenantId, int groups) {}
 
   /** The users that every new cluster has and the backup has too, with their tenants' ids. */
   private final Map<String, Integer> firstUsers = new HashMap<>();
@@ -49,11 +56,20 @@ public final class RestoredCatalog {
     forEachRecord(
         (name, record) -> {
           if (name.startsWith(CatalogKeys.TENANTS)) {
-            tenantIds.add(tenantOf(name, record));
+            TenantRecord tenant = parse(name, record, TenantRecord.parser());
+            tenantIds.add(tenant.getTenantId());
+            reservedGroups.addAll(tenant.getAllowedGroupsList());
+            // The archive has no routes, so a tenant that is newer than the backup starts as most
+            // do.
+            groupCounts.put(tenant.getTenantId(), Math.max(1, tenant.getAllowedGroupsCount()));
           } else if (BootstrapPlan.USERS.contains(name)) {
             firstUsers.put(name, tenantOf(name, record));
           }
         });
+    backup
+        .backup()
+        .tenants()
+        .forEach(tenant -> groupCounts.put(tenant.tenantId(), tenant.groups().size()));
     cut.getCatalog().getRestoringTenantsList().forEach(tenantIds::remove);
     if (cut.getGroupsCount() == 0) {
       // Only the archive has all keys of a tenant that was created during the backup.
@@ -68,6 +84,20 @@ public final class RestoredCatalog {
   /** Whether the records have every change up to the cut, and not only those up to the backup. */
   public boolean reachesCut() {
     return changes.isWhole();
+  }
+
+  /** The groups that any tenant had reserved. */
+  public Set<String> reservedGroups() {
+    return reservedGroups;
+  }
+
+  /** Empty if the record is not a tenant's, or if the backup is too old to say. */
+  public Optional<GroupCount> groupCount(String name, byte[] record) {
+    return Optional.of(name)
+        .filter(any -> name.startsWith(CatalogKeys.TENANTS))
+        .map(any -> tenantOf(name, record))
+        .map(tenantId -> new GroupCount(tenantId, groupCounts.getOrDefault(tenantId, 0)))
+        .filter(count -> count.groups() > 0);
   }
 
   public boolean hasTenant(int tenantId) {

@@ -121,7 +121,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case CHANGE_VERSION_RULE ->
           answer.setTenant(VersionRuleChanges.apply(change.getChangeVersionRule(), catalog));
       case CREATE_GROUP -> answer.setGroup(GroupCreation.apply(change.getCreateGroup(), catalog));
-      case SCHEDULE_BACKUPS -> answer.setTenant(BackupSchedules.schedule(change, catalog));
+      case SCHEDULE_BACKUPS -> BackupSchedules.schedule(change, answer, catalog);
       case CREATE_JOIN_TOKEN ->
           answer.setJoinToken(NodeChanges.token(change.getCreateJoinToken(), catalog));
       case JOIN -> answer.setNode(NodeChanges.join(change.getJoin(), catalog));
@@ -133,6 +133,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case APPLY_TENANT -> answer.setApplied(new TenantReconciliation(change, catalog, this).run());
       case ACCEPT_LOSS ->
           answer.setTenant(TenantLifecycle.acceptLoss(change.getAcceptLoss(), catalog));
+      case RESERVE_GROUPS ->
+          answer.setTenant(TenantLifecycle.reserveGroups(change.getReserveGroups(), catalog));
       case SHARE_GROUPS ->
           answer.setTenant(TenantLifecycle.shareGroups(change.getShareGroups(), catalog));
       case SET_AUTOPILOT -> AutopilotRules.set(change.getSetAutopilot(), catalog);

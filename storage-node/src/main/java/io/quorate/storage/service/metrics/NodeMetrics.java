@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.storage.background.scrub.Scrubber;
@@ -46,11 +46,11 @@ public final class NodeMetrics implements AutoCloseable {
         archiveLagSeconds);
     gauge(
         "quorate_backup_overdue_seconds",
-        "How late the most overdue scheduled backup of any tenant is; 0 without a schedule",
+        "How late the most overdue scheduled backup is; 0 without a schedule",
         () -> catalog.get().map(view -> overdue(view, System.currentTimeMillis())).orElse(0.0));
     gauge(
         "quorate_backup_failed_schedules",
-        "Tenants whose last scheduled backup, or its trial, failed",
+        "Tenants and groups whose last scheduled backup, or its trial, failed",
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
   }
 
@@ -117,16 +117,12 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   private static long failed(CatalogView view) {
-    return view.getTenantsList().stream()
-        .filter(tenant -> tenant.getBackupSchedule().getFailed() && tenant.getRemoveAtMs() == 0)
-        .count();
+    return ScheduledSubject.active(view).filter(one -> one.schedule().getFailed()).count();
   }
 
   private static double overdue(CatalogView view, long nowMs) {
-    return view.getTenantsList().stream()
-        .filter(TenantRecord::hasBackupSchedule)
-        .filter(tenant -> tenant.getRemoveAtMs() == 0)
-        .mapToDouble(tenant -> (nowMs - tenant.getBackupSchedule().getNextAtMs()) / 1e3)
+    return ScheduledSubject.active(view)
+        .mapToDouble(one -> (nowMs - one.schedule().getNextAtMs()) / 1e3)
         .filter(late -> late > 0)
         .max()
         .orElse(0);

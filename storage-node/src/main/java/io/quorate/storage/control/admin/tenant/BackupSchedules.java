@@ -5,13 +5,18 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import com.cronutils.model.time.ExecutionTime;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -20,16 +25,44 @@ import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** Backup schedules of tenants, and the follow-up of scheduled backups. Pure. */
+/** Backup schedules of tenants and groups. Pure. */
 public final class BackupSchedules {
   /** Matches hourly schedules, which also run in an hour that daylight saving repeats. */
   private static final Pattern EVERY_HOUR = Pattern.compile("\\s*\\S+\\s+\\*\\s.*");
 
   private BackupSchedules() {}
 
-  public static TenantRecord schedule(CatalogChange change, CatalogTransaction catalog) {
+  /** Sets or deletes a schedule, and adds the changed tenant or group to the response. */
+  public static void schedule(
+      CatalogChange change, CatalogChanged.Builder answer, CatalogTransaction catalog) {
+    if (change.getScheduleBackups().getGroup().isEmpty()) {
+      answer.setTenant(ofTenant(change, catalog));
+    } else {
+      answer.setGroup(ofGroup(change, catalog));
+    }
+  }
+
+  private static GroupRecord ofGroup(CatalogChange change, CatalogTransaction catalog) {
+    String groupId = change.getScheduleBackups().getGroup();
+    catalog.describe("backup.schedule", "group/" + groupId);
+    FormatLevels.require(FormatLevel.LONG_RUNNING, "a group's backup schedule", catalog);
+    if (groupId.equals(CatalogKeys.GROUP)) {
+      throw invalid("the group meta is backed up with the cluster: schedule the tenant system");
+    }
+    GroupRecord.Builder group = catalog.group(groupId).toBuilder();
+    replaced(
+            group.hasBackupSchedule() ? Optional.of(group.getBackupSchedule()) : Optional.empty(),
+            change,
+            catalog)
+        .ifPresentOrElse(group::setBackupSchedule, group::clearBackupSchedule);
+    catalog.put(group.build());
+    return group.build();
+  }
+
+  private static TenantRecord ofTenant(CatalogChange change, CatalogTransaction catalog) {
     ScheduleBackupsRequest request = change.getScheduleBackups();
     catalog.describe("backup.schedule", "tenant/" + request.getTenant());
     TenantRecord.Builder tenant = catalog.tenant(request.getTenant()).toBuilder();
@@ -39,34 +72,77 @@ public final class BackupSchedules {
           "cluster backups can't be test-restored: omit trial (--no-try), or schedule tenant"
               + " backups");
     }
-    Optional<BackupSchedule> before = settings(tenant);
+    replaced(
+            tenant.hasBackupSchedule() ? Optional.of(tenant.getBackupSchedule()) : Optional.empty(),
+            change,
+            catalog)
+        .ifPresentOrElse(tenant::setBackupSchedule, tenant::clearBackupSchedule);
+    catalog.put(tenant.build());
+    return tenant.build();
+  }
+
+  /** The requested schedule, with the current one's last outcome. */
+  private static Optional<BackupSchedule> replaced(
+      Optional<BackupSchedule> current, CatalogChange change, CatalogTransaction catalog) {
+    ScheduleBackupsRequest request = change.getScheduleBackups();
+    Optional<BackupSchedule> result = Optional.empty();
     if (request.hasSchedule()) {
       BackupSchedule wanted =
           request.getSchedule().toBuilder()
               .setCron(CronText.expression(request.getSchedule().getCron()))
               .setTimeZone(CronText.timeZone(request.getSchedule().getTimeZone()))
               .build();
-      BackupSchedule present = tenant.getBackupSchedule();
-      tenant.setBackupSchedule(
-          next(wanted, catalog).toBuilder()
-              .setLastAtMs(present.getLastAtMs())
-              .setFailed(present.getFailed()));
-    } else {
-      tenant.clearBackupSchedule();
+      BackupSchedule last = current.orElse(BackupSchedule.getDefaultInstance());
+      result =
+          Optional.of(
+              next(wanted, catalog).toBuilder()
+                  .setLastAtMs(last.getLastAtMs())
+                  .setFailed(last.getFailed())
+                  .build());
     }
-    Optional<BackupSchedule> after = settings(tenant);
+    Optional<BackupSchedule> before = current.map(DefinitionTags::settings);
+    Optional<BackupSchedule> after = result.map(DefinitionTags::settings);
     if (!after.equals(before)) {
       DefinitionTags.require(change, before);
     }
     audit(before, after, catalog);
-    catalog.put(tenant.build());
-    return tenant.build();
+    return result;
   }
 
-  private static Optional<BackupSchedule> settings(TenantRecord.Builder tenant) {
-    return tenant.hasBackupSchedule()
-        ? Optional.of(DefinitionTags.settings(tenant.getBackupSchedule()))
-        : Optional.empty();
+  /**
+   * Changes a schedule if it exists, and returns it.
+   *
+   * @param groupId empty for the tenant's schedule
+   */
+  public static Optional<BackupSchedule> update(
+      String name,
+      String groupId,
+      UnaryOperator<BackupSchedule> change,
+      CatalogTransaction catalog) {
+    if (groupId.isEmpty()) {
+      return catalog
+          .findTenant(name)
+          .filter(TenantRecord::hasBackupSchedule)
+          .map(
+              tenant ->
+                  catalog.update(
+                      tenant,
+                      tenant.toBuilder()
+                          .setBackupSchedule(change.apply(tenant.getBackupSchedule()))
+                          .build()))
+          .map(TenantRecord::getBackupSchedule);
+    }
+    Optional<GroupRecord> changed =
+        catalog
+            .get(CatalogKeys.group(groupId), GroupRecord.parser())
+            .filter(GroupRecord::hasBackupSchedule)
+            .map(
+                group ->
+                    group.toBuilder()
+                        .setBackupSchedule(change.apply(group.getBackupSchedule()))
+                        .build());
+    changed.ifPresent(catalog::put);
+    return changed.map(GroupRecord::getBackupSchedule);
   }
 
   private static void audit(

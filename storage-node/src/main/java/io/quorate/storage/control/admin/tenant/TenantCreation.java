@@ -79,7 +79,9 @@ public final class TenantCreation {
     place(
         made,
         made.getAllowedGroupsCount() == 0 ? choice.shared() : choice.staying(),
-        isSmall ? 1 : shards,
+        isSmall
+            ? 1
+            : request.getMaxGroups() > 0 ? Math.min(shards, request.getMaxGroups()) : shards,
         new HashMap<>(others.shardsByGroup()),
         catalog);
     if (request.hasOwner()) {

@@ -8,12 +8,17 @@ import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UndeleteTenantRequest;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.control.admin.access.RestoredCopies;
+import io.quorate.storage.control.admin.transaction.AdminErrors;
+import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -87,5 +92,28 @@ public final class TenantLifecycle {
     TenantRecord tenant = catalog.tenant(name);
     catalog.detail("groups", String.join(",", tenant.getAllowedGroupsList()));
     return catalog.update(tenant, tenant.toBuilder().clearAllowedGroups().build());
+  }
+
+  /** Reserves the groups that have a tenant's shards, if a group remains for new tenants. */
+  public static TenantRecord reserveGroups(String name, CatalogTransaction catalog) {
+    catalog.describe("tenant.reserve_groups", "tenant/" + name).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    AdminErrors.checkArgument(tenant.getShards() > 0, "the tenant system has no shards");
+    catalog.claims().require(Claim.tenant(Use.MOVE, tenant));
+    TenantDirectory placement = catalog.placement();
+    Set<String> groups = new TreeSet<>(tenant.getAllowedGroupsList());
+    if (!groups.addAll(placement.groups(tenant.getTenantId()))) {
+      return tenant;
+    }
+    if (catalog.dataGroupIds().stream()
+        .allMatch(id -> groups.contains(id) || placement.reservedGroups().contains(id))) {
+      throw AdminErrors.conflict(
+          "no group would remain for new tenants; add a group, or move this tenant into fewer groups");
+    }
+    catalog.detail("groups", String.join(",", groups));
+    // Placement reads the reservations from a directory that is current for one epoch.
+    var unused = CatalogNumbers.nextEpoch(catalog);
+    return catalog.update(
+        tenant, tenant.toBuilder().clearAllowedGroups().addAllAllowedGroups(groups).build());
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.storage.background.backup.BackupCompletion;
 import io.quorate.storage.background.backup.BackupReader;
@@ -54,8 +55,8 @@ public record BackupCopier(
       LongAdder copied,
       BackupStep.Builder result) {
     store.requireIdentity();
-    CatalogView view = catalog.get();
     BackupWork work = BackupWorks.current(job);
+    CatalogView view = work.hasScope() ? ShardScopes.narrow(catalog.get(), work) : catalog.get();
     BackgroundThrottle paced = (work.getRestore() ? restores : throttle).withPriority(priority);
     BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
     if (!work.getRestore() && group.isMeta()) {
@@ -67,6 +68,9 @@ public record BackupCopier(
     } else if (group.isMeta()) {
       restoreStart.run(group, job, view, paced, cancelled, result);
     } else {
+      if (work.getTenant().getShards() == 0 && !work.getOverwrite()) {
+        RestoredPlacement.releaseBootstrapShards(group, view);
+      }
       long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
       BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
       reader.restore(job, view);

@@ -1,8 +1,10 @@
 package io.quorate.storage.control.job.backup;
 
+import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.Archiver;
@@ -88,7 +90,7 @@ public final class BackupFindings {
                   .formatted(Instant.ofEpochMilli(gapAtMs), older),
               "Back up these tenants, or all of them: quorate backup create --cluster"));
     }
-    String failed = tenants(view, tenant -> tenant.getBackupSchedule().getFailed());
+    String failed = schedules(view, BackupSchedule::getFailed);
     if (!failed.isEmpty()) {
       findings.add(
           Findings.warning(
@@ -96,12 +98,7 @@ public final class BackupFindings {
               "The last scheduled backup, or its trial restore, failed for " + failed + ".",
               "Remove the cause that the job names: quorate job list"));
     }
-    String late =
-        tenants(
-            view,
-            tenant ->
-                tenant.hasBackupSchedule()
-                    && nowMs - tenant.getBackupSchedule().getNextAtMs() > OVERDUE_MS);
+    String late = schedules(view, schedule -> nowMs - schedule.getNextAtMs() > OVERDUE_MS);
     if (!late.isEmpty()) {
       findings.add(
           Findings.warning(
@@ -114,12 +111,23 @@ public final class BackupFindings {
 
   /** Names some of the tenants that match; empty if none does. */
   private static String tenants(CatalogView view, Predicate<TenantRecord> matches) {
-    List<String> names =
+    return firstOf(
         view.getTenantsList().stream()
             .filter(tenant -> tenant.getRemoveAtMs() == 0)
             .filter(matches)
             .map(TenantRecord::getName)
-            .toList();
+            .toList());
+  }
+
+  private static String schedules(CatalogView view, Predicate<BackupSchedule> matches) {
+    return firstOf(
+        ScheduledSubject.active(view)
+            .filter(subject -> matches.test(subject.schedule()))
+            .map(ScheduledSubject::name)
+            .toList());
+  }
+
+  private static String firstOf(List<String> names) {
     String first = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
     return names.size() > MAX_NAMED
         ? first + " and " + (names.size() - MAX_NAMED) + " more"

@@ -48,6 +48,7 @@ public final class BackupJobs implements JobKind {
           answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
       case RESTORE_CATALOG ->
           answer.setJob(CatalogRestore.apply(change.getRestoreCatalog(), catalog));
+      case AUDIT_RESTORE -> answer.setJob(GroupRestores.audit(change.getAuditRestore(), catalog));
       case ADOPT_BACKUP_STORE ->
           answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
       case RECORD_ARCHIVE_GAP ->
@@ -148,6 +149,9 @@ public final class BackupJobs implements JobKind {
       remove(work, catalog);
     } else if (work.getOverwrite() && work.getPrefix().isEmpty() && others.isEmpty()) {
       // A later loss would have failed this job.
+      if (work.hasScope()) {
+        GroupRestores.clearLostShards(work.getScope(), catalog);
+      }
       catalog
           .findTenant(work.getTenant().getTenantId())
           .filter(LostShards::isDamaged)

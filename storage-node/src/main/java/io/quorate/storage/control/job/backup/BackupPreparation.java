@@ -19,10 +19,10 @@ import java.util.function.Function;
 
 /**
  * Adds to a catalog change what its decision needs from outside the catalog, at the leader of
- * {@code meta}: the consistent cut of a backup, or the marker of a backup store. A backup's cut is
- * taken before its job is accepted, so an in-place restore can tell all later writes from the keys
- * that it has saved. A restore to a time is rejected here if there is no archive, before it has
- * created a tenant or made a backup. Thread-safe and non-blocking.
+ * {@code meta}: the consistent cut of a backup, the shards in a group's backup, or the marker of a
+ * backup store. A backup's cut is taken before its job is accepted, so an in-place restore can tell
+ * all later writes from the keys that it has saved. A restore to a time is rejected here if there
+ * is no archive, before it has created a tenant or made a backup. Thread-safe and non-blocking.
  *
  * @param storeThread runs the calls to the store, which block
  */
@@ -36,7 +36,25 @@ public record BackupPreparation(
     if (change.hasAdoptBackupStore()) {
       return CompletableFuture.supplyAsync(() -> withMarker(change), storeThread);
     }
-    return checkArchive(change).thenCompose(checked -> cutIfBackup(change, submit));
+    if (change.hasDryRun()) {
+      return prepareRestore(change.getDryRun())
+          .thenApply(planned -> change.toBuilder().setDryRun(planned).build());
+    }
+    return prepareRestore(change).thenCompose(prepared -> cutIfBackup(prepared, submit));
+  }
+
+  private CompletionStage<CatalogChange> prepareRestore(CatalogChange change) {
+    return change.getRestoreInPlace().getGroup().isEmpty()
+        ? checkArchive(change).thenApply(checked -> change)
+        : checkArchive(change).thenApplyAsync(checked -> withScope(change), storeThread);
+  }
+
+  private CatalogChange withScope(CatalogChange change) {
+    store.requireIdentity();
+    CatalogChange.Builder next = change.toBuilder();
+    GroupRestores.scope(store.read(change.getRestoreInPlace().getBackupId()), feed.require())
+        .ifPresent(next.getRestoreInPlaceBuilder()::setScope);
+    return next.build();
   }
 
   private CompletionStage<Void> checkArchive(CatalogChange change) {

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.BackupWorkOrBuilder;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.List;
@@ -57,7 +58,7 @@ final class BackupStores {
         .filter(tenant -> work.getGroup().isEmpty())
         .ifPresent(
             tenant -> catalog.put(tenant.toBuilder().setLastBackupAtMs(startedAtMs).build()));
-    String scheduled = CatalogKeys.scheduledBackups(work.getTenant().getTenantId());
+    String scheduled = ScheduledSubject.recordsOf(work);
     deleted.forEach(backupId -> catalog.delete(scheduled + backupId));
     if (work.getKeep() > 0 && work.hasCut()) {
       catalog.put(

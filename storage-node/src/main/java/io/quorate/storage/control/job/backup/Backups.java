@@ -48,25 +48,29 @@ final class Backups {
     TenantRecord tenant =
         idleTenant("backup.create", Use.BACKUP, request.getTenant(), request.getGroup(), catalog);
     requireWhole(tenant, request.getGroup(), catalog);
+    BackupSchedule schedule = BackupSchedule.getDefaultInstance();
     if (request.getScheduled()) {
-      BackupSchedule.Builder next =
-          BackupSchedules.next(tenant.getBackupSchedule(), catalog).toBuilder();
-      catalog.put(tenant.toBuilder().setBackupSchedule(next.setLastAtMs(catalog.nowMs())).build());
+      schedule =
+          BackupSchedules.update(
+                  tenant.getName(),
+                  request.getGroup(),
+                  due ->
+                      BackupSchedules.next(due, catalog).toBuilder()
+                          .setLastAtMs(catalog.nowMs())
+                          .build(),
+                  catalog)
+              .orElseThrow(() -> conflict("the schedule was deleted"));
     }
     JobRecord.Builder job =
         Jobs.create(
-            request.getScheduled()
-                ? tenant.getBackupSchedule().getPriority()
-                : request.getPriority(),
-            catalog);
+            request.getScheduled() ? schedule.getPriority() : request.getPriority(), catalog);
     BackupWork.Builder work =
         backup(
-                tenant,
-                request.getGroup(),
+                work(tenant, request.getGroup(), catalog),
                 job.getJobId(),
                 request.hasCut() ? Optional.of(request.getCut()) : Optional.empty(),
                 catalog)
-            .setKeep(request.getScheduled() ? tenant.getBackupSchedule().getKeep() : 0);
+            .setKeep(schedule.getKeep());
     if (!request.getGroup().isEmpty()) {
       work.addGroups(BackupWorks.NEWER);
     }
@@ -105,22 +109,16 @@ final class Backups {
   }
 
   /**
-   * Builds the work item of a backup.
+   * Makes a work item that of a backup.
    *
    * @param cut the state to copy; empty until all nodes can take part in a cut
    */
   private static BackupWork.Builder backup(
-      TenantRecord tenant,
-      String group,
-      long jobId,
-      Optional<Cut> cut,
-      CatalogTransaction catalog) {
+      BackupWork.Builder work, long jobId, Optional<Cut> cut, CatalogTransaction catalog) {
     String clusterId = BackupStores.cluster(catalog).getClusterId();
-    String name = group.isEmpty() ? tenant.getName() : group;
-    BackupWork.Builder work =
-        work(tenant, group, catalog)
-            .setBackupId(BackupId.of(name, catalog.nowMs(), clusterId, jobId, cut))
-            .addGroups(CatalogKeys.GROUP);
+    String name = work.getGroup().isEmpty() ? work.getTenant().getName() : work.getGroup();
+    work.setBackupId(BackupId.of(name, catalog.nowMs(), clusterId, jobId, cut))
+        .addGroups(CatalogKeys.GROUP);
     cut.ifPresent(work::setCut);
     if (work.hasCut() && !isCovered(work, catalog)) {
       throw ErrorCode.UNAVAILABLE.error("the catalog changed while the backup began; retry");
@@ -139,10 +137,13 @@ final class Backups {
             "backup.restore_in_place", Use.RESTORE_IN_PLACE, request.getTenant(), group, catalog);
     JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     Optional<Cut> cut = request.hasCut() ? Optional.of(request.getCut()) : Optional.empty();
-    job.setBackup(backup(tenant, group, job.getJobId(), cut, catalog).addGroups(BackupWorks.NEWER))
+    BackupWork.Builder keys =
+        request.hasScope()
+            ? GroupRestores.work(tenant, group, request.getScope(), catalog)
+            : work(tenant, group, catalog);
+    job.setBackup(backup(keys.clone(), job.getJobId(), cut, catalog).addGroups(BackupWorks.NEWER))
         .setOverwrite(
-            work(tenant, group, catalog)
-                .setBackupId(request.getBackupId())
+            keys.setBackupId(request.getBackupId())
                 .setRestore(true)
                 .setOverwrite(true)
                 .addGroups(CatalogKeys.GROUP)
@@ -190,6 +191,7 @@ final class Backups {
           .isPresent()) {
         create.getSettingsBuilder().setEtcd(false);
       }
+      RestoredPlacement.reserve(request.getReservedGroupsList(), create, job, catalog);
       TenantRecord.Builder made =
           TenantCreation.apply(create.build(), catalog, limits.historyMs()).toBuilder()
               .setSuspended(true);
@@ -205,6 +207,8 @@ final class Backups {
     } else {
       tenant = catalog.tenant(Principal.SYSTEM_TENANT);
       requireNew(catalog);
+      var unused =
+          RestoredPlacement.keptReservations(request.getReservedGroupsList(), job, catalog);
     }
     catalog.describe("backup.restore", "tenant/" + tenant.getName());
     if (request.getByOwner()) {

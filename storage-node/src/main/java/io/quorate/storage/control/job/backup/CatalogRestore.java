@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Restores tenants, users, roles and API keys of another cluster's catalog, as part of a cluster
- * restore job. Tenants keep their ids, since other records and keys refer to them; their shards are
- * placed as for new tenants, and they are suspended until all keys are restored. What this cluster
- * got at its bootstrap is removed if the other one had deleted it. Idempotent. Pure.
+ * restore job. Tenants keep their ids, since other records and keys refer to them; each gets as
+ * many groups as it had, and they are suspended until all keys are restored. What this cluster got
+ * at its bootstrap is removed if the other one had deleted it. Idempotent. Pure.
  */
 final class CatalogRestore {
   private static final long GRACE_MS = TimeUnit.DAYS.toMillis(7);
@@ -43,9 +43,22 @@ final class CatalogRestore {
     }
     Map<String, Integer> shardsByGroup = new HashMap<>(catalog.placement().shardsByGroup());
     LostHistory.raiseAllGroups(request.getHighestRevision(), job, catalog);
+    List<String> reserved =
+        RestoredPlacement.keptReservations(request.getReservedGroupsList(), job, catalog);
+    List<String> shared =
+        catalog.dataGroupIds().stream().filter(id -> !reserved.contains(id)).toList();
     for (ListCatalogResponse.Row row : request.getRowsList()) {
       if (row.getName().startsWith(CatalogKeys.TENANTS)) {
-        tenant(row, job, shardsByGroup, catalog);
+        TenantRecord tenant = tenant(row, reserved, job, catalog);
+        if (tenant.getShards() > 0) {
+          List<String> groups =
+              tenant.getAllowedGroupsCount() > 0 ? tenant.getAllowedGroupsList() : shared;
+          int count =
+              Math.min(
+                  tenant.getShards(),
+                  request.getGroupCountsOrDefault(tenant.getTenantId(), groups.size()));
+          place(tenant, groups, Math.min(count, groups.size()), shardsByGroup, catalog);
+        }
       } else {
         catalog.putBytes(row.getName(), row.getRecord().toByteArray());
       }
@@ -93,22 +106,25 @@ final class CatalogRestore {
         .forEach(key -> catalog.delete(ApiKeys.name(key)));
   }
 
-  private static void tenant(
+  private static TenantRecord tenant(
       ListCatalogResponse.Row row,
+      List<String> reserved,
       JobRecord.Builder job,
-      Map<String, Integer> shardsByGroup,
       CatalogTransaction catalog) {
     TenantRecord tenant =
         RestoredCatalog.parse(row.getName(), row.getRecord().toByteArray(), TenantRecord.parser());
     if (tenant.getShards() == 0) {
       catalog.put(row.getName(), tenant);
-      return;
+      return tenant;
     }
     List<String> suspended = job.getBackup().getSuspendedList();
     if (tenant.getSuspended() && !suspended.contains(tenant.getName())) {
       job.getBackupBuilder().addSuspended(tenant.getName());
     }
     TenantRecord.Builder next = tenant.toBuilder().setSuspended(true).clearAllowedGroups();
+    tenant.getAllowedGroupsList().stream()
+        .filter(reserved::contains)
+        .forEach(next::addAllowedGroups);
     // A tenant must not be purged while it is being restored.
     if (tenant.getRemoveAtMs() > 0) {
       next.setRemoveAtMs(catalog.nowMs() + GRACE_MS);
@@ -119,17 +135,27 @@ final class CatalogRestore {
     TenantRecord restored = next.build();
     catalog.put(row.getName(), restored);
     CatalogNumbers.noteTenantId(tenant.getTenantId(), catalog);
+    return restored;
+  }
+
+  /** Routes a tenant to some of the groups, unless it has such routes already. */
+  private static void place(
+      TenantRecord tenant,
+      List<String> groups,
+      int count,
+      Map<String, Integer> shardsByGroup,
+      CatalogTransaction catalog) {
     List<ShardRangeRecord> routes =
         catalog.listWritten(CatalogKeys.routes(tenant.getTenantId()), ShardRangeRecord.parser());
     int placed = routes.stream().mapToInt(TenantDirectory::shards).sum();
-    if (placed != restored.getShards()) {
-      // Drop the routes of the bootstrap tenant, whose shard count may differ.
+    List<String> current = routes.stream().map(ShardRangeRecord::getGroupId).distinct().toList();
+    if (placed != tenant.getShards() || current.size() != count || !groups.containsAll(current)) {
+      // Only the bootstrap tenant has other routes.
       for (ShardRangeRecord one : routes) {
         catalog.delete(CatalogKeys.route(one.getTenantId(), one.getFirstShard()));
         shardsByGroup.merge(one.getGroupId(), -TenantDirectory.shards(one), Integer::sum);
       }
-      TenantCreation.place(
-          restored, catalog.dataGroupIds(), restored.getShards(), shardsByGroup, catalog);
+      TenantCreation.place(tenant, groups, count, shardsByGroup, catalog);
     }
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.backup.RestoreTally;
+import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -174,11 +175,9 @@ public final class RestorePreviews implements Service {
         view.getTenantsList().stream()
             .collect(Collectors.toMap(TenantRecord::getTenantId, TenantRecord::getShards));
     Map<String, CatalogView.Builder> byGroup = new TreeMap<>();
-    for (ShardRangeRecord route : view.getRoutesList()) {
+    for (ShardRangeRecord route : ShardScopes.narrow(view, work).getRoutesList()) {
       int tenantId = route.getTenantId();
-      if (work.getGroup().isEmpty()
-          ? tenantId == work.getTenant().getTenantId()
-          : route.getGroupId().equals(work.getGroup())) {
+      if (!work.getGroup().isEmpty() || tenantId == work.getTenant().getTenantId()) {
         byGroup
             .computeIfAbsent(route.getGroupId(), any -> CatalogView.newBuilder())
             .addRoutes(route)

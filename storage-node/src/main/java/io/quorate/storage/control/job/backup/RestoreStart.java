@@ -9,7 +9,6 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
-import io.quorate.internal.v1.Handover;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreCatalogRequest;
@@ -30,7 +29,6 @@ import io.quorate.storage.cluster.catalog.BootstrapPlan;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -100,9 +98,10 @@ public record RestoreStart(
       return Optional.empty();
     }
     BackupInfo backup = store.read(work.getBackupId());
-    requireSameShards(backup, view);
+    BackupWork.Builder scoped = work.toBuilder();
+    GroupRestores.scope(backup, view).ifPresent(scoped::setScope);
     requireWhole(backup, work);
-    return Optional.of(reaching(work, target(work, backup, view, cancelled).cut()));
+    return Optional.of(reaching(scoped.build(), target(work, backup, view, cancelled).cut()));
   }
 
   private static BackupWork reaching(BackupWork work, Cut cut) {
@@ -131,7 +130,9 @@ public record RestoreStart(
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
-    requireSameShards(backup, view);
+    if (!work.hasScope()) {
+      GroupRestores.requireSameShards(backup, view);
+    }
     requireWhole(backup, work);
     PointInTime.Target target = target(work, backup, view, cancelled);
     result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
@@ -148,6 +149,7 @@ public record RestoreStart(
       List<VersionRuleInfo> rules = BackupReader.source(backup, work.getSource()).keepVersions();
       result.addAllVersionRules(VersionRuleRecords.checked(VersionRuleRecords.records(rules)));
     }
+    audit(meta, job);
     if (work.getTenant().getShards() > 0 || work.getOverwrite()) {
       return;
     }
@@ -183,12 +185,15 @@ public record RestoreStart(
     records.forEach(
         (name, record) -> {
           batch.addRowsBuilder().setName(name).setRecord(ByteString.copyFrom(record));
+          records
+              .groupCount(name, record)
+              .ifPresent(count -> batch.putGroupCounts(count.tenantId(), count.groups()));
           // An issuer can be as large as the largest value.
           if (batch.getRowsCount() >= BATCH_ROWS || name.startsWith(CatalogKeys.ISSUERS)) {
-            write(meta, job, batch);
+            write(meta, job, batch.addAllReservedGroups(records.reservedGroups()));
           }
         });
-    write(meta, job, batch);
+    write(meta, job, batch.addAllReservedGroups(records.reservedGroups()));
   }
 
   private long savedMs(BackupInfo backup) {
@@ -197,23 +202,12 @@ public record RestoreStart(
         .orElseGet(new BackupContents(store, backup)::earliestMs);
   }
 
-  /**
-   * The restore of a group would empty the shards that have arrived, and skip those that have left.
-   */
-  private static void requireSameShards(BackupInfo backup, CatalogView view) {
-    for (Handover move :
-        view.getRoutesList().stream()
-            .flatMap(route -> route.getHandoversList().stream())
-            .toList()) {
-      boolean arrived = move.getTarget().equals(backup.group());
-      if ((arrived || move.getSource().equals(backup.group()))
-          && ((arrived ? move.getTargetRevision() : move.getSourceRevision())
-                  > backup.parts().get(0).revision()
-              || move.getAtMs() > Instant.parse(backup.createdAt()).toEpochMilli())) {
-        throw ErrorCode.CONFLICT.error(
-            "shards have moved to or from group %s since this backup of it: restore a later one, or a backup of the cluster or of a tenant"
-                .formatted(backup.group()));
-      }
+  /** Puts a group's restore into the audit log of each tenant, before any key is replaced. */
+  private void audit(Group meta, JobRecord job) {
+    JobRecord current = job;
+    while (!GroupRestores.unaudited(current).isEmpty()) {
+      CatalogChange.Builder next = CatalogChange.newBuilder().setAuditRestore(job.getJobId());
+      current = catalog.change(meta, next).toCompletableFuture().join().getJob();
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
@@ -18,6 +19,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.control.admin.tenant.BackupSchedules;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
@@ -51,28 +53,30 @@ public final class ScheduledBackups {
     if (running.size() >= parallel) {
       return Optional.empty();
     }
-    return view.getTenantsList().stream()
-        .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
-        .filter(tenant -> !LostShards.isDamaged(tenant))
-        .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, context.nowMs()))
+    return ScheduledSubject.active(view)
+        .filter(due -> isDue(due.schedule(), gapAtMs, context.nowMs()))
+        .filter(due -> !isDamaged(due, tenants))
         .filter(
-            tenant ->
+            due ->
                 context
-                    .handoversBefore(Claim.tenant(Use.SCHEDULED_BACKUP, tenant))
+                    .handoversBefore(Claim.tenant(Use.SCHEDULED_BACKUP, due.tenant()))
                     .findAny()
                     .isEmpty())
         // A schedule of every minute must not starve the others.
-        .sorted(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
+        .sorted(Comparator.comparingLong(due -> due.schedule().getLastAtMs()))
         .filter(
-            tenant -> running.stream().noneMatch(job -> concerns(BackupWorks.last(job), tenant)))
+            due -> running.stream().noneMatch(job -> concerns(BackupWorks.last(job), due.tenant())))
         // A tenant with an unavailable group can't be backed up, and must not block the others.
         .filter(
-            tenant ->
-                groupsOf(tenant, tenants).allMatch(id -> states.isLed(id, context.monotonicMs())))
+            due -> groupsOf(due, tenants).allMatch(id -> states.isLed(id, context.monotonicMs())))
         .findFirst()
-        // The cluster's backup runs alone, and keeps its turn while it waits.
-        .filter(tenant -> tenant.getShards() > 0 || running.isEmpty())
-        .map(tenant -> CreateBackupRequest.newBuilder().setTenant(tenant.getName()))
+        // A backup of the cluster or of a group runs alone, and keeps its turn while it waits.
+        .filter(due -> due.tenant().getShards() > 0 || running.isEmpty())
+        .map(
+            due ->
+                CreateBackupRequest.newBuilder()
+                    .setTenant(due.tenant().getName())
+                    .setGroup(due.group()))
         .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
   }
 
@@ -83,7 +87,19 @@ public final class ScheduledBackups {
         || work.getSource().equals(tenant.getName());
   }
 
-  private static Stream<String> groupsOf(TenantRecord tenant, TenantDirectory tenants) {
+  private static boolean isDamaged(ScheduledSubject subject, TenantDirectory tenants) {
+    return subject.group().isEmpty()
+        ? LostShards.isDamaged(subject.tenant())
+        : tenants.view().getTenantsList().stream()
+            .filter(LostShards::isDamaged)
+            .anyMatch(tenant -> tenants.groups(tenant.getTenantId()).contains(subject.group()));
+  }
+
+  private static Stream<String> groupsOf(ScheduledSubject subject, TenantDirectory tenants) {
+    if (!subject.group().isEmpty()) {
+      return Stream.of(subject.group());
+    }
+    TenantRecord tenant = subject.tenant();
     return tenant.getShards() == 0
         ? tenants.view().getGroupsList().stream().map(GroupRecord::getGroupId)
         : tenants.groups(tenant.getTenantId()).stream();
@@ -100,23 +116,16 @@ public final class ScheduledBackups {
   static void ended(JobRecord job, CatalogTransaction catalog) {
     BackupWork work = job.getBackup();
     if (work.getKeep() > 0) {
-      note(work.getTenant().getName(), !job.getResult().equals("ok"), catalog);
+      note(work.getTenant().getName(), work.getGroup(), !job.getResult().equals("ok"), catalog);
     } else if (work.getTrial() && !job.getError().isEmpty()) {
-      note(work.getSource(), true, catalog);
+      note(work.getSource(), "", true, catalog);
     }
   }
 
-  private static void note(String name, boolean failed, CatalogTransaction catalog) {
-    catalog
-        .findTenant(name)
-        .filter(tenant -> tenant.hasBackupSchedule())
-        .filter(tenant -> tenant.getBackupSchedule().getFailed() != failed)
-        .map(TenantRecord::toBuilder)
-        .ifPresent(
-            tenant -> {
-              tenant.getBackupScheduleBuilder().setFailed(failed);
-              catalog.put(tenant.build());
-            });
+  private static void note(String name, String group, boolean failed, CatalogTransaction catalog) {
+    var unused =
+        BackupSchedules.update(
+            name, group, schedule -> schedule.toBuilder().setFailed(failed).build(), catalog);
   }
 
   /**
@@ -141,13 +150,14 @@ public final class ScheduledBackups {
     trial
         .getTenantBuilder()
         .setShards(tenant.getShards())
+        .setMaxGroups(work.getPartsCount())
         .addAllAllowedGroups(tenant.getAllowedGroupsList());
     Optional<QuorateException> rejected =
         catalog.attempt(ended.getActor(), () -> Backups.restore(trial.build(), catalog, limits));
     if (rejected.isEmpty()) {
       return ended;
     }
-    note(tenant.getName(), true, catalog);
+    note(tenant.getName(), "", true, catalog);
     JobRecord untried =
         ended.toBuilder().setError("the backup was not tried: " + rejected.get().detail()).build();
     catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);

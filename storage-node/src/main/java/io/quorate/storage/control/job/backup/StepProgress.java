@@ -4,6 +4,7 @@ import io.quorate.internal.v1.BackupSize;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
+import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.data.apply.state.Usage;
@@ -50,7 +51,7 @@ final class StepProgress {
   static Usage shareOfBackup(BackupWork work, String groupId, CatalogView catalog) {
     long all = 0;
     long own = 0;
-    for (var route : catalog.getRoutesList()) {
+    for (var route : ShardScopes.narrow(catalog, work).getRoutesList()) {
       if (work.getTenant().getShards() == 0
           || route.getTenantId() == work.getTenant().getTenantId()) {
         int shards = TenantDirectory.shards(route);
@@ -58,7 +59,7 @@ final class StepProgress {
         own += route.getGroupId().equals(groupId) ? shards : 0;
       }
     }
-    double share = work.getGroup().isEmpty() ? own / (double) Math.max(1, all) : 1;
+    double share = own / (double) Math.max(1, all);
     BackupSize size = work.getSize();
     return new Usage(
         size.getReadByEachGroup() ? size.getKeys() : Math.round(share * size.getKeys()),

@@ -326,14 +326,16 @@ public final class MemberChanges implements JobKind {
     Set<String> replicas = new LinkedHashSet<>(Memberships.all(members));
     Map<String, Long> joined = new HashMap<>(group.getJoinedMap());
     joined.keySet().retainAll(replicas);
-    return GroupRecord.newBuilder()
-        .setGroupId(group.getGroupId())
+    return group.toBuilder()
+        .clearChange()
+        .clearKnownEpoch()
+        .clearReplicas()
         .addAllReplicas(replicas)
+        .clearLearners()
         .addAllLearners(members.getLearnersList())
+        .clearJoined()
         .putAllJoined(joined)
         .setRevisionFloor(Memberships.revisionFloor(group))
-        .setRecoveredEpoch(group.getRecoveredEpoch())
-        .setHotTenantId(group.getHotTenantId())
         .build();
   }
 }

@@ -55,6 +55,9 @@ final class GroupRemoval {
 
   private static final int MAX_REMOVED = 10_000;
 
+  /** Bounds the transaction of the removal. */
+  private static final int MAX_SCHEDULED = 5_000;
+
   private GroupRemoval() {}
 
   static JobRecord begin(RemoveGroupRequest request, CatalogTransaction catalog) {
@@ -225,6 +228,10 @@ final class GroupRemoval {
       }
     }
     catalog.delete(CatalogKeys.group(groupId));
+    // The schedule ends with its group, and its backups stay in the store.
+    catalog
+        .names(CatalogKeys.scheduledGroupBackups(groupId), MAX_SCHEDULED)
+        .forEach(catalog::delete);
     catalog.put(
         CatalogKeys.CLUSTER, catalog.cluster().toBuilder().addRemovedGroups(groupId).build());
     catalog.put(

@@ -1,0 +1,65 @@
+package io.quorate.cli.cluster;
+
+import io.quorate.cli.UsageChecks;
+import io.quorate.client.admin.AdminRequest;
+import io.quorate.client.admin.BackupRequests.ScheduleBackups;
+import io.quorate.client.admin.BackupRequests.ScheduleGroupBackups;
+import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
+import io.quorate.client.admin.BackupRequests.UnscheduleGroupBackups;
+import io.quorate.client.admin.BackupScheduleInfo;
+import io.quorate.proto.access.Principal;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that select a backup schedule: a tenant or a group. */
+final class ScheduleSubject {
+  @Parameters(paramLabel = "TENANT", arity = "0..1", description = "The tenant's name.")
+  @Nullable String tenant;
+
+  @Option(
+      names = "--group",
+      paramLabel = "GROUP",
+      description = "A Raft group, instead of a tenant.")
+  @Nullable String group;
+
+  /** The tenant under which the schedule is listed. */
+  String tenant() {
+    UsageChecks.check(
+        (tenant == null) != (group == null), "name either a TENANT, or a group with --group");
+    return Objects.requireNonNullElse(tenant, Principal.SYSTEM_TENANT);
+  }
+
+  boolean has(BackupScheduleInfo schedule) {
+    return schedule.tenant().equals(tenant()) && Objects.equals(schedule.group(), group);
+  }
+
+  AdminRequest<BackupScheduleInfo> schedule(ScheduleBackups settings) {
+    if (group == null) {
+      return settings;
+    }
+    UsageChecks.check(!settings.trial(), "a group's backups can't be test-restored; omit --try");
+    return new ScheduleGroupBackups(
+        group,
+        settings.cron(),
+        settings.timeZone(),
+        settings.keep(),
+        settings.keepDays(),
+        settings.keepWeeks(),
+        settings.keepMonths(),
+        settings.keepWithin(),
+        settings.priority(),
+        null,
+        null);
+  }
+
+  AdminRequest<Void> unschedule() {
+    String name = tenant();
+    return group == null ? new UnscheduleBackups(name) : new UnscheduleGroupBackups(group);
+  }
+
+  static String name(BackupScheduleInfo schedule) {
+    return schedule.group() == null ? schedule.tenant() : "group " + schedule.group();
+  }
+}

@@ -1,0 +1,143 @@
+package io.quorate.storage.control.job.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.AuditRecord;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.CreateTenantRequest;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ShardScope;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.audit.AuditLine;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.control.admin.Administration;
+import io.quorate.storage.control.admin.MapCatalog;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The catalog's part in the schedules and restores of a group. */
+final class GroupBackupJobsTest {
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
+  private final MapCatalog catalog = new MapCatalog();
+
+  @BeforeEach
+  void thereAreGroups() {
+    catalog.put(
+        CatalogKeys.CLUSTER,
+        ClusterRecord.newBuilder()
+            .setClusterId("3f9a1c00")
+            .setFormatLevel(FormatLevel.SUPPORTED.number())
+            .build());
+    catalog.put(
+        CatalogKeys.tenant("system"),
+        TenantRecord.newBuilder()
+            .setTenantId(Principal.SYSTEM_TENANT_ID)
+            .setName("system")
+            .build());
+    for (String groupId : List.of("g1", "meta")) {
+      catalog.put(CatalogKeys.group(groupId), GroupRecord.newBuilder().setGroupId(groupId).build());
+    }
+  }
+
+  @Test
+  void eachOfManyTenantsGetsOneAuditLineAlthoughTheStepIsRepeated() {
+    List<TenantRecord> tenants =
+        IntStream.rangeClosed(0, GroupRestores.AUDITED_AT_ONCE)
+            .mapToObj(i -> create("t" + i))
+            .toList();
+    CatalogChange.Builder audit =
+        CatalogChange.newBuilder().setAuditRestore(restoreFirstShards(tenants).getJobId());
+
+    assertThat(GroupRestores.unaudited(change(audit).getJob())).hasSize(1);
+    assertThat(GroupRestores.unaudited(change(audit).getJob())).isEmpty();
+    change(audit);
+
+    for (TenantRecord tenant : tenants) {
+      assertThat(catalog.auditLines(tenant.getTenantId()))
+          .map(AuditLine::read)
+          .map(AuditRecord::getAction)
+          .containsExactly("tenant.create", "backup.restore_in_place");
+    }
+  }
+
+  @Test
+  void onlyTheLostShardsInTheBackupServeAgain() {
+    TenantRecord acme = create("acme");
+    catalog.put(CatalogKeys.tenant("acme"), LostShards.with(acme, 0, 2, true));
+    JobRecord job = restoreFirstShards(List.of(acme));
+    for (String groupId : List.of("g1", "meta", "meta", "g1")) {
+      job = advance(job, groupId, "");
+    }
+    assertThat(job.getResult()).isEqualTo("ok");
+    assertThat(LostShards.text(read().tenant("acme"))).isEqualTo("1-2");
+  }
+
+  @Test
+  void aFailedScheduledBackupIsAFindingOfItsGroup() {
+    CatalogChange.Builder schedule = CatalogChange.newBuilder();
+    schedule
+        .getScheduleBackupsBuilder()
+        .setGroup("g1")
+        .getScheduleBuilder()
+        .setCron("@daily")
+        .setTimeZone("UTC")
+        .setKeep(1);
+    change(schedule);
+    CatalogChange.Builder due = CatalogChange.newBuilder();
+    due.getCreateBackupBuilder().setGroup("g1").setScheduled(true);
+    advance(change(due).getJob(), "g1", "backup_store_full");
+
+    CatalogView view = CatalogView.newBuilder().addAllGroups(read().groups()).build();
+    assertThat(BackupFindings.ofCatalog(view, false, MapCatalog.NOW_MS))
+        .singleElement()
+        .asString()
+        .contains("failed for group g1");
+  }
+
+  private JobRecord restoreFirstShards(List<TenantRecord> tenants) {
+    CatalogChange.Builder restore = CatalogChange.newBuilder();
+    ShardScope.Builder scope =
+        restore.getRestoreInPlaceBuilder().setBackupId("b").setGroup("g9").getScopeBuilder();
+    tenants.forEach(tenant -> scope.addRangesBuilder().setTenantId(tenant.getTenantId()));
+    return change(restore).getJob();
+  }
+
+  private JobRecord advance(JobRecord job, String groupId, String error) {
+    CatalogChange.Builder step = CatalogChange.newBuilder();
+    step.getAdvanceJobBuilder()
+        .setJobId(job.getJobId())
+        .getBackupBuilder()
+        .setGroupId(groupId)
+        .setBackupId(BackupWorks.current(job).getBackupId())
+        .setError(error);
+    return change(step).getJob();
+  }
+
+  private TenantRecord create(String name) {
+    return change(
+            CatalogChange.newBuilder()
+                .setCreateTenant(CreateTenantRequest.newBuilder().setName(name)))
+        .getTenant();
+  }
+
+  private CatalogTransaction read() {
+    return new CatalogTransaction(catalog, MapCatalog.NOW_MS);
+  }
+
+  private CatalogChanged change(CatalogChange.Builder change) {
+    return catalog.change(administration, change.build());
+  }
+}
