@@ -305,6 +305,15 @@
                   </mapper>
                 </data>
                 <data>
+                  <src>${project.basedir}/../proto/src/main/protobuf</src>
+                  <type>directory</type>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/quorate/proto</prefix>
+                    <filemode>644</filemode>
+                  </mapper>
+                </data>
+                <data>
                   <src>${project.basedir}/..</src>
                   <!-- The manual and what it links to, as in package/archive.xml. -->
                   <includes>README.md,SECURITY.md,LICENSE,docs/**,cli/REFERENCE.md,client/DESIGN.md,gateway/DESIGN.md,storage-node/DESIGN.md,storage-node/src/main/java/**/DESIGN.md,system-test/DESIGN.md,deploy/compose/**,deploy/grafana/**,deploy/kubernetes/**,deploy/prometheus/**</includes>
@@ -493,6 +502,10 @@
                       <include>sbom.json</include>
                       <include>THIRD-PARTY.txt</include>
                     </includes>
+                  </path>
+                  <path>
+                    <from>${project.basedir}/../proto/src/main/protobuf</from>
+                    <into>/opt/quorate/proto</into>
                   </path>
                   <path>
                     <from>${project.build.directory}/image</from>

@@ -48,6 +48,12 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <!-- Users generate their stubs from the jar's quorate/v1/*.proto. -->
+        <directory>src/main/protobuf</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -13,6 +13,10 @@
       <outputDirectory>lib</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/../proto/src/main/protobuf</directory>
+      <outputDirectory>proto</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}/package/etc</directory>
       <outputDirectory>etc</outputDirectory>
     </fileSet>

@@ -12,6 +12,10 @@
       <directory>${project.basedir}/../cli/target/lib</directory>
       <outputDirectory>lib</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../proto/src/main/protobuf</directory>
+      <outputDirectory>proto</outputDirectory>
+    </fileSet>
   </fileSets>
   <files>
     <file>

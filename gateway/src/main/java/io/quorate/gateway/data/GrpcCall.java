@@ -5,6 +5,7 @@ import io.quorate.gateway.grpc.GrpcTimeout;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.error.QuorateException;
 
 /** A gRPC call whose caller is authenticated. */
 public record GrpcCall<R extends Message>(
@@ -19,6 +20,14 @@ public record GrpcCall<R extends Message>(
   public static long timeoutMs(Exchange exchange, long maxMs) {
     long wantedMs = timeoutMs(exchange);
     return wantedMs > 0 ? Math.min(wantedMs, maxMs) : maxMs;
+  }
+
+  /** Validates the field {@code limit} of a listing, in which 0 stands for the default. */
+  public static int pageLimit(int limit, int max, int defaultLimit) {
+    if (limit < 0 || limit > max) {
+      throw QuorateException.invalidField("limit", "must be from 1 to " + max);
+    }
+    return limit == 0 ? defaultLimit : limit;
   }
 
   /** Reauthorizes the caller of a stream, which may outlive its token and permissions. */

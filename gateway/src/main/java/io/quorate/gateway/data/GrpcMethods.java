@@ -8,6 +8,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.ServerReflection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -30,9 +31,15 @@ public final class GrpcMethods {
   private static final Set<String> PROTOBUF = Set.of("application/grpc", "application/grpc+proto");
   private static final String JSON = "application/grpc+json";
 
+  private static final int ANONYMOUS_BUFFER_BYTES = 1 << 20;
+
   private final DataPlane plane;
   private final BufferBudget requests;
   private final Map<String, Binding<?>> byPath = new HashMap<>();
+  private final Map<String, BiConsumer<Exchange, QuorateWire>> anonymousByPath = new HashMap<>();
+
+  /** Callers without a token must not use up the tenants' budget. */
+  private final BufferBudget anonymousRequests = new BufferBudget(ANONYMOUS_BUFFER_BYTES);
 
   /** A method, with the task that starts one of its calls. */
   private record Binding<R extends Message>(
@@ -53,9 +60,13 @@ public final class GrpcMethods {
     HttpServerRequest request = exchange.request();
     String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
     Binding<?> binding = byPath.get(request.path());
+    BiConsumer<Exchange, QuorateWire> anonymous = anonymousByPath.get(request.path());
     if (request.version() != HttpVersion.HTTP_2
         || !(PROTOBUF.contains(type) || JSON.equals(type))) {
       exchange.response().setStatusCode(415).end();
+    } else if (anonymous != null) {
+      anonymous.accept(
+          exchange, new QuorateWire(JSON.equals(type), false, ServerReflection.MAX_REQUEST_BYTES));
     } else if (binding == null) {
       exchange
           .response()
@@ -64,7 +75,10 @@ public final class GrpcMethods {
           .putHeader(GrpcTrailers.MESSAGE, "Method not found: " + request.path().substring(1))
           .end();
     } else {
-      serve(exchange, binding, new QuorateWire(JSON.equals(type), binding.isUnary()));
+      serve(
+          exchange,
+          binding,
+          new QuorateWire(JSON.equals(type), binding.isUnary(), QuorateWire.MAX_MESSAGE_BYTES));
     }
   }
 
@@ -78,6 +92,20 @@ public final class GrpcMethods {
     } catch (RuntimeException e) {
       reply.fail(e);
     }
+  }
+
+  /** Binds a method that needs no token. It reads its own requests, which must be small. */
+  public <R extends Message> void anonymous(Method<?, R> method, Consumer<GrpcReply<R>> open) {
+    anonymousByPath.put(
+        "/" + method.fullName(),
+        (exchange, wire) ->
+            open.accept(
+                new GrpcReply<>(exchange, wire, anonymousRequests.of(exchange.tenantId()))));
+  }
+
+  /** Whether the method at a path needs no token. */
+  public boolean isAnonymous(String path) {
+    return anonymousByPath.containsKey(path);
   }
 
   /** Handler of a unary method. */

@@ -45,7 +45,7 @@ public final class GrpcReply<R extends Message> extends CallResponse<R> {
    * Handles the call's single request message. A few extra messages are ignored, as gRPC servers
    * do; more cancel the call, since admission charged for only one.
    */
-  <Q extends Message> void onMessage(Q prototype, Consumer<Q> handler) {
+  public <Q extends Message> void onMessage(Q prototype, Consumer<Q> handler) {
     onMessages(
         prototype,
         message -> {

@@ -25,16 +25,18 @@ import java.io.IOException;
  * has our code in the trailer {@code quorate-code}.
  */
 final class QuorateWire extends GrpcWire {
-  private static final int MAX_MESSAGE_BYTES = Limits.MAX_REQUEST_BYTES + (64 << 10);
+  static final int MAX_MESSAGE_BYTES = Limits.MAX_REQUEST_BYTES + (64 << 10);
 
   private final boolean readsJson;
+  private final int maxMessageBytes;
 
   /** Whether the response is one protobuf message, with no header but its media type. */
   private boolean isPlain;
 
   private boolean isSkipping;
 
-  QuorateWire(boolean readsJson, boolean isUnary) {
+  QuorateWire(boolean readsJson, boolean isUnary, int maxMessageBytes) {
+    this.maxMessageBytes = maxMessageBytes;
     this.readsJson = readsJson;
     this.isPlain = isUnary;
   }
@@ -53,7 +55,7 @@ final class QuorateWire extends GrpcWire {
   /** Ignores the compression flag: a call that names a compression is rejected by its headers. */
   @Override
   protected void checkPrefix(boolean isCompressed, long length) {
-    if (length > MAX_MESSAGE_BYTES) {
+    if (length > maxMessageBytes) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.error("a message is too large");
     }
   }

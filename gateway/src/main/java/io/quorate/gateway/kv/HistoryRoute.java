@@ -5,12 +5,9 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.json.JsonWriter;
-import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.time.Timestamps;
@@ -20,7 +17,6 @@ import java.util.Set;
 /** {@code GET /v1/history?key=K}: the versions and deletions of a key, newest first. */
 public record HistoryRoute(DataPlane plane) {
   private static final Set<String> PARAMETERS = Set.of("key", "limit", "page_token");
-  private static final int DEFAULT_LIMIT = 20;
 
   /**
    * Handles a GET or HEAD.
@@ -34,17 +30,12 @@ public record HistoryRoute(DataPlane plane) {
     if (key == null) {
       throw QuorateException.invalid("key", "the query parameter 'key' is missing");
     }
-    Authorizer.requireRead(caller, Keys.check(key));
-    int limit = (int) query.number("limit", 1, ReadOperation.Versions.MAX_LIMIT, DEFAULT_LIMIT);
+    KeyHistory history = KeyHistory.of(plane, caller, key, plane.deadline());
+    int limit =
+        (int) query.number("limit", 1, ReadOperation.Versions.MAX_LIMIT, KeyHistory.DEFAULT_LIMIT);
     String token = query.text("page_token");
     KeyHistory.Token from = token == null ? KeyHistory.Token.START : KeyHistory.Token.parse(token);
-    if (!plane.dispatcher().routing().table().hasVersionReads()) {
-      throw ErrorCode.UNAVAILABLE.error(
-          "can't list the versions of a key until all nodes are upgraded; finish the upgrade");
-    }
-    new KeyHistory(plane.dispatcher(), caller.tenantId(), key, plane.deadline())
-        .page(from, limit)
-        .onComplete(page -> send(exchange, page), exchange::fail);
+    history.page(from, limit).onComplete(page -> send(exchange, page), exchange::fail);
   }
 
   private void send(Exchange exchange, KeyHistory.Page page) {

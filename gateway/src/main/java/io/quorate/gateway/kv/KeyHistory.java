@@ -1,9 +1,13 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.proto.access.Authorizer;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult.TimedVersion;
 import io.quorate.proto.op.ReadResult.VersionPage;
@@ -21,6 +25,14 @@ import org.jspecify.annotations.Nullable;
  * the older ones that a rule has kept. On its event loop only.
  */
 record KeyHistory(Dispatcher dispatcher, int tenantId, byte[] key, long deadlineNanos) {
+  static final int DEFAULT_LIMIT = 20;
+
+  /** Returns the history of a key; throws if the key is invalid, or the caller may not read it. */
+  static KeyHistory of(DataPlane plane, Principal caller, byte[] key, long deadlineNanos) {
+    Authorizer.requireRead(caller, Keys.check(key));
+    return new KeyHistory(plane.dispatcher(), caller.tenantId(), key, deadlineNanos);
+  }
+
   /**
    * Where a page begins. Kept versions are counted, because restored ones have the revisions of
    * another history.
@@ -69,6 +81,11 @@ record KeyHistory(Dispatcher dispatcher, int tenantId, byte[] key, long deadline
 
   /** Reads a page of at most {@code limit} versions and deletions. */
   Future<Page> page(Token from, int limit) {
+    if (!dispatcher.routing().table().hasVersionReads()) {
+      return Future.failedFuture(
+          ErrorCode.UNAVAILABLE.error(
+              "can't list the versions of a key until all nodes are upgraded; finish the upgrade"));
+    }
     if (from.kept() >= 0) {
       return kept(List.of(), from, limit);
     }

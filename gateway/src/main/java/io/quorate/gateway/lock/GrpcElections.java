@@ -1,5 +1,6 @@
 package io.quorate.gateway.lock;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
@@ -11,6 +12,7 @@ import io.quorate.proto.op.Keys;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.v1.CampaignResponse;
+import io.quorate.v1.ElectionListResponse;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.ProclaimResponse;
@@ -63,6 +65,22 @@ public record GrpcElections(Queues queues) {
           Authorizer.requireRead(call.caller(), name);
           new LeaderStream(queues, name, call).open();
         });
+    methods.unaryCall(
+        PublicMethods.ELECTION_LIST,
+        Permission.DATA_READ,
+        (call, request) ->
+            calls.list(call, request.getLimit(), request.getPageToken()).map(GrpcElections::list));
+  }
+
+  private static ElectionListResponse list(QueueListing.Page page) {
+    ElectionListResponse.Builder response = ElectionListResponse.newBuilder();
+    for (QueueListing.Item item : page.items()) {
+      response.addItems(
+          ElectionListResponse.Item.newBuilder()
+              .setName(ByteString.copyFrom(item.name().name()))
+              .setState(message(item.first()).setCandidates(item.waiting() + 1)));
+    }
+    return response.setNextPageToken(page.nextToken()).build();
   }
 
   private Future<ProclaimResponse> proclaim(

@@ -7,6 +7,7 @@ import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.v1.LockGetResponse;
+import io.quorate.v1.LockListResponse;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.UnlockResponse;
 import java.util.List;
@@ -40,6 +41,23 @@ public record GrpcLocks(Queues queues) {
         Permission.DATA_READ,
         (caller, request, deadline) ->
             queues.places(caller, calls.name(request.getName())).map(GrpcLocks::message));
+    methods.unaryCall(
+        PublicMethods.LOCK_LIST,
+        Permission.DATA_READ,
+        (call, request) ->
+            calls.list(call, request.getLimit(), request.getPageToken()).map(GrpcLocks::list));
+  }
+
+  private static LockListResponse list(QueueListing.Page page) {
+    LockListResponse.Builder response = LockListResponse.newBuilder();
+    for (QueueListing.Item item : page.items()) {
+      response.addItems(
+          LockListResponse.Item.newBuilder()
+              .setName(ByteString.copyFrom(item.name().name()))
+              .setHolder(ShownPlace.first(QueueName.Kind.LOCK, item.first()).message())
+              .setWaiting(item.waiting()));
+    }
+    return response.setNextPageToken(page.nextToken()).build();
   }
 
   private static LockGetResponse message(List<Candidate> places) {

@@ -87,6 +87,13 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
     return queues.leave(RequestKey.of(caller, requestId), queue, lease(leaseId));
   }
 
+  /** Reads a page of the queues that the caller may read. */
+  Future<QueueListing.Page> list(GrpcCall<?> call, int limit, String pageToken) {
+    int checked = GrpcCall.pageLimit(limit, QueueListing.MAX_LIMIT, QueueListing.DEFAULT_LIMIT);
+    return new QueueListing(call.plane(), call.caller(), kind, checked, call.deadlineNanos())
+        .read(pageToken.isEmpty() ? null : pageToken);
+  }
+
   QueueName name(ByteString name) {
     return new QueueName(kind, name.toByteArray());
   }

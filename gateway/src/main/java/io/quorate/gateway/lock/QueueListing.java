@@ -4,14 +4,17 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueListing {
   static final int MAX_LIMIT = 1_000;
+  static final int DEFAULT_LIMIT = 100;
 
   /** A page ends with the queue in which it has read so many keys or bytes. */
   private static final int PAGE_KEYS = 10_000;
@@ -40,7 +44,12 @@ final class QueueListing {
    *
    * @param next the key at which the next page starts; null for the last page
    */
-  record Page(List<Item> items, byte @Nullable [] next) {}
+  record Page(List<Item> items, byte @Nullable [] next) {
+    /** The token of the next page; empty for the last page. */
+    String nextToken() {
+      return next == null ? "" : Base64.getUrlEncoder().withoutPadding().encodeToString(next);
+    }
+  }
 
   private final DataPlane plane;
   private final Principal caller;
@@ -56,17 +65,34 @@ final class QueueListing {
   private long bytes;
   private int chunks;
 
-  QueueListing(DataPlane plane, Principal caller, QueueName.Kind kind, int limit) {
+  QueueListing(
+      DataPlane plane, Principal caller, QueueName.Kind kind, int limit, long deadlineNanos) {
     this.plane = plane;
     this.caller = caller;
     this.kind = kind;
     this.limit = limit;
-    this.deadlineNanos = plane.deadline();
+    this.deadlineNanos = deadlineNanos;
   }
 
-  /** Reads the page that starts at a key of {@link QueueName.Kind#keys}. */
-  Future<Page> read(byte[] start) {
+  /** Reads the page of a token, or the first one. */
+  Future<Page> read(@Nullable String token) {
+    byte[] start = token == null ? kind.keys().start() : startOf(token);
     return ranges(Authorizer.readable(caller, new KeyRange(start, kind.keys().end())).iterator());
+  }
+
+  /** Decodes a page token, which is the key at which its page starts. */
+  private byte[] startOf(String token) {
+    String invalid = "invalid page token; start the list again without page_token";
+    byte[] start;
+    try {
+      start = Base64.getUrlDecoder().decode(token);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.PAGE_TOKEN_INVALID.error(invalid, e);
+    }
+    if (start.length > Limits.MAX_KEY_BYTES || !kind.keys().contains(start)) {
+      throw ErrorCode.PAGE_TOKEN_INVALID.error(invalid);
+    }
+    return start;
   }
 
   private Future<Page> ranges(Iterator<KeyRange> rest) {

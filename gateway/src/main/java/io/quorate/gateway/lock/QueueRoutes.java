@@ -12,13 +12,11 @@ import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.bytes.PercentDecoder;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
@@ -31,7 +29,6 @@ import java.util.Set;
 public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, String root) {
   private static final Set<String> CLAIM_PARAMETERS = Set.of("ttl", "lease", "wait", "keep");
   private static final byte[] NO_VALUE = {};
-  private static final int DEFAULT_LIMIT = 100;
 
   public void acquire(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
@@ -95,37 +92,18 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
   public void list(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
     RawQuery query = exchange.query(Set.of("limit", "page_token"));
-    int limit = (int) query.number("limit", 1, QueueListing.MAX_LIMIT, DEFAULT_LIMIT);
-    String token = query.text("page_token");
-    new QueueListing(plane, caller, kind, limit)
-        .read(token == null ? kind.keys().start() : startOf(token))
+    int limit = (int) query.number("limit", 1, QueueListing.MAX_LIMIT, QueueListing.DEFAULT_LIMIT);
+    new QueueListing(plane, caller, kind, limit, plane.deadline())
+        .read(query.text("page_token"))
         .map(this::json)
         .onComplete(exchange::json, exchange::fail);
-  }
-
-  /** Decodes a page token, which is the key at which its page starts. */
-  private byte[] startOf(String token) {
-    String invalid = "invalid page token; start the list again without page_token";
-    byte[] start;
-    try {
-      start = Base64.getUrlDecoder().decode(token);
-    } catch (IllegalArgumentException e) {
-      throw ErrorCode.PAGE_TOKEN_INVALID.error(invalid, e);
-    }
-    if (start.length > Limits.MAX_KEY_BYTES || !kind.keys().contains(start)) {
-      throw ErrorCode.PAGE_TOKEN_INVALID.error(invalid);
-    }
-    return start;
   }
 
   private JsonObject json(QueueListing.Page page) {
     JsonObject list =
         new JsonObject()
             .put("items", new JsonArray(page.items().stream().map(this::json).toList()));
-    byte[] next = page.next();
-    return next == null
-        ? list
-        : list.put("next_page_token", Base64.getUrlEncoder().withoutPadding().encodeToString(next));
+    return page.next() == null ? list : list.put("next_page_token", page.nextToken());
   }
 
   private JsonObject json(QueueListing.Item item) {

@@ -176,7 +176,11 @@ public final class RateLimitAdmission {
           switch (path) {
             case "/quorate.v1.Kv/Get" -> RouteClass.KV_READ;
             case "/quorate.v1.Kv/Put", "/quorate.v1.Kv/Delete" -> RouteClass.KV_WRITE;
-            case "/quorate.v1.Kv/Scan" -> RouteClass.SCAN;
+            case "/quorate.v1.Kv/Scan",
+                "/quorate.v1.Kv/History",
+                "/quorate.v1.Lock/List",
+                "/quorate.v1.Election/List" ->
+                RouteClass.SCAN;
             case "/quorate.v1.Watch/Watch" -> RouteClass.WATCH;
             case "/quorate.v1.Kv/Batch", "/quorate.v1.Kv/Txn" -> RouteClass.BATCH;
             default -> RouteClass.LEASE;

@@ -6,6 +6,7 @@ import io.quorate.gateway.http.RawQuery;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.scan.Folders;
+import io.quorate.v1.ScanRequest;
 import java.util.Objects;
 
 /**
@@ -42,8 +43,23 @@ record Listing(Folders folders, byte[] contains, boolean counts) {
     return listing;
   }
 
+  /** Reads the fields of a scan by gRPC, which has folders but no search. */
+  static Listing of(ScanRequest request) {
+    if (request.getDelimiter().isEmpty()) {
+      return PLAIN;
+    }
+    if (!request.getStart().isEmpty() || !request.getEnd().isEmpty() || request.getReverse()) {
+      throw invalidField("delimiter", "can't be combined with start, end or reverse");
+    }
+    byte[] delimiter = bounded("delimiter", request.getDelimiter().toByteArray());
+    return new Listing(new Folders(request.getPrefix().size(), delimiter), NOTHING, false);
+  }
+
   private static byte[] pattern(RawQuery query, String name) {
-    byte[] pattern = Objects.requireNonNullElse(query.bytes(name), NOTHING);
+    return bounded(name, Objects.requireNonNullElse(query.bytes(name), NOTHING));
+  }
+
+  private static byte[] bounded(String name, byte[] pattern) {
     if (pattern.length > MAX_PATTERN_BYTES) {
       throw invalidField(name, "must have at most " + MAX_PATTERN_BYTES + " bytes");
     }

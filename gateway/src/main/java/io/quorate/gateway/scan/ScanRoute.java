@@ -61,7 +61,7 @@ public final class ScanRoute {
   private static final long LISTING_NANOS = 500_000_000L;
 
   /** Each large folder takes a round of small fetches. So many count as one more request. */
-  private static final int ROUNDS_PER_REQUEST = 10;
+  static final int ROUNDS_PER_REQUEST = 10;
 
   private static final int RETRY_DELAY_MS = 5;
   private static final int MAX_QUEUED = 1_000;

@@ -231,11 +231,6 @@ public final class Scanner {
     return new Scanner(dispatcher, tenantId, range, stale, null, null, Listing.PLAIN);
   }
 
-  /** Starts a scan of a state that all groups had at one instant; used by streams. */
-  public static Scanner beginSnapshot(Dispatcher dispatcher, int tenantId, ScanRange range) {
-    return beginAt(dispatcher, tenantId, range, new ReadPoint.Snapshot());
-  }
-
   static Scanner beginAt(Dispatcher dispatcher, int tenantId, ScanRange range, ReadPoint point) {
     return new Scanner(dispatcher, tenantId, range, false, null, point, Listing.PLAIN);
   }

@@ -27,8 +27,8 @@ import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.kv.BatchRoute;
 import io.quorate.gateway.kv.CompactRoute;
+import io.quorate.gateway.kv.GrpcHistory;
 import io.quorate.gateway.kv.GrpcKv;
-import io.quorate.gateway.kv.GrpcScan;
 import io.quorate.gateway.kv.HistoryRoute;
 import io.quorate.gateway.kv.KeyPolls;
 import io.quorate.gateway.kv.KeyUpdates;
@@ -46,6 +46,7 @@ import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.quota.DelayingAdmission;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
+import io.quorate.gateway.scan.GrpcScan;
 import io.quorate.gateway.scan.ScanRoute;
 import io.quorate.gateway.watch.GrpcWatch;
 import io.quorate.gateway.watch.WatchHub;
@@ -69,6 +70,9 @@ final class DataServices {
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
   private final BufferBudget requestBudget;
+  private final HealthProbes health;
+  private final GrpcHealth grpcHealth;
+  private final GrpcReflection reflection = new GrpcReflection();
 
   DataServices(
       Vertx vertx,
@@ -77,10 +81,13 @@ final class DataServices {
       Access access,
       TenantMeters meters,
       GatewayMetrics metrics,
-      RangeDeletionJournal deletions) {
+      RangeDeletionJournal deletions,
+      HealthProbes health) {
     SecureRandom random = new SecureRandom();
     long bufferedBytes = limits.bufferedBytes();
     this.limits = limits;
+    this.health = health;
+    this.grpcHealth = new GrpcHealth(dispatcher.timer(), health::ready);
     this.requestBudget = new BufferBudget(bufferedBytes);
     this.leases = new LeaseOperations(dispatcher, random::nextLong);
     this.plane =
@@ -108,7 +115,7 @@ final class DataServices {
   }
 
   /** The data routes in matching order, most frequently used first. */
-  List<DataRoute> routes(HealthProbes health) {
+  List<DataRoute> routes() {
     KvRoutes keys = new KvRoutes(plane, polls);
     BulkRoute bulk = new BulkRoute(plane);
     LeaseRoutes lease = new LeaseRoutes(leases, plane);
@@ -158,10 +165,13 @@ final class DataServices {
     GrpcMethods methods = new GrpcMethods(plane, requestBudget);
     new GrpcKv(plane, transactions).bind(methods);
     GrpcScan.bind(methods);
+    new GrpcHistory(plane).bind(methods);
     new GrpcWatch(watches).bind(methods);
     new GrpcLocks(queues).bind(methods);
     new GrpcElections(queues).bind(methods);
     new GrpcLeases(leases).bind(methods);
+    grpcHealth.bind(methods);
+    reflection.bind(methods);
     return methods;
   }
 
@@ -196,5 +206,7 @@ final class DataServices {
     queues.close();
     polls.close();
     watches.close();
+    grpcHealth.close();
+    reflection.close();
   }
 }

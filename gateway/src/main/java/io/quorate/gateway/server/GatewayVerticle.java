@@ -123,7 +123,8 @@ final class GatewayVerticle extends VerticleBase {
             access,
             shared.meters(),
             modules.metrics(),
-            deletions);
+            deletions,
+            shared.health());
     RateLimitAdmission admission =
         new RateLimitAdmission(
             shared.meters(),
@@ -137,7 +138,7 @@ final class GatewayVerticle extends VerticleBase {
         dividesRates ? new RateExchange(vertx, shared.meters(), parts.client()) : null;
     RequestRouter door =
         new RequestRouter(
-            services.routes(shared.health()),
+            services.routes(),
             services.grpc(),
             ApiRouter.of(vertx, modules.routes(parts, access), admission::enterFree),
             modules.metrics(),

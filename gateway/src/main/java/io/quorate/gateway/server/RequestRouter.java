@@ -102,6 +102,10 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     Ending ending = new Ending(request, route, System.nanoTime());
     response.endHandler(ending);
     Exchange exchange = new Exchange(request, requestId);
+    if (isCall && grpc.isAnonymous(path)) {
+      serveCall(exchange, ending);
+      return;
+    }
     Future<?> caller =
         authenticator.prepare(
             request.getHeader(HttpHeaders.AUTHORIZATION),
@@ -137,14 +141,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       }
     }
     if (route == RouteClass.GRPC) {
-      if (GrpcRequests.rejectsCompressed(request)) {
-        exchange.dropBody();
-      } else {
-        if (GrpcRequests.streamsRequests(request) && ending.visit != null) {
-          GuardedConnection.of(request.connection()).allowStreaming(request);
-        }
-        grpc.handle(exchange);
-      }
+      serveCall(exchange, ending);
     } else if (dataRoute != null) {
       request.exceptionHandler(
           failure ->
@@ -165,6 +162,18 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       }
       router.handle(request);
     }
+  }
+
+  private void serveCall(Exchange exchange, Ending ending) {
+    HttpServerRequest request = exchange.request();
+    if (GrpcRequests.rejectsCompressed(request)) {
+      exchange.dropBody();
+      return;
+    }
+    if (GrpcRequests.streamsRequests(request) && ending.visit != null) {
+      GuardedConnection.of(request.connection()).allowStreaming(request);
+    }
+    grpc.handle(exchange);
   }
 
   private @Nullable DataRoute dataRoute(String path) {

@@ -8,8 +8,12 @@ import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ElectionListRequest;
+import io.quorate.v1.ElectionListResponse;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
+import io.quorate.v1.HistoryRequest;
+import io.quorate.v1.HistoryResponse;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseGrantRequest;
@@ -24,6 +28,8 @@ import io.quorate.v1.LeaseTimeToLiveRequest;
 import io.quorate.v1.LeaseTimeToLiveResponse;
 import io.quorate.v1.LockGetRequest;
 import io.quorate.v1.LockGetResponse;
+import io.quorate.v1.LockListRequest;
+import io.quorate.v1.LockListResponse;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.ProclaimRequest;
@@ -61,6 +67,8 @@ public final class PublicMethods {
       protobuf(KV, "Scan", ScanRequest.parser(), ScanResponse.parser());
   public static final Method<TxnRequest, TxnResponse> KV_TXN =
       protobuf(KV, "Txn", TxnRequest.parser(), TxnResponse.parser());
+  public static final Method<HistoryRequest, HistoryResponse> KV_HISTORY =
+      protobuf(KV, "History", HistoryRequest.parser(), HistoryResponse.parser());
 
   public static final Method<WatchRequest, WatchResponse> WATCH =
       protobuf(
@@ -86,6 +94,8 @@ public final class PublicMethods {
       protobuf(LOCKS, "Unlock", UnlockRequest.parser(), UnlockResponse.parser());
   public static final Method<LockGetRequest, LockGetResponse> LOCK_GET =
       protobuf(LOCKS, "Get", LockGetRequest.parser(), LockGetResponse.parser());
+  public static final Method<LockListRequest, LockListResponse> LOCK_LIST =
+      protobuf(LOCKS, "List", LockListRequest.parser(), LockListResponse.parser());
   public static final Method<CampaignRequest, CampaignResponse> CAMPAIGN =
       protobuf(ELECTION, "Campaign", CampaignRequest.parser(), CampaignResponse.parser());
   public static final Method<ProclaimRequest, ProclaimResponse> PROCLAIM =
@@ -96,6 +106,8 @@ public final class PublicMethods {
       protobuf(ELECTION, "Resign", ResignRequest.parser(), ResignResponse.parser());
   public static final Method<LeaderRequest, LeaderResponse> OBSERVE =
       protobuf(ELECTION, "Observe", LeaderRequest.parser(), LeaderResponse.parser());
+  public static final Method<ElectionListRequest, ElectionListResponse> ELECTION_LIST =
+      protobuf(ELECTION, "List", ElectionListRequest.parser(), ElectionListResponse.parser());
 
   private PublicMethods() {}
 }

@@ -21,6 +21,7 @@ import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.FormatLevelGuard;
 import io.quorate.storage.service.api.HealthService;
 import io.quorate.storage.service.api.KvService;
+import io.quorate.storage.service.api.ReflectionService;
 import io.quorate.storage.service.internal.BackupService;
 import io.quorate.storage.service.internal.DataService;
 import io.quorate.storage.service.internal.PlanService;
@@ -176,7 +177,8 @@ public final class StorageNode {
             controller.cuts.cuts(),
             process.memory,
             process.registry),
-        new HealthService(this::readiness));
+        new HealthService(this::readiness),
+        new ReflectionService());
   }
 
   private Optional<String> refusalAsDuplicate(NodeState state) {

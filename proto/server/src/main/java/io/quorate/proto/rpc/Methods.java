@@ -62,6 +62,8 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
+import io.quorate.internal.v1.reflection.ServerReflectionRequest;
+import io.quorate.internal.v1.reflection.ServerReflectionResponse;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcMessageDecoder;
@@ -185,6 +187,19 @@ public final class Methods {
       protobuf(HEALTH, "Check", HealthCheckRequest.parser(), HealthCheckResponse.parser());
   public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_WATCH =
       protobuf(HEALTH, "Watch", HealthCheckRequest.parser(), HealthCheckResponse.parser());
+
+  public static final Method<ServerReflectionRequest, ServerReflectionResponse> REFLECTION =
+      protobuf(
+          ServiceName.create("grpc.reflection.v1.ServerReflection"),
+          "ServerReflectionInfo",
+          ServerReflectionRequest.parser(),
+          ServerReflectionResponse.parser());
+  public static final Method<ServerReflectionRequest, ServerReflectionResponse> REFLECTION_ALPHA =
+      protobuf(
+          ServiceName.create("grpc.reflection.v1alpha.ServerReflection"),
+          "ServerReflectionInfo",
+          ServerReflectionRequest.parser(),
+          ServerReflectionResponse.parser());
 
   private Methods() {}
 

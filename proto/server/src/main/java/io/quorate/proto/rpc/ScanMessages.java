@@ -1,7 +1,9 @@
 package io.quorate.proto.rpc;
 
+import com.google.protobuf.ByteString;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.scan.Folders;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.watch.Positions;
 import io.quorate.v1.ScanRequest;
@@ -46,9 +48,16 @@ public final class ScanMessages {
   }
 
   /** Starts a response; the first one of a stream also needs the revisions. */
-  public static ScanResponse.Builder response(List<Entry> rows) {
+  public static ScanResponse.Builder response(List<Entry> rows, Folders folders) {
     ScanResponse.Builder response = ScanResponse.newBuilder();
-    rows.forEach(row -> response.addKvs(Records.message(row)));
+    for (Entry row : rows) {
+      byte[] folder = folders.of(row.key());
+      if (folder == null) {
+        response.addKvs(Records.message(row));
+      } else {
+        response.addFolders(ByteString.copyFrom(folder));
+      }
+    }
     return response;
   }
 }

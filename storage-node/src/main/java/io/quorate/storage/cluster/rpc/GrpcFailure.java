@@ -32,6 +32,15 @@ public final class GrpcFailure extends RuntimeException {
     return new GrpcFailure(code.error(detail), "", 0);
   }
 
+  /**
+   * The final error for a request that only a gateway can serve: UNIMPLEMENTED, without a code.
+   * Released Java clients send exactly such a request to a gateway, and take a code that they don't
+   * know for an unknown outcome.
+   */
+  public static GrpcFailure needsGateway(String reason) {
+    return of(ErrorCode.METHOD_NOT_ALLOWED, reason + "; use a gateway for this request");
+  }
+
   /** Converts an expected error; anything else is a bug, and is logged with its stack trace. */
   public static GrpcFailure of(Throwable error, String method) {
     if (error instanceof GrpcFailure failure) {
@@ -48,7 +57,9 @@ public final class GrpcFailure extends RuntimeException {
   public void end(GrpcServerResponse<?, ?> response) {
     GrpcStatus status = GrpcStatus.valueOf(error.code().grpcStatus());
     response.status(status == null ? GrpcStatus.UNKNOWN : status).statusMessage(error.detail());
-    GrpcTrailers.put(response.trailers(), error);
+    if (status != GrpcStatus.UNIMPLEMENTED) {
+      GrpcTrailers.put(response.trailers(), error);
+    }
     if (!leader.isEmpty()) {
       response.trailers().set(GrpcTrailers.LEADER, leader);
     }

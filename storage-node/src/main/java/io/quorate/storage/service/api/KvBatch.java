@@ -21,7 +21,6 @@ import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -89,11 +88,9 @@ final class KvBatch {
         results[i] = e;
       }
     }
-    // The first group that can't be served here determines where the caller is redirected.
-    Map<Group, Part> led = new LinkedHashMap<>();
-    parts.forEach(
-        (groupId, part) -> led.put(session.leaders().require(groupId, !part.needsLeader()), part));
-    led.forEach(this::send);
+    new LocalGroups(session.leaders())
+        .require(parts.keySet(), groupId -> part(groupId).needsLeader())
+        .forEach((groupId, group) -> send(group, part(groupId)));
     countDown();
   }
 
@@ -124,7 +121,11 @@ final class KvBatch {
   }
 
   private Part part(int shard) {
-    return parts.computeIfAbsent(session.groupOf(shard), group -> new Part());
+    return part(session.groupOf(shard));
+  }
+
+  private Part part(String groupId) {
+    return parts.computeIfAbsent(groupId, group -> new Part());
   }
 
   private void send(Group group, Part part) {

@@ -57,6 +57,10 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
 
   @Override
   protected void start(ScanRequest request) {
+    if (!request.getBefore().isEmpty() || !request.getDelimiter().isEmpty()) {
+      throw GrpcFailure.needsGateway(
+          "storage nodes don't serve scans with 'before' or 'delimiter'");
+    }
     Run started = new Run(request);
     run = started;
     if (ScanMessages.isSnapshot(request)) {
@@ -158,7 +162,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
       List<Entry> rows = new ArrayList<>();
       merge.take(rows, Math.min(CHUNK_ROWS, rowsLeft), CHUNK_BYTES);
       rowsLeft -= rows.size();
-      ScanResponse.Builder chunk = ScanMessages.response(rows);
+      ScanResponse.Builder chunk = ScanMessages.response(rows, Folders.NONE);
       if (!revisionsSent) {
         ScanMessages.putRevisions(chunk.setAsOfMs(asOfMs), merge.revisions());
       }

@@ -43,6 +43,7 @@ import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -52,11 +53,26 @@ import java.util.function.Supplier;
 /**
  * {@code quorate.v1.Kv}, {@code Watch} and {@code Lease} on a storage node, for services that want
  * to skip the gateway hop. Tokens and checks are the same, but a key whose group this node does not
- * lead is rejected with the leader's address, and so is a batch or scan that touches such a group.
+ * lead is rejected with the leader's address. {@link LocalGroups} has the rule for several groups.
  *
  * <p>The token is verified from the call's headers, before its message is read.
  */
 public final class KvService implements Service {
+  private static final List<Method<?, ?>> GATEWAY_METHODS =
+      List.of(
+          PublicMethods.KV_HISTORY,
+          PublicMethods.LEASE_LIST,
+          PublicMethods.LOCK,
+          PublicMethods.UNLOCK,
+          PublicMethods.LOCK_GET,
+          PublicMethods.LOCK_LIST,
+          PublicMethods.CAMPAIGN,
+          PublicMethods.PROCLAIM,
+          PublicMethods.LEADER,
+          PublicMethods.RESIGN,
+          PublicMethods.OBSERVE,
+          PublicMethods.ELECTION_LIST);
+
   private final CatalogFeed feed;
   private final Groups groups;
   private final RangeDeletionJournal deletions;
@@ -117,6 +133,14 @@ public final class KvService implements Service {
           Permission.DATA_READ,
           (session, grpc) -> new KvScan(session, grpc, cuts));
       stream(PublicMethods.WATCH, Permission.DATA_READ, KvWatch::new);
+      GATEWAY_METHODS.forEach(this::referToGateway);
+    }
+
+    private <Q, R> void referToGateway(Method<Q, R> method) {
+      GrpcFailure failure =
+          GrpcFailure.needsGateway("storage nodes don't serve " + method.fullName());
+      InboundCall.serve(
+          server, method, ErrorCode.DEADLINE_EXCEEDED, (call, request) -> call.fail(failure));
     }
 
     private <Q, R> void unary(

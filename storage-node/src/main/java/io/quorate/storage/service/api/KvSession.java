@@ -195,8 +195,7 @@ record KvSession(
           .serving(owner)
           .filter(group -> group.machine().position().revision() >= revision)
           .isEmpty()) {
-        throw ErrorCode.UNAVAILABLE.error(
-            "this node lacks the history from before the key moved; read it through a gateway");
+        throw GrpcFailure.needsGateway("this node lacks the history from before the key moved");
       }
       read(owner, ReadRoutes.atFormerOwner(get, revision), true, call, KeyMessages::get);
     } catch (GrpcFailure | QuorateException e) {

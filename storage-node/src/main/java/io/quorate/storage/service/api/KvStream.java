@@ -54,9 +54,9 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
     return session.tenant().layout(start, end);
   }
 
-  /** Fails, with the leader's address, if one of the groups can't be served here. */
+  /** Fails if one of the groups can't be served here. */
   void requireGroups(ShardLayout layout, boolean anyReplica) {
-    layout.groupIds().forEach(groupId -> session.leaders().require(groupId, anyReplica));
+    new LocalGroups(session.leaders()).require(layout.groupIds(), groupId -> !anyReplica);
   }
 
   boolean mayReroute() {

@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.access;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.gateway.openapi.Example;
+import io.quorate.internal.v1.reflection.ServerReflectionRequest;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
@@ -10,7 +11,9 @@ import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ElectionListRequest;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.HistoryRequest;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseKeepAliveRequest;
@@ -19,6 +22,7 @@ import io.quorate.v1.LeaseListRequest;
 import io.quorate.v1.LeaseRevokeRequest;
 import io.quorate.v1.LeaseTimeToLiveRequest;
 import io.quorate.v1.LockGetRequest;
+import io.quorate.v1.LockListRequest;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.PutRequest;
@@ -219,6 +223,11 @@ final class Operations {
             BatchRequest.newBuilder().addOperations(BatchOperation.newBuilder().setPut(put))),
         entry(PublicMethods.KV_TXN, TxnRequest.newBuilder().addSuccess(step)),
         entry(PublicMethods.KV_SCAN, ScanRequest.newBuilder()),
+        entry(PublicMethods.KV_HISTORY, HistoryRequest.newBuilder().setKey(KEY)),
+        entry(PublicMethods.LOCK_LIST, LockListRequest.newBuilder()),
+        entry(PublicMethods.ELECTION_LIST, ElectionListRequest.newBuilder()),
+        entry(Methods.REFLECTION, ServerReflectionRequest.newBuilder().setListServices("")),
+        entry(Methods.REFLECTION_ALPHA, ServerReflectionRequest.newBuilder().setListServices("")),
         entry(PublicMethods.WATCH, WatchRequest.newBuilder()),
         entry(
             PublicMethods.LEASE_GRANT,

@@ -1,18 +1,19 @@
-package io.quorate.gateway.kv;
+package io.quorate.gateway.scan;
 
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.ScanMessages;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 
 /** {@code Kv/Scan}: a whole range as a stream, with backpressure from its reader. */
 public final class GrpcScan {
@@ -21,9 +22,11 @@ public final class GrpcScan {
 
   private final GrpcCall<ScanResponse> call;
   private final ScanRange range;
+  private final Listing listing;
   private final Scanner scanner;
   private final long endNanos;
   private long left;
+  private int chargedRequests;
   private boolean begun;
   private Future<Void> sent = Future.succeededFuture();
 
@@ -34,10 +37,16 @@ public final class GrpcScan {
     this.range = ScanMessages.range(request);
     Authorizer.requireRead(call.caller(), range.start(), range.end());
     int tenantId = call.caller().tenantId();
+    this.listing = Listing.of(request);
     this.scanner =
-        ScanMessages.isSnapshot(request)
-            ? Scanner.beginSnapshot(plane.dispatcher(), tenantId, range)
-            : Scanner.begin(plane.dispatcher(), tenantId, range, request.getStale());
+        new Scanner(
+            plane.dispatcher(),
+            tenantId,
+            range,
+            request.getStale(),
+            null,
+            readPoint(request),
+            listing);
     this.left = ScanMessages.limit(request);
     this.endNanos = timeoutMs <= 0 ? Long.MAX_VALUE : plane.nanoTime() + timeoutMs * 1_000_000;
   }
@@ -49,13 +58,32 @@ public final class GrpcScan {
         (call, request) -> new GrpcScan(call, request).next());
   }
 
+  private static @Nullable ReadPoint readPoint(ScanRequest request) {
+    if (request.getBefore().isEmpty()) {
+      return ScanMessages.isSnapshot(request) ? new ReadPoint.Snapshot() : null;
+    }
+    if (request.getStale() || request.getSnapshot()) {
+      throw QuorateException.invalidField("before", "can't be combined with stale or snapshot");
+    }
+    return ReadPoint.before(request.getBefore());
+  }
+
   private void next() {
     if (call.reply().isOver()) {
       return;
     }
     Future.succeededFuture()
         .compose(now -> scanner.next(budget()))
+        .andThen(read -> chargeFolders())
         .onComplete(this::write, call.reply()::fail);
+  }
+
+  private void chargeFolders() {
+    if (listing.hasFolders()) {
+      int requests = scanner.rounds() / ScanRoute.ROUNDS_PER_REQUEST;
+      call.plane().rateLimit().more(call.caller().tenantId(), requests - chargedRequests);
+      chargedRequests = requests;
+    }
   }
 
   /** Returns the next chunk's budget; throws if the deadline has passed or read access is lost. */
@@ -74,7 +102,7 @@ public final class GrpcScan {
     if (call.reply().isOver()) {
       return;
     }
-    ScanResponse.Builder message = ScanMessages.response(chunk.rows());
+    ScanResponse.Builder message = ScanMessages.response(chunk.rows(), listing.folders());
     if (!begun) {
       begun = true;
       ScanMessages.putRevisions(message, scanner.revisions());
