@@ -6,7 +6,6 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.LongTest;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The commands of the README's tour and of the guides for developers and owners work. */
@@ -16,9 +15,6 @@ final class GuidesIT {
   private static final List<String> PAGES =
       List.of("docs/DEVELOPING.md", "docs/TENANTS.md", "README.md");
 
-  /** A comment that states a part of its command's output. */
-  private static final Pattern PRINTS = Pattern.compile(" +# prints (.*)");
-
   @Test
   void eachPageDoesWhatItSays() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false);
@@ -26,15 +22,9 @@ final class GuidesIT {
         DevCluster.start("guides", options.forBusyMachine(), data -> {}, List.of("--demo"))) {
       for (String page : PAGES) {
         Runbook reader = new Runbook(cluster, page);
-        reader.instead(PRINTS.pattern(), command -> check(reader, command));
+        reader.checkPrints();
         assertThat(reader.run(reader.sections().toArray(String[]::new))).isNotEmpty();
       }
     }
-  }
-
-  private static void check(Runbook reader, String command) throws Exception {
-    String expected = PRINTS.matcher(command).results().findFirst().orElseThrow().group(1);
-    String printed = reader.command(PRINTS.matcher(command).replaceFirst(""));
-    assertThat(printed).as(command).contains(expected);
   }
 }

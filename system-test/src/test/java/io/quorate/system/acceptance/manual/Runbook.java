@@ -43,6 +43,9 @@ public final class Runbook implements AutoCloseable {
       Pattern.compile(
           "(\\./)?quorate (?!dev|node|gateway|certs|lock|elect)(?!.*(\\w\\.[a-z]|data/))[^|<>$&;\"\\\\#]*");
 
+  /** A comment that states a part of its command's output. */
+  private static final Pattern PRINTS = Pattern.compile(" +# prints (.*)");
+
   /** What a test does in the place of a command. */
   public interface Step {
     void run(String command) throws Exception;
@@ -90,6 +93,18 @@ public final class Runbook implements AutoCloseable {
   /** Runs a step in the place of the page's commands in which the pattern is found. */
   public void instead(String pattern, Step step) {
     steps.put(Pattern.compile(pattern), step);
+  }
+
+  /** Compares the output of each command that has a comment {@code # prints} with that comment. */
+  public void checkPrints() {
+    instead(
+        PRINTS.pattern(),
+        command -> {
+          String expected = PRINTS.matcher(command).results().findFirst().orElseThrow().group(1);
+          assertThat(command(PRINTS.matcher(command).replaceFirst("")))
+              .as(command)
+              .contains(expected);
+        });
   }
 
   /** Runs sections with their subsections, in the given order; returns what the commands print. */
