@@ -52,7 +52,7 @@ final class ReleasedEtcdIT {
     }
   }
 
-  private static void assertIsWhole(ReleaseWithBackups data, DevCluster cluster) throws Exception {
+  static void assertIsWhole(ReleaseWithBackups data, DevCluster cluster) throws Exception {
     HttpRequest allKeys =
         HttpRequest.newBuilder(cluster.etcdUrl().orElseThrow().resolve("/v3/kv/range"))
             .version(HttpClient.Version.HTTP_1_1)
