@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Modification;
 import java.time.Instant;
@@ -24,7 +25,12 @@ public final class Browse {
   }
 
   /** A key, or the common prefix of a folder's keys. */
-  public record Name(byte[] bytes, boolean isFolder) {}
+  public record Name(byte[] bytes, boolean isFolder) {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /**
    * A write of a key, or its deletion.

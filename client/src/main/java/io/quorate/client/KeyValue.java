@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Modification;
@@ -69,5 +70,10 @@ public record KeyValue(
       throw new IllegalStateException("no value: the key was read with keysOnly");
     }
     return value;
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.proto.bytes.RecordText;
 
 /**
  * The leader of an election.
@@ -14,4 +15,9 @@ public record Leader(
     @JsonProperty("lease") @JsonFormat(shape = JsonFormat.Shape.STRING) long leaseId,
     long fencingToken,
     byte[] value,
-    long modRevision) {}
+    long modRevision) {
+  @Override
+  public String toString() {
+    return RecordText.of(this);
+  }
+}

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.quorate.proto.bytes.RecordText;
 import java.util.List;
 
 /**
@@ -19,5 +20,10 @@ public record LeaseInfo(
     boolean moreKeys) {
   public LeaseInfo {
     keys = List.copyOf(keys);
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.time.TimeSpan;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -171,5 +172,10 @@ public record ScanRequest(
       query.append("&page_token=").append(PercentEncoding.query(pageToken));
     }
     return query.toString();
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Modification;
 import java.time.Instant;
@@ -60,6 +61,11 @@ public record WatchEvent(
 
     public boolean isPut() {
       return put != null;
+    }
+
+    @Override
+    public String toString() {
+      return RecordText.of(this);
     }
   }
 }

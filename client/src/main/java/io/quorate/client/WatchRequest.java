@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
@@ -116,5 +117,10 @@ public record WatchRequest(
       query.append("&start_revision=").append(startRevision);
     }
     return "/v1/watch" + (query.isEmpty() ? "" : "?" + query.substring(1));
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -2,17 +2,22 @@ package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.admin.RevertPreview;
+import io.quorate.proto.admin.AdminAction;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +43,49 @@ class PublicApiTest {
       }
     }
     assertThat(shown).isEmpty();
+  }
+
+  @Test
+  void noRecordPrintsTheAddressOfAnArray() throws Exception {
+    Set<Class<?>> types = new HashSet<>();
+    publicTypes().forEach(type -> addReachable(type, types));
+    AdminAction.all().forEach(action -> addReachable(action.request(), types));
+    List<Class<?>> withArrays = types.stream().filter(PublicApiTest::isRecordWithArray).toList();
+
+    assertThat(withArrays).contains(KeyValue.class, RevertPreview.RevertedKey.class);
+    for (Class<?> type : withArrays) {
+      // The method that the compiler generates is final.
+      assertThat(Modifier.isFinal(type.getMethod("toString").getModifiers()))
+          .as("%s has the generated toString", type)
+          .isFalse();
+    }
+  }
+
+  private static boolean isRecordWithArray(Class<?> type) {
+    return type.isRecord()
+        && Stream.of(type.getRecordComponents())
+            .anyMatch(component -> component.getGenericType().getTypeName().contains("[]"));
+  }
+
+  private static void addReachable(Type type, Set<Class<?>> found) {
+    List<Type> next = new ArrayList<>();
+    if (type instanceof ParameterizedType generic) {
+      next.addAll(List.of(generic.getActualTypeArguments()));
+    } else if (type instanceof Class<?> plain
+        && plain.getName().startsWith("io.quorate.")
+        && found.add(plain)) {
+      next.addAll(List.of(plain.getGenericInterfaces()));
+      if (plain.isSealed()) {
+        next.addAll(List.of(plain.getPermittedSubclasses()));
+      }
+      for (Method method : plain.getMethods()) {
+        next.add(method.getGenericReturnType());
+        if (plain.getName().startsWith("io.quorate.client.")) {
+          next.addAll(List.of(method.getGenericParameterTypes()));
+        }
+      }
+    }
+    next.forEach(other -> addReachable(other, found));
   }
 
   private static void check(Class<?> type, String name, List<String> shown) {

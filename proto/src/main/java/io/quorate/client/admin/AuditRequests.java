@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.bytes.RecordText;
 import org.jspecify.annotations.Nullable;
 
 /** Requests for the heads and the retention settings of audit logs, and reports to them. */
@@ -62,5 +63,10 @@ public interface AuditRequests {
           @Nullable Long revision,
       @Schema(value = "Keys that were written", minimum = 0) @Nullable Long restored,
       @Schema(value = "Keys that were deleted", minimum = 0) @Nullable Long deleted)
-      implements AdminRequest<Void> {}
+      implements AdminRequest<Void> {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 }

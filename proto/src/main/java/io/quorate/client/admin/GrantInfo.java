@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.key.KeyPrefix;
 import java.util.Arrays;
 
@@ -18,5 +19,10 @@ public record GrantInfo(boolean read, boolean write, byte[] start, byte[] end) {
 
   public boolean isPrefix() {
     return Arrays.equals(end, KeyPrefix.end(start));
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

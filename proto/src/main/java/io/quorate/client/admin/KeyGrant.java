@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import java.util.Objects;
@@ -49,5 +50,10 @@ public record KeyGrant(
             write,
             Objects.requireNonNullElse(start, NO_BOUND),
             Objects.requireNonNullElse(end, NO_BOUND));
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

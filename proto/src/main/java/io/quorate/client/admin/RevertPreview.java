@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import io.quorate.proto.bytes.RecordText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,5 +18,15 @@ public record RevertPreview(
               value =
                   "`skip`: the key has a lease, or its earlier version had a lease or, in a revert, a TTL",
               values = {"undelete", "overwrite", "delete", "skip"})
-          String effect) {}
+          String effect) {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
+  }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.time.TimeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,12 @@ public interface RevertRequests {
       @Schema("The `next_start` of the previous page") byte @Nullable [] start,
       @Schema(value = "The most keys to list; absent: 1,000", minimum = 1, maximum = 10_000)
           @Nullable Integer limit)
-      implements AdminRequest<RevertPreview> {}
+      implements AdminRequest<RevertPreview> {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   @AdminRoute(
       value = "POST /admin/v1/reverts",
@@ -50,7 +56,12 @@ public interface RevertRequests {
       @Schema("Revert this key instead") byte @Nullable [] key,
       @Schema(value = BEFORE, maxLength = MAX_BEFORE, example = "1s") String before,
       @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted)
-      implements AdminRequest<RevertInfo> {}
+      implements AdminRequest<RevertInfo> {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   @AdminRoute(
       value = "GET /admin/v1/reverts",

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.VersionRules;
 import java.util.Arrays;
 
@@ -23,5 +24,10 @@ public record VersionRuleInfo(
   @Override
   public int hashCode() {
     return 31 * Arrays.hashCode(prefix) + versions;
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

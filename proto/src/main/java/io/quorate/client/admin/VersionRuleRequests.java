@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.VersionRules;
 import java.util.List;
 
@@ -24,7 +25,12 @@ public interface VersionRuleRequests {
       @Schema(value = "Empty: all keys", example = "\"config/\"") byte[] prefix,
       @Schema(value = VersionRuleInfo.VERSIONS, maximum = VersionRules.MAX_VERSIONS, example = "10")
           int versions)
-      implements AdminRequest<VersionRuleInfo> {}
+      implements AdminRequest<VersionRuleInfo> {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   @AdminRoute(
       value = "DELETE /admin/v1/tenants/{tenant}/version-rules",
@@ -33,5 +39,10 @@ public interface VersionRuleRequests {
       status = 204)
   record DeleteVersionRule(
       @Schema(example = "default") String tenant, @Schema(example = "config/") byte[] prefix)
-      implements AdminRequest<Void> {}
+      implements AdminRequest<Void> {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.quorate.proto.key;
 
+import io.quorate.proto.bytes.RecordText;
 import java.util.Arrays;
 
 /**
@@ -37,5 +38,10 @@ public record KeyRange(byte[] start, byte[] end) {
 
   public boolean endsBefore(KeyRange other) {
     return end.length > 0 && (other.end.length == 0 || Arrays.compareUnsigned(end, other.end) < 0);
+  }
+
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

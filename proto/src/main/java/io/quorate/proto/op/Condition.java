@@ -1,5 +1,7 @@
 package io.quorate.proto.op;
 
+import io.quorate.proto.bytes.RecordText;
+
 /** A write's precondition on the key's current record, in the forms of RFC 9110 §13. */
 public sealed interface Condition {
   /** The variants, for exhaustive switches. */
@@ -58,6 +60,11 @@ public sealed interface Condition {
     @Override
     public Kind kind() {
       return Kind.REVISIONS;
+    }
+
+    @Override
+    public String toString() {
+      return RecordText.of(this);
     }
   }
 
