@@ -60,8 +60,6 @@ import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.Member;
 import java.io.InputStream;
-import java.net.http.HttpResponse.BodySubscriber;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -163,14 +161,14 @@ public final class Admin {
    * Downloads a file, such as {@code new GroupRequests.DownloadSnapshot("g1", "g1-9", null)}.
    *
    * @return the content, which the caller reads and closes; an {@link java.io.IOException} from the
-   *     stream means that the transfer failed
+   *     stream means that the transfer failed, or that no data arrived within the client's timeout
    */
   public InputStream open(AdminRequest<byte[]> request) {
     AdminAction<byte[]> action = AdminAction.of(typeOf(request));
 
-    BodySubscriber<InputStream> content = BodySubscribers.ofInputStream();
+    Download content = new Download(transport.timeout());
     Blocking.read(transport.stream(callOf(action, request))).subscribe(content);
-    return content.getBody().toCompletableFuture().join();
+    return content;
   }
 
   public ClusterInfo cluster() {

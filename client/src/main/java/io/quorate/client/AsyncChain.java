@@ -21,24 +21,32 @@ abstract class AsyncChain<T> extends CompletableFuture<T> {
     var unused =
         step.whenComplete(
             (result, error) -> {
-              if (error != null) {
-                completeExceptionally(unwrapped(error));
-              } else {
+              if (pending.isCancelled()) {
+                return;
+              }
+              if (error == null) {
                 guarded(() -> then.accept(result));
+              } else {
+                fail(unwrapped(error));
               }
             });
   }
 
-  /** Runs a step unless the chain is done. An exception fails the chain, so no caller hangs. */
+  /** Runs a step unless the chain is done. Whatever it throws fails the chain. */
   final void guarded(Runnable step) {
     if (isDone()) {
       return;
     }
     try {
       step.run();
-    } catch (RuntimeException e) {
-      completeExceptionally(e);
+    } catch (Throwable e) {
+      fail(e);
     }
+  }
+
+  /** Ends the chain after a step has failed or thrown. */
+  void fail(Throwable error) {
+    completeExceptionally(error);
   }
 
   /** Unwraps a CompletionException. */

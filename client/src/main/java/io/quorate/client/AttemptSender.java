@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +11,7 @@ interface AttemptSender<T> {
    * exceptionally only for a response that can't be decoded.
    *
    * @param tokens null for unauthenticated calls
+   * @param deadlineNanos the {@link System#nanoTime} at which {@link Attempts} cancels the future
    */
-  CompletableFuture<AttemptResult<T>> attempt(@Nullable Tokens tokens, Duration remaining);
+  CompletableFuture<AttemptResult<T>> attempt(@Nullable Tokens tokens, long deadlineNanos);
 }

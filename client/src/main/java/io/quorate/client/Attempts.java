@@ -2,8 +2,10 @@ package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +18,16 @@ import org.jspecify.annotations.Nullable;
  * permits it and a {@link HttpCall.Effect} that makes it safe. Blocking calls wait for this future,
  * so the rules exist only here.
  *
+ * <p>The deadline is enforced here, by a timer that depends on no step. So a call ends even if its
+ * transport or its token refresh never completes.
+ *
  * <p>Each attempt runs on the thread that completed the previous one; no thread waits. Cancelling
  * the future, or a timeout on it, cancels the request in flight.
  */
 final class Attempts<T> extends AsyncChain<T> {
   private static final long MAX_RESERVE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private final URI server;
   private final AttemptSender<T> way;
   private final UnaryOperator<T> afterUnknown;
   private final HttpCall.Effect effect;
@@ -37,7 +43,10 @@ final class Attempts<T> extends AsyncChain<T> {
 
   private int attempt = 1;
   private boolean renewed;
-  private boolean isUnknown;
+  private volatile boolean isUnknown;
+
+  /** Set before an attempt is sent, and cleared only after {@link #isUnknown} accounts for it. */
+  private volatile boolean isInFlight;
 
   /**
    * Prepares a call; {@link #start} sends it.
@@ -46,12 +55,14 @@ final class Attempts<T> extends AsyncChain<T> {
    * @param credentials null for an unauthenticated call
    */
   Attempts(
+      URI server,
       AttemptSender<T> way,
       UnaryOperator<T> afterUnknown,
       HttpCall.Effect effect,
       @Nullable TokenSupplier credentials,
       RetryPolicy retries,
       Duration timeout) {
+    this.server = server;
     this.way = way;
     this.afterUnknown = afterUnknown;
     this.effect = effect;
@@ -62,8 +73,38 @@ final class Attempts<T> extends AsyncChain<T> {
   }
 
   CompletableFuture<T> start() {
+    Future<?> deadline =
+        Timer.in(Duration.ofNanos(deadlineNanos - System.nanoTime()), this::expire);
+    var unused = whenComplete((result, error) -> deadline.cancel(false));
     guarded(this::next);
     return this;
+  }
+
+  private void expire() {
+    try {
+      // This comes first, so that no write is sent after it was reported as not applied.
+      pending.cancel();
+    } finally {
+      String detail = "no response in time from " + server;
+      abort(
+          ErrorCode.DEADLINE_EXCEEDED, isInFlight ? detail : detail + " or the token store", null);
+    }
+  }
+
+  @Override
+  void fail(Throwable error) {
+    if (error instanceof QuorateException) {
+      completeExceptionally(error);
+    } else {
+      abort(ErrorCode.INTERNAL, "the call failed in the client: " + error, error);
+    }
+  }
+
+  /** Fails with the code, or with an unknown outcome if a write may have been applied. */
+  private void abort(ErrorCode code, String detail, @Nullable Throwable cause) {
+    boolean mayBeApplied = (isInFlight && effect != HttpCall.Effect.NONE) || isUnknown;
+    completeExceptionally(
+        mayBeApplied ? FailedAttempt.unknown(detail, cause) : code.error(detail, cause));
   }
 
   private void next() {
@@ -86,9 +127,12 @@ final class Attempts<T> extends AsyncChain<T> {
   }
 
   private void send(@Nullable Tokens tokens) {
-    Duration remaining = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
+    isInFlight = true;
+    if (pending.isCancelled()) {
+      return;
+    }
     follow(
-        way.attempt(tokens, remaining),
+        way.attempt(tokens, deadlineNanos),
         tried -> {
           if (tried instanceof AttemptResult.Answered<T> answered) {
             complete(isUnknown ? afterUnknown.apply(answered.answer()) : answered.answer());
@@ -100,7 +144,10 @@ final class Attempts<T> extends AsyncChain<T> {
 
   private void retryOrFail(FailedAttempt last, @Nullable Tokens tokens) {
     // A later attempt's rejection does not undo what an earlier attempt may have applied.
-    isUnknown |= last.applied();
+    if (last.applied()) {
+      isUnknown = true;
+    }
+    isInFlight = false;
     QuorateException error = last.error();
     boolean refused = error.code() == ErrorCode.UNAUTHENTICATED;
     if (refused && !renewed && credentials != null && tokens != null && tokens.renewable()) {
@@ -119,6 +166,6 @@ final class Attempts<T> extends AsyncChain<T> {
       return;
     }
     attempt++;
-    pending.set(Timer.in(delay, () -> guarded(this::next)));
+    follow(Timer.after(delay), due -> next());
   }
 }

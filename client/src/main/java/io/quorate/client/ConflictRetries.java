@@ -3,8 +3,6 @@ package io.quorate.client;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +66,6 @@ final class ConflictRetries {
   }
 
   private static void pause(long delayMs) {
-    var unused =
-        Blocking.read(
-            new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, delayMs, TimeUnit.MILLISECONDS));
+    var unused = Blocking.read(Timer.after(Duration.ofMillis(delayMs)));
   }
 }

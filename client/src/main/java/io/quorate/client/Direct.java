@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.proto.grpc.GroupLeader;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,34 +10,46 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * State for direct access to storage nodes: the routing table, the cached leader of each group, and
  * the connections. Any call can fall back to the gateway. Thread-safe.
  */
 final class Direct {
+  private static final Logger log = LoggerFactory.getLogger(Direct.class);
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RouteTable table;
-  private final @Nullable NodeTls tls;
-
-  /** Created on the first call to a node, so no threads start if direct access is disabled. */
-  private @Nullable NodeCalls nodes;
+  private final NodeCalls nodes;
+  private final boolean isTls;
+  private final AtomicBoolean hasWarnedOfTls = new AtomicBoolean();
 
   private volatile boolean closed;
   private final Map<String, GroupLeader> leaders = new ConcurrentHashMap<>();
   private final Map<String, Long> restingUntilNanos = new ConcurrentHashMap<>();
   private final LongAdder answered = new LongAdder();
 
+  private Direct(Transport gateway, @Nullable NodeTls tls) {
+    this.table = new RouteTable(gateway);
+    this.nodes = new NodeCalls(tls);
+    this.isTls = tls != null;
+  }
+
   /**
-   * Creates the state without opening a connection.
+   * Adds direct access to a transport, without opening a connection. If it can't start, this logs a
+   * warning and returns the transport unchanged.
    *
-   * @param gateway serves the routing table
    * @param tls null for nodes that use plaintext
    */
-  Direct(Transport gateway, @Nullable NodeTls tls) {
-    this.table = new RouteTable(gateway);
-    this.tls = tls;
+  static Transport addTo(Transport gateway, @Nullable NodeTls tls) {
+    try {
+      return gateway.by(new Direct(gateway, tls));
+    } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
+      log.warn("direct access can't start, using only the gateway server={}", gateway.server(), e);
+      return gateway;
+    }
   }
 
   /**
@@ -46,14 +59,14 @@ final class Direct {
   <T> AttemptSender<T> way(
       DirectCall<?, ?, T> call, HttpCall.Effect effect, AttemptSender<T> gateway) {
     AtomicBoolean isLost = new AtomicBoolean();
-    return (tokens, remaining) -> {
+    return (tokens, deadlineNanos) -> {
       Routes routes = routes();
       String groupId = routes == null ? null : call.group().apply(routes);
       if (routes == null || groupId == null || tokens == null || isLost.get()) {
-        return gateway.attempt(tokens, remaining);
+        return gateway.attempt(tokens, deadlineNanos);
       }
       DirectAttempt.Route route = new DirectAttempt.Route(routes, groupId, isLost);
-      return new DirectAttempt<>(this, call, effect, route, gateway, tokens, remaining).start();
+      return new DirectAttempt<>(this, call, effect, route, gateway, tokens, deadlineNanos).start();
     };
   }
 
@@ -77,20 +90,25 @@ final class Direct {
   /** The routing table; null while direct access is unavailable. */
   @Nullable Routes routes() {
     Routes routes = closed ? null : table.current();
-    return routes == null || routes.isTls() != (tls != null) ? null : routes;
+    if (routes == null || routes.isTls() == isTls) {
+      return routes;
+    }
+    if (!hasWarnedOfTls.getAndSet(true)) {
+      log.warn(
+          "direct access needs {}, using the gateway",
+          isTls
+              ? "direct(), because the nodes have no TLS"
+              : "direct(NodeTls), because the nodes require TLS");
+    }
+    return null;
   }
 
   RouteTable table() {
     return table;
   }
 
-  synchronized NodeCalls nodes() {
-    NodeCalls made = nodes == null ? new NodeCalls(tls) : nodes;
-    nodes = made;
-    if (closed) {
-      made.close(); // A call after close() fails as not sent.
-    }
-    return made;
+  NodeCalls nodes() {
+    return nodes;
   }
 
   /** Reads or updates a group's cached leader, under its lock. */
@@ -117,10 +135,8 @@ final class Direct {
     return answered.sum();
   }
 
-  synchronized void close() {
+  void close() {
     closed = true;
-    if (nodes != null) {
-      nodes.close();
-    }
+    nodes.close();
   }
 }

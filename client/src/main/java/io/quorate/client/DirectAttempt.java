@@ -21,9 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   private static final int MAX_REDIRECTS = 3;
 
-  /** Timeout per node: a stopped or partitioned node must not use up the call's deadline. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
-
   /**
    * The route of a call.
    *
@@ -47,14 +44,14 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
       Route route,
       AttemptSender<T> gateway,
       Tokens tokens,
-      Duration remaining) {
+      long deadlineNanos) {
     this.direct = direct;
     this.call = call;
     this.effect = effect;
     this.route = route;
     this.gateway = gateway;
     this.tokens = tokens;
-    this.deadlineNanos = System.nanoTime() + remaining.toNanos();
+    this.deadlineNanos = deadlineNanos;
   }
 
   CompletableFuture<AttemptResult<T>> start() {
@@ -77,11 +74,18 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   }
 
   private <Q> void ask(String address, DirectCall<Q, R, T> asked) {
-    Duration remaining = remaining();
-    Duration patience = remaining.compareTo(PATIENCE) < 0 ? remaining : PATIENCE;
-    follow(
-        direct.nodes().call(address, asked.method(), asked.message(), tokens, patience),
-        reply -> judge(address, reply));
+    CompletableFuture<NodeReply<R>> sent =
+        direct.nodes().call(address, asked.method(), asked.message(), tokens, remaining());
+    var unused =
+        sent.whenComplete(
+            (reply, cancelled) -> {
+              // Otherwise calls with a short timeout would keep going to a silent node.
+              if (cancelled != null && System.nanoTime() - deadlineNanos >= 0) {
+                fails(address, System.nanoTime());
+                direct.rest(address);
+              }
+            });
+    follow(sent, reply -> judge(address, reply));
   }
 
   private void judge(String address, NodeReply<R> reply) {
@@ -165,6 +169,6 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   }
 
   private void throughGateway() {
-    follow(gateway.attempt(tokens, remaining()), this::complete);
+    follow(gateway.attempt(tokens, deadlineNanos), this::complete);
   }
 }

@@ -119,17 +119,37 @@ final class Emitter<T> implements Flow.Subscription {
         finish(end.error());
       } else if (demand.get() > 0 && !pulling) {
         pulling = true;
-        source.pull();
+        pull();
       }
     }
     return false;
+  }
+
+  private void pull() {
+    try {
+      source.pull();
+    } catch (Throwable e) {
+      source.cancel();
+      end(e);
+    }
+  }
+
+  /** Calls onSubscribe. If the subscriber throws, its subscription is cancelled. */
+  void start() {
+    try {
+      subscriber.onSubscribe(this);
+    } catch (Throwable e) {
+      source.cancel();
+      ready.clear();
+      end(e);
+    }
   }
 
   /** Calls onNext. If the subscriber throws, its subscription is cancelled. */
   private void pass(T item) {
     try {
       subscriber.onNext(item);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       over = true;
       source.cancel();
       subscriber.onError(e);

@@ -81,11 +81,6 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
     return lost("lost the connection to " + server, cause, effect, ErrorCode.UNAVAILABLE);
   }
 
-  /** No response before the deadline. */
-  static FailedAttempt late(HttpCall.Effect effect, URI server) {
-    return lost("no response in time from " + server, null, effect, ErrorCode.DEADLINE_EXCEEDED);
-  }
-
   /** A request that was never sent, and so had no effect. */
   private static FailedAttempt notSent(String detail, Throwable cause) {
     return new FailedAttempt(ErrorCode.UNAVAILABLE.error(detail, cause), false, 0);

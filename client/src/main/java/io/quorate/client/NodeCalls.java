@@ -41,6 +41,9 @@ final class NodeCalls {
 
   private static final int CONNECT_TIMEOUT_MS = 1_000;
 
+  /** Timeout per node: a stopped or partitioned node must not use up the call's deadline. */
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
   private final Vertx vertx;
   private final GrpcClient client;
 
@@ -56,11 +59,16 @@ final class NodeCalls {
                     new FileSystemOptions()
                         .setFileCachingEnabled(false)
                         .setClassPathResolvingEnabled(false)));
-    client =
-        GrpcClient.builder(vertx)
-            .with(new GrpcClientOptions().setMaxMessageSize(MAX_ANSWER_BYTES))
-            .with(httpOptions(vertx, tls))
-            .build();
+    try {
+      client =
+          GrpcClient.builder(vertx)
+              .with(new GrpcClientOptions().setMaxMessageSize(MAX_ANSWER_BYTES))
+              .with(httpOptions(vertx, tls))
+              .build();
+    } catch (RuntimeException | Error e) {
+      var unused = vertx.close();
+      throw e;
+    }
   }
 
   private static HttpClientOptions httpOptions(Vertx vertx, @Nullable NodeTls tls) {
@@ -76,13 +84,19 @@ final class NodeCalls {
    * Sends a call. Cancelling the future cancels the request.
    *
    * @param address {@code host:port}
+   * @param remaining the time until the caller cancels the call
    */
   <Q, R> CompletableFuture<NodeReply<R>> call(
-      String address, Method<Q, R> method, Q message, Tokens tokens, Duration timeout) {
+      String address, Method<Q, R> method, Q message, Tokens tokens, Duration remaining) {
+    Duration timeout = remaining.compareTo(PATIENCE) < 0 ? remaining : PATIENCE;
     CompletableFuture<NodeReply<R>> reply = new CompletableFuture<>();
-    Future<?> late =
-        Timer.in(
-            timeout, () -> reply.complete(new Lost<>("no response in time from " + address, true)));
+    if (timeout.compareTo(remaining) < 0) {
+      Future<?> late =
+          Timer.in(
+              timeout,
+              () -> reply.complete(new Lost<>("no response in time from " + address, true)));
+      var unused = reply.whenComplete((result, error) -> late.cancel(false));
+    }
     SocketAddress node = HostPort.parse(address).socketAddress();
     try {
       var unused =
@@ -99,7 +113,6 @@ final class NodeCalls {
     } catch (RejectedExecutionException | IllegalStateException closed) {
       reply.complete(new NotSent<>());
     }
-    var unusedCancel = reply.whenComplete((result, error) -> late.cancel(true));
     return reply;
   }
 

@@ -179,7 +179,9 @@ public final class QuorateClient implements AutoCloseable {
      *
      * <p>All other calls use the gateway, as do conditions with several revisions and transactions
      * built from JSON. Every call falls back to the gateway while nodes are unreachable, or if the
-     * operator has disabled direct access ({@code gateway.direct_access}).
+     * operator has disabled direct access ({@code gateway.direct_access}). If direct access can't
+     * start, for example because a TLS file is missing, {@link #build} logs a warning, and the
+     * client uses only the gateway.
      *
      * <p>Errors and guarantees are the same on both paths, and a write keeps its idempotency key. A
      * request to a node times out after two seconds. A batch is split into one call per group; if
@@ -227,7 +229,7 @@ public final class QuorateClient implements AutoCloseable {
               null);
       Auth auth = new Auth(anonymous);
       Transport gateway = anonymous.withCredentials(new TokenSupplier(tokens, auth::refresh));
-      return new QuorateClient(isDirect ? gateway.by(new Direct(gateway, nodeTls)) : gateway);
+      return new QuorateClient(isDirect ? Direct.addTo(gateway, nodeTls) : gateway);
     }
   }
 }

@@ -20,7 +20,7 @@ final class ScanFeed implements Emitter.Source {
   }
 
   static void start(AsyncKv kv, ScanRequest request, Flow.Subscriber<? super KeyValue> subscriber) {
-    subscriber.onSubscribe(new ScanFeed(kv, request, subscriber).emitter);
+    new ScanFeed(kv, request, subscriber).emitter.start();
   }
 
   @Override

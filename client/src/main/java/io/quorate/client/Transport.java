@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -57,7 +56,7 @@ record Transport(
   /** Sends a token request, which carries no access token. */
   <T> CompletableFuture<T> sendAnonymous(HttpCall call, ResponseDecoder<T> answer) {
     AttemptSender<T> way = throughGateway(call, answer);
-    return new Attempts<>(way, answer.afterUnknown(), call.effect(), null, retries, timeout)
+    return new Attempts<>(server, way, answer.afterUnknown(), call.effect(), null, retries, timeout)
         .start();
   }
 
@@ -84,8 +83,8 @@ record Transport(
   }
 
   private <T> AttemptSender<T> throughGateway(HttpCall call, ResponseDecoder<T> answer) {
-    return (tokens, remaining) ->
-        exchange(call, BodyHandlers.ofByteArray(), tokens, remaining, read(call, answer));
+    return (tokens, deadlineNanos) ->
+        exchange(call, BodyHandlers.ofByteArray(), tokens, read(call, answer));
   }
 
   /** Sends a call and streams its response body. The deadline does not apply to the body. */
@@ -100,12 +99,13 @@ record Transport(
     return start(
         call,
         UnaryOperator.identity(),
-        (tokens, remaining) -> exchange(call, StreamBody.HANDLER, tokens, remaining, read));
+        (tokens, deadlineNanos) -> exchange(call, StreamBody.HANDLER, tokens, read));
   }
 
   private <T> CompletableFuture<T> start(
       HttpCall call, UnaryOperator<T> afterUnknown, AttemptSender<T> way) {
-    return new Attempts<>(way, afterUnknown, call.effect(), credentials, retries, timeout).start();
+    return new Attempts<>(server, way, afterUnknown, call.effect(), credentials, retries, timeout)
+        .start();
   }
 
   private static <T> Function<HttpResponse<byte[]>, AttemptResult<T>> read(
@@ -127,23 +127,14 @@ record Transport(
       HttpCall call,
       BodyHandler<B> handler,
       @Nullable Tokens tokens,
-      Duration remaining,
       Function<HttpResponse<B>, AttemptResult<T>> read) {
     CompletableFuture<HttpResponse<B>> sent = http.sendAsync(request(call, tokens), handler);
     CompletableFuture<AttemptResult<T>> tried =
         sent.handle(
             (response, error) ->
                 error == null ? read.apply(response) : new Failed<>(failure(error, call)));
-    Future<?> late =
-        Timer.in(
-            remaining,
-            () -> tried.complete(new Failed<>(FailedAttempt.late(call.effect(), server))));
-    var unused =
-        tried.whenComplete(
-            (result, error) -> {
-              late.cancel(true);
-              sent.cancel(true); // A no-op, unless the attempt timed out or was cancelled.
-            });
+    // A no-op, unless the attempt was cancelled.
+    var unused = tried.whenComplete((result, error) -> sent.cancel(true));
     return tried;
   }
 

@@ -68,7 +68,7 @@ final class WatchFeed implements Emitter.Source {
               }
               feed.scheduleIdleCheck();
               feed.attach(body);
-              subscriber.onSubscribe(feed.emitter);
+              feed.emitter.start();
             });
     return opening;
   }
@@ -199,6 +199,8 @@ final class WatchFeed implements Emitter.Source {
         emitter.add(changes);
         failures.incrementAndGet();
         lost();
+      } catch (Throwable e) {
+        end(ErrorCode.INTERNAL.error("the watch failed in the client: " + e, e));
       }
     }
 

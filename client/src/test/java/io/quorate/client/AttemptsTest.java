@@ -18,13 +18,19 @@ final class AttemptsTest {
     FailedAttempt unreachable = FailedAttempt.of(new ConnectException(), WRITE, SERVER);
     FailedAttempt failure = new FailedAttempt(unreachable.error(), false, 59_800);
     AttemptSender<String> sender =
-        (tokens, remaining) ->
+        (tokens, deadlineNanos) ->
             CompletableFuture.completedFuture(new AttemptResult.Failed<>(failure));
     RetryPolicy retries = new RetryPolicy(2, Duration.ZERO, Duration.ofMinutes(1));
 
     CompletableFuture<String> call =
         new Attempts<>(
-                sender, UnaryOperator.identity(), WRITE, null, retries, Duration.ofMinutes(1))
+                SERVER,
+                sender,
+                UnaryOperator.identity(),
+                WRITE,
+                null,
+                retries,
+                Duration.ofMinutes(1))
             .start();
 
     assertThat(call).failsWithin(Duration.ZERO).withThrowableThat().withCause(failure.error());

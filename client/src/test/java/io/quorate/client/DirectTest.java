@@ -10,6 +10,7 @@ import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Compare.Relation;
 import io.quorate.proto.op.Condition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +95,33 @@ class DirectTest {
     assertThat(first.authorizations).containsOnly("Bearer token");
     assertThat(first.requestIds()).doesNotContain("");
     assertThat(gateway.requests()).isEmpty();
+  }
+
+  @Test
+  void aTransportThatCannotStartLeavesAllCallsToTheGateway() {
+    gateway.at("/v1/routing", routing("\"n0\"", "\"n0\"", first).replace("false", "true"));
+    gateway.at("/v1/kv/k", "v");
+    Path missing = Path.of("missing.pem");
+    client = gateway.client().direct(new NodeTls(missing, missing, missing)).build();
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(client.kv().get(KEY)).isPresent();
+    }
+  }
+
+  @Test
+  void aNodeThatIsSilentUntilTheDeadlineIsSkippedAfterwards() throws Exception {
+    Kv kv = openOne();
+    gateway.at("/v1/kv/k", "v");
+    first.isSilent = true;
+    var hasty = client.withTimeout(Duration.ofMillis(300)).async().kv().get(KEY);
+    assertThat(hasty).failsWithin(Duration.ofMinutes(1));
+    first.isSilent = false;
+    long answers = client.directAnswers();
+
+    assertThat(kv.get(KEY)).isPresent();
+
+    assertThat(client.directAnswers()).isEqualTo(answers);
   }
 
   private static String keyOfShard(int shard) {

@@ -43,6 +43,7 @@ final class FakeNode implements AutoCloseable {
   final List<Object> asked = new CopyOnWriteArrayList<>();
   final List<String> authorizations = new CopyOnWriteArrayList<>();
   volatile Mood mood = Mood.SERVING;
+  volatile boolean isSilent;
 
   FakeNode() {
     GrpcServer grpc = GrpcServer.server(vertx);
@@ -87,6 +88,9 @@ final class FakeNode implements AutoCloseable {
 
   private <Q, R> void take(GrpcServerRequest<Q, R> request, Q message, Function<Q, R> answer) {
     asked.add(message);
+    if (isSilent) {
+      return;
+    }
     authorizations.add(request.headers().get("authorization"));
     Mood now = mood;
     GrpcServerResponse<Q, R> response = request.response();
