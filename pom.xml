@@ -132,6 +132,7 @@
     <maven-install.version>3.1.4</maven-install.version>
     <maven-jar.version>3.5.0</maven-jar.version>
     <maven-resources.version>3.3.1</maven-resources.version>
+    <maven-shade.version>3.6.0</maven-shade.version>
     <maven-site.version>3.21.0</maven-site.version>
     <maven-surefire.version>3.5.4</maven-surefire.version>
 
@@ -701,6 +702,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
           <version>${maven-deploy.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>${maven-shade.version}</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -14,6 +14,13 @@
   <name>Quorate client</name>
   <description>A Java client of gateways and, where that is allowed, of storage nodes</description>
 
+  <properties>
+    <!-- What applications get: the shaded jar and its POM. The other modules use the plain jar. -->
+    <published>${project.build.directory}/published</published>
+    <!-- It would upload the plain jar. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -37,10 +44,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>flatten-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -63,6 +66,145 @@
                   </includes>
                 </bannedDependencies>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The next three plugins run only in the phase "install", in this order, so no other build pays for shading. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>published-pom</id>
+            <phase>install</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${published}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>src/published</directory>
+                  <filtering>true</filtering>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>published-jar</id>
+            <phase>install</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${published}/quorate-client.jar</outputFile>
+              <artifactSet>
+                <!-- Guava, Gson and protobuf-java-util serve only gRPC's JSON format, which the client does not use. -->
+                <includes>
+                  <include>io.quorate:*</include>
+                  <include>io.netty:*</include>
+                  <include>io.vertx:*</include>
+                  <include>at.yawk.lz4:*</include>
+                  <include>com.google.protobuf:protobuf-java</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>io.netty.</pattern>
+                  <shadedPattern>io.quorate.shaded.io.netty.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.vertx.</pattern>
+                  <shadedPattern>io.quorate.shaded.io.vertx.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.</pattern>
+                  <shadedPattern>io.quorate.shaded.com.google.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>net.jpountz.</pattern>
+                  <shadedPattern>io.quorate.shaded.net.jpountz.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/vertx/</pattern>
+                  <shadedPattern>META-INF/quorate-vertx/</shadedPattern>
+                </relocation>
+                <!-- These have the libraries' types in their signatures. An application may have its own stubs, or quorate-proto. -->
+                <relocation>
+                  <pattern>io.quorate.v1.</pattern>
+                  <shadedPattern>io.quorate.shaded.v1.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.quorate.proto.config.</pattern>
+                  <shadedPattern>io.quorate.shaded.proto.config.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.quorate.proto.grpc.</pattern>
+                  <shadedPattern>io.quorate.shaded.proto.grpc.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.quorate.proto.tls.</pattern>
+                  <shadedPattern>io.quorate.shaded.proto.tls.</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <!-- The libraries' other resources would be found by the application's own copies of them. -->
+                  <artifact>*:*</artifact>
+                  <includes>
+                    <include>io/**</include>
+                    <include>com/**/*.class</include>
+                    <include>net/**/*.class</include>
+                    <include>META-INF/maven/**/pom.properties</include>
+                    <include>META-INF/services/io.vertx.*</include>
+                    <include>META-INF/vertx/**</include>
+                  </includes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <Class-Path />
+                  </manifestEntries>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                  <file>${project.basedir}/../LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                  <file>${published}/NOTICE</file>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-published</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${published}/quorate-client.jar</file>
+              <pomFile>${published}/quorate-client.pom</pomFile>
             </configuration>
           </execution>
         </executions>

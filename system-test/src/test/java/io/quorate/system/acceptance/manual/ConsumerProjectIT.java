@@ -2,8 +2,11 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.certs.CertificateAuthority;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
 import io.vertx.core.Vertx;
@@ -11,55 +14,170 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The first program of docs/JAVA.md works, and its Maven project gets the dependencies that the
- * client was tested with. Maven sees a local repository that holds this build's artifacts as they
- * are published, and links to all others.
+ * The library is installed as docs/JAVA.md says, and works in its users' Maven projects. Maven sees
+ * a local repository that holds only Quorate's artifacts, and links to all others.
  */
 @Order(18)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 35)
+@SlowTest(seconds = 150)
 final class ConsumerProjectIT {
-  private static final String VERSION = "0.5.0";
   private static final String PAGE = "docs/JAVA.md";
   private static final String SECTION = "A first program";
 
-  private final DevCluster cluster;
+  /** The application has its own versions of the libraries that direct access uses. */
+  private static final String SPRING_BOOT =
+      """
+      <parent>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-parent</artifactId>
+        <version>%s</version>
+      </parent>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-webflux</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+          <version>4.31.1</version>
+        </dependency>
+      """;
 
-  /** Not JUnit's, which warns of each link. */
-  private final Path directory;
+  private static DevCluster cluster;
+  private static DevCluster withTls;
+  private static Path repository;
+  private static String apiKey;
 
-  ConsumerProjectIT(DevCluster cluster) throws IOException {
-    this.cluster = cluster;
-    this.directory = cluster.distribution().workDirectory("consumer");
-    Distribution.deleteTree(directory);
-    Files.createDirectories(directory);
+  @BeforeAll
+  static void installTheLibrary(DevCluster shared) throws Exception {
+    cluster = shared;
+    // Not JUnit's temporary directory, which warns of each link.
+    repository = cluster.distribution().workDirectory("consumer");
+    Distribution.deleteTree(repository);
+    Files.createDirectories(repository.resolve("io"));
+    link(localRepository(), repository, "io");
+    link(localRepository().resolve("io"), repository.resolve("io"), "quorate");
+
+    // A build in the checkout itself would change the classes of the running tests.
+    Runbook reader = reader();
+    reader.command(
+        "(cd '%s' && tar -c --exclude=target .mvn LICENSE pom.xml */pom.xml */*/pom.xml proto client) | tar -x"
+            .formatted(cluster.distribution().root()));
+    reader.run("Get the library");
+    apiKey = reader.command("quorate api-key create hello --user admin");
+
+    var options =
+        new DevCluster.Options(1, 1, Map.of("QUORATE_GATEWAY_DIRECT_ACCESS", "true"), true);
+    withTls = DevCluster.start("consumer-tls", options.forBusyMachine());
+    reader.command("quorate certs issue client shop --dir '" + certificates() + "'");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (withTls != null) {
+      withTls.close();
+    }
   }
 
   @Test
-  void getsTheTestedVersionsAndWorks() throws Exception {
-    Path repository = Files.createDirectory(directory.resolve("repository"));
-    Path downloaded = localRepository();
-    link(downloaded, repository, "io");
-    link(downloaded.resolve("io"), Files.createDirectory(repository.resolve("io")), "quorate");
-    install("proto", repository);
-    install("client", repository);
+  void aPlainProjectGetsFewJarsInTheTestedVersions() throws Exception {
+    Runbook reader = project("<dependencies>");
 
+    assertProgramsRun(reader);
+
+    assertThat(libraries(reader))
+        .hasSize(6)
+        .filteredOn(jar -> !jar.startsWith("quorate-client-"))
+        .isSubsetOf(jars(System.getProperty("java.class.path")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.1.12, 4.1", "3.4.5, 4.1", "4.0.0, 4.2"})
+  void programsRunUnderSpringBoot(String version, String netty) throws Exception {
+    Runbook reader = project(SPRING_BOOT.formatted(version));
+
+    assertProgramsRun(reader);
+
+    assertThat(libraries(reader)).anyMatch(jar -> jar.startsWith("netty-common-" + netty));
+    assertThat(runDirect(reader, withTls, "missing"))
+        .contains("WARN", "direct access can't start", "direct calls: 0 of 6");
+  }
+
+  @Test
+  void theJarHasNothingUnderAnotherLibrarysName() throws IOException {
+    Path installed = repository.resolve("io/quorate/quorate-client/0.5.0/quorate-client-0.5.0.jar");
+    try (JarFile jar = new JarFile(installed.toFile())) {
+      assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(JarEntry::getName))
+          .filteredOn(name -> !name.contains("quorate") && !name.startsWith("META-INF/maven/"))
+          .containsOnly("META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/NOTICE");
+      assertThat(jar.getManifest().getMainAttributes().getValue("Class-Path")).isNull();
+    }
+  }
+
+  private static void assertProgramsRun(Runbook reader) throws Exception {
+    assertThat(reader.run(SECTION)).contains("Hello from Java");
+    assertThat(runDirect(reader, cluster, "")).contains("direct calls: 6 of 6");
+    assertThat(runDirect(reader, withTls, "shop")).contains("direct calls: 6 of 6");
+  }
+
+  /** Runs the direct program, with the named client certificate unless the name is empty. */
+  private static String runDirect(Runbook reader, DevCluster target, String certificate)
+      throws Exception {
+    Path program =
+        Path.of(ConsumerProjectIT.class.getResource("/consumer/DirectProgram.java").toURI());
+    CertificateAuthority authority = new CertificateAuthority(certificates());
+    List<String> arguments = new ArrayList<>(List.of(target.url().toString(), target.password()));
+    if (!certificate.isEmpty()) {
+      arguments.add(authority.certificate(certificate).toString());
+      arguments.add(authority.privateKey(certificate).toString());
+      arguments.add(authority.certificateFile().toString());
+    }
+    String classPath =
+        Stream.of(libraries(reader))
+            .map(jar -> reader.directory() + "/target/dependency/" + jar)
+            .collect(Collectors.joining(":"));
+    return JavaProgram.compile("DirectProgram", Files.readString(program), classPath)
+        .run(Await.PATIENCE, arguments.toArray(String[]::new))
+        .orFail()
+        .out();
+  }
+
+  private static Path certificates() {
+    return withTls.data().resolve("certs");
+  }
+
+  /** Writes the guide's project, with this text in the place of {@code <dependencies>}. */
+  private static Runbook project(String dependencies) throws Exception {
     ManualPage page = ManualPage.read(PAGE).section(SECTION).withUrl(cluster.url());
-    Runbook reader = new Runbook(cluster, PAGE);
-    Files.write(reader.directory().resolve("pom.xml"), page.code("xml"));
+    Runbook reader = reader();
+    String pom = String.join("\n", page.code("xml")).replace("<dependencies>", dependencies);
+    Files.writeString(reader.directory().resolve("pom.xml"), pom);
     Files.write(reader.directory().resolve("Hello.java"), page.code("java"));
-    String apiKey = reader.command("quorate api-key create hello --user admin");
     Files.writeString(reader.directory().resolve("shop.key"), apiKey);
-    reader.command("MAVEN_OPTS='-Dmaven.repo.local=" + repository + "'");
+    return reader;
+  }
+
+  private static Runbook reader() throws Exception {
+    Runbook reader = new Runbook(cluster, PAGE);
+    reader.command("MAVEN_OPTS='-XX:TieredStopAtLevel=1 -Dmaven.repo.local=" + repository + "'");
     // The Maven and the JDK that run this build need not be on the PATH.
     for (String property : List.of("maven.home", "java.home")) {
       String home = System.getProperty(property);
@@ -67,29 +185,11 @@ final class ConsumerProjectIT {
         reader.command("PATH=\"" + home + "/bin:$PATH\"");
       }
     }
-
-    assertThat(reader.run(SECTION)).contains("Hello from Java");
-
-    assertThat(reader.directory().resolve("target/dependency").toFile().list())
-        .contains("quorate-client-" + VERSION + ".jar", "quorate-proto-" + VERSION + ".jar")
-        .noneMatch(jar -> jar.startsWith("quorate-proto-server"))
-        .filteredOn(jar -> !jar.startsWith("quorate-"))
-        .isNotEmpty()
-        .isSubsetOf(jars(System.getProperty("java.class.path")));
+    return reader;
   }
 
-  /** As {@code mvn install} does. */
-  private void install(String module, Path repository) throws IOException {
-    Distribution distribution = cluster.distribution();
-    Path build =
-        distribution.root().resolve(module).resolve("target").resolve(distribution.build());
-    Path jars = Path.of(distribution.environment().get("QUORATE_LIB"));
-    String artifact = "quorate-" + module;
-    String name = artifact + "-" + VERSION;
-    Path installed = repository.resolve("io/quorate").resolve(artifact).resolve(VERSION);
-    Files.createDirectories(installed);
-    Files.copy(build.resolve(".flattened-pom.xml"), installed.resolve(name + ".pom"));
-    Files.copy(jars.resolve(name + ".jar"), installed.resolve(name + ".jar"));
+  private static String[] libraries(Runbook reader) {
+    return reader.directory().resolve("target/dependency").toFile().list();
   }
 
   private static void link(Path from, Path to, String except) throws IOException {
