@@ -37,6 +37,7 @@ record AppliedChange(CatalogChange request, CatalogChanged changed) {
             case ISSUER -> view.getIssuersList().contains(changed.getIssuer());
             case ROLE -> view.getRolesList().contains(changed.getRole());
             case NODE -> view.getNodesList().contains(changed.getNode());
+            case GROUP -> view.getGroupsList().contains(changed.getGroup());
             case JOB ->
                 changed.getJob().getEndedAtMs() > 0
                     || view.getJobsList().contains(changed.getJob());

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.DeleteIssuerRequest;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.JoinToken;
 import io.quorate.proto.catalog.TenantDirectory;
@@ -25,6 +26,19 @@ final class AppliedChangeTest {
     assertThat(put.isIn(TenantDirectory.of(BEFORE))).isFalse();
     assertThat(put.isIn(TenantDirectory.of(WITH))).isTrue();
     assertThat(put.isIn(TenantDirectory.of(BEFORE.toBuilder().setRevision(9).build()))).isTrue();
+  }
+
+  @Test
+  void aGroupsScheduleIsWaitedFor() {
+    GroupRecord.Builder group = GroupRecord.newBuilder().setGroupId("g1");
+    CatalogView without = BEFORE.toBuilder().addGroups(group).build();
+    group.getBackupScheduleBuilder().setCron("@daily");
+    AppliedChange put =
+        new AppliedChange(
+            CatalogChange.getDefaultInstance(),
+            CatalogChanged.newBuilder().setRevision(9).setGroup(group).build());
+    assertThat(put.isIn(TenantDirectory.of(without))).isFalse();
+    assertThat(put.isIn(TenantDirectory.of(BEFORE.toBuilder().addGroups(group).build()))).isTrue();
   }
 
   @Test
