@@ -28,6 +28,8 @@ record Configs(DevLayout layout, int cores) {
   private static final int DEFAULT_SHARDS = 16;
   private static final String JOIN = "join";
   private static final String BACKUP = "backup";
+  private static final String ARCHIVE_INTERVAL = "archive_interval_ms";
+  private static final int DEMO_ARCHIVE_INTERVAL_MS = 1_000;
 
   /** YAML is read and written through Jackson's tree model. */
   private static final ObjectMapper YAML = new ObjectMapper();
@@ -42,6 +44,9 @@ record Configs(DevLayout layout, int cores) {
     topology.nodes().forEach(node -> peers.put(node.id(), node.address()));
     for (Topology.Service node : topology.nodes()) {
       ObjectNode config = node(topology, node);
+      if (new DemoState(layout).isPending()) {
+        config.withObjectProperty(BACKUP).put(ARCHIVE_INTERVAL, DEMO_ARCHIVE_INTERVAL_MS);
+      }
       config.set("peers", peers);
       config
           .putObject("bootstrap")
@@ -67,6 +72,11 @@ record Configs(DevLayout layout, int cores) {
     Files.createDirectories(file.getParent());
     PrivateFiles.write(file, token);
     ObjectNode config = node(topology, node);
+    // The archive would have a gap whenever a node without this setting leads a group.
+    JsonNode backup = load(layout.config(topology.nodes().get(0).id())).path(BACKUP);
+    if (backup.has(ARCHIVE_INTERVAL)) {
+      config.withObjectProperty(BACKUP).set(ARCHIVE_INTERVAL, backup.get(ARCHIVE_INTERVAL));
+    }
     join(config, topology, node);
     config.putObject("bootstrap").put("groups", topology.groups());
     write(layout.config(node.id()), config);
