@@ -404,6 +404,18 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void oneSnapshotIsDeleted() {
+    gateway.staff(
+        "DELETE /admin/v1/groups/g1/snapshots/g1-9?node=n2",
+        "{\"items\":[],\"unanswered\":[\"n3\"]}");
+    assertThat(cli.run("snapshot", "delete", "g1", "g1-9", "--node", "n2").err())
+        .contains("n3 did not respond");
+    assertThat(cli.run("snapshot", "delete", "g1", "g1-9", "--keep", "1").code()).isEqualTo(2);
+    assertThat(cli.run("snapshot", "delete", "g1", "--node", "n2", "--keep", "1").code())
+        .isEqualTo(2);
+  }
+
+  @Test
   void aSnapshotIsDownloaded(@TempDir Path directory) throws IOException {
     gateway.staff("GET /admin/v1/groups/g1/snapshots/g1-9/file", "its bytes");
     Path file = directory.resolve("file");

@@ -9,10 +9,12 @@ import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupRequests.CreateSnapshot;
+import io.quorate.client.admin.GroupRequests.DeleteSnapshot;
 import io.quorate.client.admin.GroupRequests.DeleteSnapshots;
 import io.quorate.client.admin.GroupRequests.DownloadSnapshot;
 import io.quorate.client.admin.GroupRequests.VerifySnapshot;
 import io.quorate.client.admin.SnapshotInfo;
+import io.quorate.client.admin.SnapshotList;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -160,18 +162,31 @@ public final class SnapshotCommand extends CommandGroup {
 
   @Command(
       name = "delete",
-      header = "Delete old snapshots of a group, on all its nodes.",
+      header = "Delete one snapshot of a group, or its old ones.",
       description = {
-        "With both options, a snapshot is kept if either keeps it. The newest one is always kept,",
-        "as are those that replicas need to start."
+        "--keep and --older-than apply to all nodes, and never delete a node's newest snapshot. With",
+        "both, a snapshot is kept if either keeps it. Replicas keep the files that they need to start."
       },
       footer = {
+        "  quorate snapshot delete g1 g1-4711 --node n2",
         "  quorate snapshot delete g1 --keep 1",
         "  quorate snapshot delete g1 --older-than 7d"
       })
   void delete(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
+      @Parameters(index = "0", paramLabel = "GROUP", description = "The group, such as g1.")
+          String group,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "SNAPSHOT",
+              description = "The snapshot, as `quorate snapshot list` shows it.")
+          @Nullable String snapshot,
+      @Option(
+              names = "--node",
+              paramLabel = "NODE",
+              description = "Delete SNAPSHOT only on this node (default: on all).")
+          @Nullable String node,
       @Option(
               names = "--keep",
               paramLabel = "N",
@@ -183,8 +198,18 @@ public final class SnapshotCommand extends CommandGroup {
               description = "Only delete snapshots older than AGE, such as 12h or 7d.")
           @Nullable String olderThan) {
     UsageChecks.check(
-        keep != null || olderThan != null, "say which to delete, by --keep or --older-than");
-    DeleteSnapshots delete = new DeleteSnapshots(group, keep, olderThan);
-    options.print(table(), options.admin().call(delete).items());
+        (snapshot != null) != (keep != null || olderThan != null),
+        "say which to delete: either by SNAPSHOT, or by --keep or --older-than");
+    UsageChecks.check(node == null || snapshot != null, "--node needs SNAPSHOT");
+    SnapshotList remaining =
+        snapshot == null
+            ? options.admin().call(new DeleteSnapshots(group, keep, olderThan))
+            : options.admin().call(new DeleteSnapshot(group, snapshot, node));
+    if (!remaining.unanswered().isEmpty()) {
+      shell.say(
+          "%s did not respond; snapshots there may remain"
+              .formatted(String.join(", ", remaining.unanswered())));
+    }
+    options.print(table(), remaining.items());
   }
 }

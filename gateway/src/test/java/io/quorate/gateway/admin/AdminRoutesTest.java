@@ -453,6 +453,31 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void oneSnapshotIsDeletedOnOneNodeOrOnAll() {
+    SnapshotInfo other = snapshot("n1", 8, 0, 1);
+    nodes.snapshots.add(other);
+    List.of("n1", "n2", "n3").forEach(node -> nodes.snapshots.add(snapshot(node, 9, 0, 1)));
+
+    assertThat(json(send("DELETE", SNAPSHOTS + "/g1-9?node=n2")).getJsonArray("items")).hasSize(3);
+    assertThat(send("DELETE", SNAPSHOTS + "/g1-9?node=n2").statusCode()).isEqualTo(404);
+    assertThat(send("DELETE", SNAPSHOTS + "/g1-9").statusCode()).isEqualTo(200);
+
+    assertThat(nodes.snapshots).containsExactly(other);
+    assertThat(nodes.audited().toString()).contains("snapshot.delete", "g1-9");
+  }
+
+  @Test
+  void aNodeThatCannotDeleteOneSnapshotKeepsAllAndIsNamed() {
+    nodes.snapshots.add(snapshot("n1", 9, 0, 1));
+    nodes.deletesSnapshotsById = false;
+    assertThat(send("DELETE", SNAPSHOTS + "/g1-9").body()).contains("conflict", "n1 can't delete");
+    assertThat(nodes.deletions).containsExactly("n1 keeps 100");
+
+    nodes.stalled.add("n1");
+    assertThat(send("DELETE", SNAPSHOTS + "/g1-9?node=n1").body()).contains("node_unreachable");
+  }
+
+  @Test
   void snapshotsAreDeletedByTheirAge() {
     for (int day = 0; day < 3; day++) {
       nodes.snapshots.add(snapshot("n1", 9 - day, TimeUnit.DAYS.toMillis(day), 1));

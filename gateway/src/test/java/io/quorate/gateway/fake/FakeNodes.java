@@ -80,6 +80,9 @@ public final class FakeNodes implements NodeClient {
   public final List<String> deletions = new CopyOnWriteArrayList<>();
   public final List<BackupInfo> backups = new CopyOnWriteArrayList<>();
 
+  /** False for nodes up to version 0.5. */
+  public volatile boolean deletesSnapshotsById = true;
+
   /** The file of every snapshot. */
   public volatile byte[] file = {};
 
@@ -215,6 +218,12 @@ public final class FakeNodes implements NodeClient {
 
   private ListSnapshotsResponse deleteSnapshots(String nodeId, SnapshotRequest request) {
     deletions.add(nodeId + " keeps " + request.getKeep());
+    if (deletesSnapshotsById) {
+      snapshots.removeIf(
+          made ->
+              made.getNodeId().equals(nodeId)
+                  && made.getSnapshotId().equals(request.getSnapshotId()));
+    }
     return snapshots(nodeId, request.getGroupId());
   }
 

@@ -104,6 +104,20 @@ public interface GroupRequests {
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
+      value = "DELETE /admin/v1/groups/{group}/snapshots/{snapshot}",
+      summary = "Delete one snapshot",
+      description =
+          "Returns the remaining snapshots. A replica keeps the files that it needs to start.",
+      audit = "snapshot.delete")
+  record DeleteSnapshot(
+      @Schema(example = "g1") String group,
+      @Schema(example = "g1-9") String snapshot,
+      @Schema("The node that deletes it; absent: all that have it and respond")
+          @Nullable String node)
+      implements AdminRequest<SnapshotList> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
       value = "POST /admin/v1/groups/{group}/compact",
       summary = "Compact a group's history",
       description =

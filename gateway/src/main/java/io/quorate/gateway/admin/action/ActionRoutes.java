@@ -147,7 +147,8 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
 
   /**
    * Builds the audit event. Its target is the first path parameter, such as {@code group/g1}. If
-   * that is a tenant, the tenant's own audit log gets the line too.
+   * that is a tenant, the tenant's own audit log gets the line too. Further path parameters are
+   * details.
    */
   private static AuditEvent event(AdminAction<?> action, RoutingContext context, Actor actor) {
     AuditEvent.Builder event =
@@ -158,6 +159,12 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
       event.setTarget(name + "/" + context.pathParam(name));
       if (name.equals("tenant")) {
         event.setTenant(context.pathParam(name));
+      }
+      for (Member further : named.subList(1, named.size())) {
+        event
+            .addDetailsBuilder()
+            .setName(further.name())
+            .setValue(context.pathParam(further.name()));
       }
     }
     return event.build();

@@ -6,6 +6,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupRequests.CreateSnapshot;
+import io.quorate.client.admin.GroupRequests.DeleteSnapshot;
 import io.quorate.client.admin.GroupRequests.DeleteSnapshots;
 import io.quorate.client.admin.GroupRequests.DownloadSnapshot;
 import io.quorate.client.admin.GroupRequests.ListSnapshots;
@@ -58,6 +59,7 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups) {
         ListSnapshots.class, call -> groups.group(call.request().group()).compose(this::snapshots));
     routes.serve(VerifySnapshot.class, call -> verifySnapshot(call.request()));
     routes.serveFile(DownloadSnapshot.class, this::download);
+    routes.serve(DeleteSnapshot.class, call -> deleteSnapshot(call.request()));
     routes.serve(DeleteSnapshots.class, call -> deleteSnapshots(call.request()));
   }
 
@@ -101,7 +103,7 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups) {
 
   private Future<String> verifyingNode(GroupInfo group, VerifySnapshot request) {
     return request.node() == null
-        ? snapshots(group).map(found -> find(request.snapshot(), null, found).nodeId())
+        ? snapshots(group).map(found -> find(request.snapshot(), null, found).get(0).nodeId())
         : Future.succeededFuture(memberOf(group, request.node()).nodeId());
   }
 
@@ -116,21 +118,62 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups) {
     return groups
         .group(wanted.group())
         .compose(this::snapshots)
-        .map(found -> find(wanted.snapshot(), wanted.node(), found))
+        .map(found -> find(wanted.snapshot(), wanted.node(), found).get(0))
         .compose(snapshot -> new SnapshotDownload(nodes, snapshot, request).start());
   }
 
-  private static SnapshotInfo find(
+  /** Returns the snapshots with this id, on one node or on all; fails if there is none. */
+  private static List<SnapshotInfo> find(
       String snapshotId, @Nullable String node, SnapshotList snapshots) {
-    return snapshots.items().stream()
-        .filter(snapshot -> snapshot.snapshotId().equals(snapshotId))
-        .filter(snapshot -> node == null || snapshot.nodeId().equals(node))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                ErrorCode.NOT_FOUND.error(
-                    "there is no snapshot %s%s; `quorate snapshot list` lists them"
-                        .formatted(snapshotId, node == null ? "" : " on " + node)));
+    if (node != null && snapshots.unanswered().contains(node)) {
+      throw ErrorCode.NODE_UNREACHABLE.error(
+          node + " did not list its snapshots; retry when it is up");
+    }
+    List<SnapshotInfo> found =
+        snapshots.items().stream()
+            .filter(snapshot -> snapshot.snapshotId().equals(snapshotId))
+            .filter(snapshot -> node == null || snapshot.nodeId().equals(node))
+            .toList();
+    if (found.isEmpty()) {
+      throw ErrorCode.NOT_FOUND.error(
+          "there is no snapshot %s%s; `quorate snapshot list` lists them"
+              .formatted(snapshotId, node == null ? "" : " on " + node));
+    }
+    return found;
+  }
+
+  private Future<SnapshotList> deleteSnapshot(DeleteSnapshot request) {
+    return groups
+        .group(request.group())
+        .compose(
+            group ->
+                snapshots(group)
+                    .map(all -> find(request.snapshot(), request.node(), all))
+                    .compose(found -> Future.join(found.stream().map(this::delete).toList()))
+                    .compose(deleted -> snapshots(group)));
+  }
+
+  private Future<ListSnapshotsResponse> delete(SnapshotInfo snapshot) {
+    // Nodes up to version 0.5 ignore the id, and would delete all snapshots without "keep".
+    SnapshotRequest delete =
+        SnapshotRequest.newBuilder()
+            .setGroupId(snapshot.groupId())
+            .setSnapshotId(snapshot.snapshotId())
+            .setKeep(MAX_KEPT)
+            .build();
+    return nodes
+        .call(snapshot.nodeId(), Methods.NODE_DELETE_SNAPSHOTS, delete, SNAPSHOT_TIMEOUT_MS)
+        .map(
+            remaining -> {
+              if (remaining.getSnapshotsList().stream()
+                  .map(SnapshotActions::snapshot)
+                  .anyMatch(snapshot::equals)) {
+                throw ErrorCode.CONFLICT.error(
+                    "the version of %s can't delete a single snapshot; upgrade it, or delete by keep or older_than"
+                        .formatted(snapshot.nodeId()));
+              }
+              return remaining;
+            });
   }
 
   private Future<SnapshotList> deleteSnapshots(DeleteSnapshots request) {

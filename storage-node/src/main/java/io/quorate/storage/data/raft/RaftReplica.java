@@ -1,6 +1,7 @@
 package io.quorate.storage.data.raft;
 
 import io.quorate.proto.error.ErrorCode;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -97,6 +98,9 @@ public interface RaftReplica extends AutoCloseable {
 
   /** Takes a snapshot now; completes when it is durable. */
   CompletionStage<Void> snapshot();
+
+  /** The directory of the newest snapshot. It exists only until a newer snapshot replaces it. */
+  Path snapshotDirectory();
 
   /** Whether the newest snapshot, if there is one, is intact; blocks while it reads all of it. */
   boolean isSnapshotIntact();

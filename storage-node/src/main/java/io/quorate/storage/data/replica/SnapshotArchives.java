@@ -132,6 +132,20 @@ public final class SnapshotArchives {
     return ErrorCode.NOT_FOUND.error("%s has no snapshot %s".formatted(nodeId, snapshotId), cause);
   }
 
+  /** Links one of Raft's snapshots into its group's archive. */
+  public SnapshotInfo add(String groupId, Path snapshot) {
+    return describe(
+        groupId,
+        UncheckedIo.get(
+            "the snapshot of " + groupId + " can't be archived", () -> of(groupId).add(snapshot)));
+  }
+
+  /** Deletes one snapshot, if it exists. */
+  public void deleteSnapshot(String groupId, String snapshotId) {
+    UncheckedIo.run(
+        "snapshot " + snapshotId + " can't be deleted", () -> of(groupId).deleteNamed(snapshotId));
+  }
+
   /** Deletes a group's oldest snapshots. */
   public void deleteAllBut(String groupId, int newest) {
     UncheckedIo.run(

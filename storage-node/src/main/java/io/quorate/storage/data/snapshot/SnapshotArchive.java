@@ -93,6 +93,17 @@ public final class SnapshotArchive {
     }
   }
 
+  /**
+   * Deletes one snapshot, if it exists. Raft's own copy is not affected.
+   *
+   * @param name the file name without the suffix
+   */
+  public synchronized void deleteNamed(String name) throws IOException {
+    if (names.matcher(name + SUFFIX).matches()) {
+      delete(directory.resolve(name + SUFFIX));
+    }
+  }
+
   /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
   public synchronized void deleteAllBut(int newest) throws IOException {
     List<Archived> all = list();

@@ -20,6 +20,7 @@ import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.HistoryReport;
+import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotArchives;
 import io.vertx.grpc.server.GrpcServer;
@@ -65,10 +66,20 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
   }
 
   private CompletionStage<SnapshotInfo> createSnapshot(CreateSnapshotRequest request) {
-    return requireServing(request.getGroupId())
-        .replica()
-        .snapshot()
-        .thenApplyAsync(done -> archives.list(request.getGroupId()).get(0));
+    RaftReplica replica = requireServing(request.getGroupId()).replica();
+    return replica.snapshot().thenApplyAsync(done -> newestSnapshot(request.getGroupId(), replica));
+  }
+
+  /**
+   * Raft writes no second snapshot at the same index. The archive lacks the first one if an
+   * operator has deleted it, or if it came from the leader.
+   */
+  private SnapshotInfo newestSnapshot(String groupId, RaftReplica replica) {
+    long index = replica.status().snapshotIndex();
+    return archives.list(groupId).stream()
+        .filter(snapshot -> snapshot.getIndex() >= index)
+        .findFirst()
+        .orElseGet(() -> archives.add(groupId, replica.snapshotDirectory()));
   }
 
   private CompletionStage<CompactResponse> compact(CompactRequest request) {
@@ -104,7 +115,12 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
   }
 
   private ListSnapshotsResponse deleteSnapshots(SnapshotRequest request) {
-    archives.deleteAllBut(replicas.requireHosted(request.getGroupId()), request.getKeep());
+    String groupId = replicas.requireHosted(request.getGroupId());
+    if (request.getSnapshotId().isEmpty()) {
+      archives.deleteAllBut(groupId, request.getKeep());
+    } else {
+      archives.deleteSnapshot(groupId, request.getSnapshotId());
+    }
     return snapshots(request.getGroupId());
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.storage.data.raft;
 
+import java.nio.file.Path;
+
 /** A replica for tests: a voter that never copies a snapshot, and whose snapshots are intact. */
 public interface FakeReplica extends RaftReplica {
   @Override
@@ -30,6 +32,11 @@ public interface FakeReplica extends RaftReplica {
   @Override
   default boolean isLogNeededByFollower() {
     return false;
+  }
+
+  @Override
+  default Path snapshotDirectory() {
+    throw new UnsupportedOperationException("a fake replica has no snapshot files");
   }
 
   @Override

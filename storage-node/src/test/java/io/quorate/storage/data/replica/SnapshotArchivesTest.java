@@ -16,6 +16,26 @@ final class SnapshotArchivesTest {
   @TempDir Path directory;
 
   @Test
+  void aDeletionLeavesOtherSnapshotsAndRaftsCopyIntact() throws IOException {
+    SnapshotArchives archives = new SnapshotArchives(directory, "n1");
+    try (SavedReplica replica = new SavedReplica(archives.home("g1"))) {
+      replica.put("first", new byte[100_000]);
+      replica.saveSnapshot();
+      replica.put("second", new byte[10]);
+      Path newest = replica.saveSnapshot();
+
+      archives.deleteSnapshot("g1", "g1-1");
+      archives.deleteSnapshot("g1", "../archive/g1-2");
+      var remaining = archives.verify("g1", "g1-2");
+      assertThat(archives.list("g1")).containsExactly(remaining);
+
+      archives.deleteSnapshot("g1", "g1-2");
+      assertThat(archives.list("g1")).isEmpty();
+      assertThat(archives.add("g1", newest)).isEqualTo(remaining);
+    }
+  }
+
+  @Test
   void theDownloadOfAnIncrementalSnapshotIsItsManifestAndThenItsParts() throws IOException {
     SnapshotArchives archives = new SnapshotArchives(directory, "n1");
     ByteString expected = ByteString.EMPTY;

@@ -65,6 +65,7 @@ final class OpenApiIT {
           "cancelRestore",
           "verifySnapshot",
           "downloadSnapshot",
+          "deleteSnapshot",
           "tryBackup",
           "removeNode",
           "previewRevert",

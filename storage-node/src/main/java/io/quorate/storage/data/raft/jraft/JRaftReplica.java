@@ -381,6 +381,12 @@ final class JRaftReplica implements RaftReplica {
   }
 
   @Override
+  public Path snapshotDirectory() {
+    return SnapshotDirectories.of(
+        Path.of(node.getOptions().getSnapshotUri()), machine.snapshotIndex());
+  }
+
+  @Override
   public boolean isSnapshotIntact() {
     return machine.isSnapshotIntact();
   }
