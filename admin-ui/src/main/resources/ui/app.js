@@ -9,7 +9,7 @@ import { clock, switchZone, zone } from './components/format.js';
 import { icon, mark } from './components/icons.js';
 import { Live } from './api/live.js';
 import { pagesFor } from './shell/pages.js';
-import { face, skeleton } from './components/parts.js';
+import { badge, face, skeleton } from './components/parts.js';
 import { secretDialog } from './shell/secret.js';
 import { Session } from './api/session.js';
 import './cluster/groups.js';
@@ -216,6 +216,7 @@ class App extends LitElement {
   }
 
   header() {
+    const cluster = this.live.overview?.cluster.name ?? this.session.user?.cluster;
     return html`<header>
       <button
         class="quiet small menu"
@@ -226,12 +227,21 @@ class App extends LitElement {
         ${icon('list')}Menu
       </button>
       <a class="brand" href=${ROOT + BASE}>${mark()}<span>Quorate</span></a>
-      ${this.live.overview ? html`<span class="cluster-name">${this.live.overview.cluster.name}</span>` : nothing}
+      ${cluster ? html`<span class="cluster-name">${cluster}</span>` : nothing} ${this.health()}
       <div class="spacer"></div>
       ${this.freshness()}
       <button class="quiet small" @click=${() => (this.finding = true)}>${icon('search')}Find <kbd>Ctrl K</kbd></button>
       ${this.userMenu()}
     </header>`;
+  }
+
+  /** Only a live state is shown, so that nobody takes an earlier one for the current one. */
+  health() {
+    const { status, overview } = this.live;
+    if (status !== 'live' || !overview) return nothing;
+    return html`<a class="health" href=${ROOT + BASE}
+      ><span class="sr">Cluster: </span>${badge(overview.health.state)}</a
+    >`;
   }
 
   navigation() {
@@ -350,7 +360,7 @@ class App extends LitElement {
       if (tenant) {
         return this.later(
           'q-tenant',
-          html`<q-tenant .overview=${overview} .session=${session} .name=${tenant}></q-tenant>`,
+          html`<q-tenant .overview=${overview} .session=${session} .name=${tenant} .query=${this.query}></q-tenant>`,
         );
       }
       if (this.path === BASE) {

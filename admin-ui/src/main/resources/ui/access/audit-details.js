@@ -40,11 +40,22 @@ function lines(name, details) {
   return [`${words}: ${now[0] || 'none'}${before.length > 0 && before[0] !== now[0] ? ` (was ${before[0]})` : ''}`];
 }
 
+/**
+ * The counts of a line that sums up equal requests: `deletions` counts the requests, and `deleted` what they deleted.
+ * @param {string} action @param {Record<string, unknown>} details
+ */
+function deletionLines(action, { deletions, deleted }) {
+  const requests = Number(deletions) > 1 ? [plural(Number(deletions), 'request')] : [];
+  if (action === 'kv.compact') return requests;
+  return [[`${plural(Number(deleted), action === 'kv.purge' ? 'version' : 'key')} deleted`, ...requests].join(' by ')];
+}
+
 /** @param {string} action @param {Record<string, unknown>} details */
 export function auditDetails(action, details) {
   const names = new Set(Object.keys(details).map((name) => (name.startsWith(OLD) ? name.slice(OLD.length) : name)));
   const all = [...names]
-    .flatMap((name) => lines(name, details))
+    .filter((name) => name !== 'deleted' || !names.has('deletions'))
+    .flatMap((name) => (name === 'deletions' ? deletionLines(action, details) : lines(name, details)))
     .filter((line) => !DEFAULTS.includes(line))
     .map((line) => (action === 'api_key.create' && line === 'roles: none' ? 'roles: those of its user' : line));
   const further = all.slice(SHOWN_LINES);

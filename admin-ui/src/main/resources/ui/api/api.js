@@ -119,6 +119,13 @@ export function exchangeBy(issue) {
   };
 }
 
+/** Reads a whole file. @param {string} path @returns {Promise<Blob>} */
+export async function requestFile(path) {
+  const response = await exchange('GET', path);
+  if (!response.ok) throw await errorOf(response);
+  return response.blob().catch(cutOff);
+}
+
 /** The JSON of an answer that must be there. @param {Response} response @returns {Promise<unknown>} */
 export async function jsonOf(response) {
   if (!response.ok) throw await errorOf(response);

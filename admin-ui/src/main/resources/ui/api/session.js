@@ -6,7 +6,7 @@ import { ApiError, asApiError, onExpired, request } from './api.js';
 import { finishSignOn } from './sign-on.js';
 
 /** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
-/** @typedef {Pick<SignedIn, 'subject' | 'tenant' | 'roles'>} User */
+/** @typedef {Pick<SignedIn, 'subject' | 'tenant' | 'roles' | 'cluster'>} User */
 /**
  * @typedef {{title: string, use: string, text: string, facts?: string[]}} Secret a password, an API key or a token that
  *   the gateway returns only once; `facts` are lines to pass on with it

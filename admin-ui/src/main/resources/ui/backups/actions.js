@@ -7,42 +7,55 @@ import { priorityField } from '../components/actions.js';
 import { timeHint } from '../components/format.js';
 import { PRESETS, cronWords } from './cron.js';
 import { restorePlan } from './restore-plan.js';
+import { groupOf, inSentence, isTenant, scopeField } from './scope.js';
 
 /** @typedef {import('../components/change.js').Action} Action */
 /** @typedef {import('../components/change.js').Field} Field */
 
-/** The tenant `system` stands for the whole cluster. @param {string} tenant */
-export function scopeName(tenant) {
-  return tenant === 'system' ? 'Whole cluster' : tenant;
+/** @param {string} scope */
+function backupsPath(scope) {
+  return groupOf(scope) ? `/admin/v1/groups/${groupOf(scope)}/backups` : `/admin/v1/backups?tenant=${scope}`;
 }
 
-/** @param {string} tenant */
-const inSentence = (tenant) => (tenant === 'system' ? 'the whole cluster' : tenant);
-
-/** @param {string} label @param {string} member @param {string[]} tenants @returns {Field} */
-export function tenantField(label, member, tenants) {
-  const sorted = tenants.toSorted(
-    (one, other) => Number(other === 'system') - Number(one === 'system') || (one < other ? -1 : 1),
-  );
-  return { label, member, choices: sorted.map((name) => [name, scopeName(name)]) };
+/** @param {string} scope */
+function schedulePath(scope) {
+  return groupOf(scope) ? `/admin/v1/groups/${groupOf(scope)}/backup-schedule` : `/admin/v1/backup-schedules/${scope}`;
 }
 
-/** @param {string | string[]} tenants an owner's tenant, or those that staff choose from @returns {Action} */
-export function backUpAction(tenants) {
-  const isOwned = typeof tenants === 'string';
-  const path = '/admin/v1/backups';
+/** The CLI's name of a schedule. @param {string} scope */
+const scheduleArgument = (scope) => (groupOf(scope) ? `--group ${groupOf(scope)}` : scope);
+
+/** @param {string} scope */
+function backupOption(scope) {
+  if (isTenant(scope)) return `--tenant ${scope}`;
+  return scope === 'system' ? '--cluster' : `--group ${groupOf(scope)}`;
+}
+
+/**
+ * @param {boolean} owned whether a tenant's owner acts
+ * @param {string | string[]} scopes the backup's scope, or those to choose from
+ * @returns {Action}
+ */
+export function backUpAction(owned, scopes) {
+  const only = typeof scopes === 'string' ? scopes : '';
+  const effect = 'Reads and writes continue meanwhile. The backup is listed once it is complete.';
   return {
-    title: `Back up ${isOwned ? tenants : 'the cluster or a tenant'}`,
+    title: `Back up ${only ? inSentence(only) : 'the cluster, a tenant or a group'}`,
     act: 'Back up',
     done: (job) => `Backup ${job.target.slice('backup/'.length)} created`,
     method: 'POST',
-    path,
-    effect: 'Reads and writes continue meanwhile. The backup is listed once it is complete.',
-    fields: [...(isOwned ? [] : [tenantField('Tenant', 'tenant', tenants)]), priorityField(isOwned)],
-    send: ({ tenant = tenants, ...members }) => request('POST', `${path}?tenant=${tenant}`, members),
-    commands: ({ tenant = isOwned ? tenants : 'TENANT', ...members }) => ({
-      cli: `quorate backup create ${tenant === 'system' ? '--cluster' : `--tenant ${tenant}`}${options(members)}`,
-      curl: curl('POST', `${path}?tenant=${tenant}`, members.priority && members),
+    path: backupsPath(only),
+    effect,
+    reword: ({ tenant = only }) =>
+      groupOf(tenant) ? { effect: `This saves the keys that all tenants have in ${groupOf(tenant)}. ${effect}` } : {},
+    fields: [
+      ...(typeof scopes === 'string' ? [] : [scopeField('What to back up', 'tenant', scopes)]),
+      priorityField(owned),
+    ],
+    send: ({ tenant = only, ...members }) => request('POST', backupsPath(tenant), members),
+    commands: ({ tenant = only || 'TENANT', ...members }) => ({
+      cli: `quorate backup create ${backupOption(tenant)}${options(members)}`,
+      curl: curl('POST', backupsPath(tenant), members.priority && members),
     }),
   };
 }
@@ -52,13 +65,12 @@ const RETENTION = 'Scheduled backups that are no longer kept are deleted.';
 /**
  * Creates a schedule, or edits one. The dialog has a field for each rule, since the request replaces them all.
  * @param {boolean} owned whether a tenant's owner acts
- * @param {string | string[]} tenants the schedule's tenant, or those to choose from
+ * @param {string | string[]} scopes the schedule's scope, or those to choose from
  * @param {Api['BackupSchedule']} [present] the schedule to edit
  * @returns {Action}
  */
-export function scheduleAction(owned, tenants, present) {
-  const path = '/admin/v1/backup-schedules/';
-  const only = typeof tenants === 'string' ? tenants : '';
+export function scheduleAction(owned, scopes, present) {
+  const only = typeof scopes === 'string' ? scopes : '';
   /** @type {Record<string, string>} */
   const headers = present ? ifMatch(present.etag) : { 'If-None-Match': '*' };
   /**
@@ -86,9 +98,9 @@ export function scheduleAction(owned, tenants, present) {
     act: present ? 'Save the schedule' : 'Schedule',
     done: 'Schedule saved',
     method: 'PUT',
-    path,
+    path: schedulePath(only),
     shape: settings,
-    send: ({ tenant = only, ...members }) => request('PUT', path + tenant, { ...within, ...members }, headers),
+    send: ({ tenant = only, ...members }) => request('PUT', schedulePath(tenant), { ...within, ...members }, headers),
     taken: present
       ? undefined
       : (_, { tenant = only }) => `There is already a schedule for ${inSentence(tenant)}. Edit that schedule instead.`,
@@ -98,7 +110,7 @@ export function scheduleAction(owned, tenants, present) {
       return cronWords(cron) ? { effect: `${cronWords(cron)} ${zone}. ${RETENTION}` } : {};
     },
     fields: [
-      ...(typeof tenants === 'string' ? [] : [tenantField('Tenant', 'tenant', tenants)]),
+      ...(typeof scopes === 'string' ? [] : [scopeField('What to back up', 'tenant', scopes)]),
       {
         label: 'When',
         member: 'preset',
@@ -135,7 +147,7 @@ export function scheduleAction(owned, tenants, present) {
         member: 'trial',
         kind: 'check',
         value: present?.trial ? 'true' : '',
-        applies: ({ tenant = only }) => tenant !== 'system',
+        applies: ({ tenant = only }) => isTenant(tenant),
       },
       priorityField(owned, present?.priority),
     ],
@@ -156,25 +168,26 @@ export function scheduleAction(owned, tenants, present) {
       const rules = Object.entries({ ...defaults, ...members })
         .filter(([name]) => name !== 'trial')
         .map(([name, value]) => [name.replace('_', '-'), String(value)]);
+      const trial = groupOf(tenant) ? '' : ` --${members.trial ? '' : 'no-'}try`;
       return {
-        cli: `quorate backup schedule ${tenant}${options(Object.fromEntries(rules))} --${members.trial ? '' : 'no-'}try`,
-        curl: curl('PUT', path + tenant, { ...within, ...members }, headers),
+        cli: `quorate backup schedule ${scheduleArgument(tenant)}${options(Object.fromEntries(rules))}${trial}`,
+        curl: curl('PUT', schedulePath(tenant), { ...within, ...members }, headers),
       };
     },
   };
 }
 
-/** @param {string} tenant @returns {Action} */
-export function unscheduleAction(tenant) {
-  const path = `/admin/v1/backup-schedules/${tenant}`;
+/** @param {string} scope @returns {Action} */
+export function unscheduleAction(scope) {
+  const path = schedulePath(scope);
   return {
-    title: `Delete the backup schedule of ${inSentence(tenant)}`,
+    title: `Delete the backup schedule of ${inSentence(scope)}`,
     act: 'Delete the schedule',
     done: 'Schedule deleted',
     method: 'DELETE',
     path,
     effect: 'It makes no further backups. The existing ones stay.',
-    commands: { cli: `quorate backup unschedule ${tenant}`, curl: curl('DELETE', path) },
+    commands: { cli: `quorate backup unschedule ${scheduleArgument(scope)}`, curl: curl('DELETE', path) },
   };
 }
 
@@ -215,7 +228,7 @@ export function restoreAction(saved, owned, isArchived) {
       : 'The new tenant is suspended until it has all keys. It has no users: create one afterwards.',
     ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
     fields: [
-      ...(isOfCluster ? [tenantField('Tenant in the backup', 'source', tenantsOf(saved))] : []),
+      ...(isOfCluster ? [scopeField('Tenant in the backup', 'source', tenantsOf(saved))] : []),
       ...laterTime(isArchived),
       PREFIX,
       priorityField(owned),
@@ -239,7 +252,8 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
   /** The values with which the restore was requested. @type {Record<string, any>} */
   let sent = {};
   /** @param {Record<string, any>} members */
-  const scope = ({ target = only, prefix }) => `${prefix ? `${prefix} of ` : ''}${target || 'a tenant'}`;
+  const scope = ({ target = only, prefix }) =>
+    `${prefix ? `${prefix} of ` : ''}${saved.group ? 'group ' : ''}${target || 'a tenant'}`;
   return {
     title: `Restore ${scope({})} in place`,
     act: 'Replace the current keys',
@@ -264,7 +278,7 @@ export function restoreInPlaceAction(saved, owned, isArchived) {
     effect: `The keys return to their state in ${backup}, while reads and writes continue. They are backed up first, so you can undo this.`,
     word: ({ target = only }) => target || 'the tenant',
     fields: [
-      ...(only ? [] : [tenantField('Tenant', 'target', tenantsOf(saved))]),
+      ...(only ? [] : [scopeField('Tenant', 'target', tenantsOf(saved))]),
       PREFIX,
       ...laterTime(isArchived),
       priorityField(owned),

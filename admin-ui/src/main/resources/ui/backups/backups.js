@@ -19,12 +19,10 @@ import {
   restoreInPlaceAction,
   restoreToTimeAction,
   scheduleAction,
-  scopeName,
-  tenantField,
-  unscheduleAction,
 } from './actions.js';
 import { backupKind, testResult } from './backup-state.js';
-import { cronWords } from './cron.js';
+import { scheduleTable } from './schedules.js';
+import { groupScope, scopeField, scopeName, scopeOf } from './scope.js';
 import './restored.js';
 
 /** @typedef {Api['Backup']} Backup */
@@ -45,7 +43,7 @@ function rangeOf(tenant) {
   return request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`);
 }
 
-class BackupsPage extends Page {
+export class BackupsPage extends Page {
   static properties = {
     ...Page.properties,
     backups: { state: true },
@@ -140,16 +138,20 @@ class BackupsPage extends Page {
     if (action && asked === this.askedDialogs) this.open(action);
   }
 
-  /** The owner's tenant, or for staff all tenants that can be backed up, and the cluster. */
+  /** The owner's tenant, or for staff the cluster and all tenants and groups that can be backed up. */
   async scopes() {
     const { user } = this.session;
     if (user && this.session.isOwner()) return user.tenant;
     const tenants = await request('GET', '/admin/v1/tenants');
-    return tenants.items.filter(({ state }) => state !== 'deleted').map(({ name }) => name);
+    const groups = (this.overview?.groups ?? []).map((group) => group.group_id).filter((id) => id !== 'meta');
+    return [
+      ...tenants.items.filter(({ state }) => state !== 'deleted').map(({ name }) => name),
+      ...groups.map(groupScope),
+    ];
   }
 
   backUp() {
-    this.openPrepared(async () => backUpAction(await this.scopes()));
+    this.openPrepared(async () => backUpAction(this.session.isOwner(), await this.scopes()));
   }
 
   addSchedule() {
@@ -174,7 +176,6 @@ class BackupsPage extends Page {
   }
 
   render() {
-    const running = (this.overview?.jobs ?? []).filter((job) => job.target.startsWith('backup/'));
     const owned = this.session.isOwner() ? this.session.user?.tenant : undefined;
     return html`<div class="section-head">
         <h1 id="backups">Backups</h1>
@@ -186,22 +187,30 @@ class BackupsPage extends Page {
             : nothing
         }
       </div>
-      ${this.notices()}
-      <div role="status">
-        ${running.map(
-          (job) =>
-            html`<p class="notice off">
-              ${icon('clock')}<span>Job ${job.job_id}: ${job.description}, ${job.progress}${progressBar(job)}</span>
-            </p>`,
-        )}
-      </div>
-      ${this.list()} ${this.times()} ${this.schedule(owned)}
+      ${this.notices()} ${this.progress(this.running())} ${this.list()} ${this.times()} ${this.schedule(owned)}
       ${repeat(
         this.restored,
         (tenant) => tenant.name,
         (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`,
       )}
       ${this.dialog()}`;
+  }
+
+  /** The backups and restores in progress. */
+  running() {
+    return (this.overview?.jobs ?? []).filter((job) => job.target.startsWith('backup/'));
+  }
+
+  /** @param {Api['Job'][]} jobs */
+  progress(jobs) {
+    return html`<div role="status">
+      ${jobs.map(
+        (job) =>
+          html`<p class="notice off">
+            ${icon('clock')}<span>Job ${job.job_id}: ${job.description}, ${job.progress}${progressBar(job)}</span>
+          </p>`,
+      )}
+    </div>`;
   }
 
   times() {
@@ -224,7 +233,7 @@ class BackupsPage extends Page {
       ${
         archive && this.tenants().length > 1
           ? html`<div class="filter" @input=${choose}>
-              ${fieldInput({ ...tenantField('Times of', 'tenant', this.tenants()), value: tenant })}
+              ${fieldInput({ ...scopeField('Times of', 'tenant', this.tenants()), value: tenant })}
             </div>`
           : nothing
       }
@@ -247,64 +256,43 @@ class BackupsPage extends Page {
           ? html`<p class="empty">
               ${owned ? `${owned} has no schedule of its own. Operators may back up the whole cluster, which is not shown here.` : 'No backups are scheduled.'}
             </p>`
-          : table(
-              'schedules',
-              [
-                ['Tenant', (one) => scopeName(one.tenant)],
-                ['When', (one) => html`${cronWords(one.cron) || html`<code>${one.cron}</code>`} ${one.time_zone}`],
-                ['Next', (one) => dateTime(one.next_at)],
-                ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
-                ['Priority', (one) => one.priority ?? 'normal'],
-                [
-                  'Actions',
-                  (one) =>
-                    mayChange
-                      ? html`<button
-                            class="small"
-                            aria-label="Edit the schedule of ${one.tenant}"
-                            @click=${() => this.open(scheduleAction(this.session.isOwner(), one.tenant, one))}
-                          >
-                            Edit…
-                          </button>
-                          <button
-                            class="small"
-                            aria-label="Delete the schedule of ${one.tenant}"
-                            @click=${() => this.open(unscheduleAction(one.tenant))}
-                          >
-                            Delete…
-                          </button>`
-                      : nothing,
-                  'actions',
-                ],
-              ],
-              this.schedules,
-            )
+          : scheduleTable(this.schedules, !!owned, mayChange ? this.open.bind(this) : null)
       }`;
   }
 
   list() {
     if (!this.backups) return this.loading('Loading the backups');
     if (this.backups.length === 0) return html`<p class="empty">There is no backup yet.</p>`;
-    const of = (/** @type {Backup} */ backup) => backup.group ?? scopeName(backup.tenant);
     const matching = this.backups.filter((backup) =>
-      `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter),
+      `${scopeName(scopeOf(backup))} ${backup.backup_id} ${backupKind(backup, this.restores)}`
+        .toLowerCase()
+        .includes(this.filter),
     );
-    return html`${filterField('Filter by name or kind', (text) => (this.filter = text))}${table(
-      'backups',
+    return html`${filterField('Filter by name or kind', (text) => (this.filter = text))}${this.table(matching)}`;
+  }
+
+  /** @param {Backup[]} backups */
+  table(backups) {
+    /** @type {Parameters<typeof table<Backup>>[1]} */
+    const columns = [
+      ['Backup', (backup) => html`${scopeName(scopeOf(backup))}<small class="sub">${backup.backup_id}</small>`],
+      ['Created', (backup) => dateTime(backup.created_at)],
+      ['Kind', (backup) => backupKind(backup, this.restores)],
       [
-        ['Backup', (backup) => html`${of(backup)}<small class="sub">${backup.backup_id}</small>`],
-        ['Created', (backup) => dateTime(backup.created_at)],
-        ['Kind', (backup) => backupKind(backup, this.restores)],
-        [
-          'Size',
-          (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`,
-          'num',
-        ],
-        ['Tested', (backup) => testResult(backup, this.restores)],
-        ['Actions', (backup) => this.actions(backup), 'actions'],
+        'Size',
+        (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`,
+        'num',
       ],
-      matching,
-    )}`;
+      ['Tested', (backup) => (backup.group ? '–' : testResult(backup, this.restores))],
+      ['Actions', (backup) => this.actions(backup), 'actions'],
+    ];
+    // A group's backup can't be test-restored.
+    const isOfGroups = backups.every((backup) => backup.group);
+    return table(
+      'backups',
+      columns.filter(([name]) => name !== 'Tested' || !isOfGroups),
+      backups,
+    );
   }
 
   /** @param {Backup} backup */

@@ -3,8 +3,10 @@
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { bytesOf } from '../api/bytes.js';
-import { bytes, count, dateTime, duration, plural } from '../components/format.js';
+import { bytes, count, dateTime, duration, list, plural } from '../components/format.js';
 import { firstNames } from '../components/parts.js';
+
+const NAMED_TENANTS = 20;
 
 /** @type {[effect: string, member: keyof Api['RestoreChanges'], words: string][]} */
 const EFFECTS = [
@@ -17,7 +19,8 @@ const EFFECTS = [
 /** @param {Api['RestorePlan']} plan */
 export function restorePlan(plan) {
   const { comparison, prefix, at } = plan;
-  return html`${comparison ? differences(comparison) : nothing}
+  if (plan.obstacle) return html`<p class="invalid">The restore can't run: ${plan.obstacle}.</p>`;
+  return html`${comparison ? differences(comparison) : nothing}${tenantList(plan.tenants ?? [])}
     <ul>
       <li>
         The backup is of ${dateTime(plan.created_at)} and has ${plural(plan.keys, 'key')}, ${bytes(plan.size_bytes)}.
@@ -34,6 +37,38 @@ export function restorePlan(plan) {
         ${duration(1000 * plan.estimated_seconds)}${prefix ? ' or less' : ''}${at ? ', and more for the changes' : ''}.
       </li>
     </ul>`;
+}
+
+/** @typedef {NonNullable<Api['RestorePlan']['tenants']>[number]} PlannedTenant */
+
+/** The tenants of a group's backup. Those that are not restored whole come first. @param {PlannedTenant[]} tenants */
+function tenantList(tenants) {
+  if (tenants.length === 0) return nothing;
+  const isPartial = (/** @type {PlannedTenant} */ tenant) => !!(tenant.skipped || tenant.other_shards);
+  const sorted = tenants.toSorted((one, other) => Number(isPartial(other)) - Number(isPartial(one)));
+  const further = sorted.slice(NAMED_TENANTS);
+  return html`<ul>
+      ${sorted.slice(0, NAMED_TENANTS).map(tenantLine)}
+    </ul>
+    ${
+      further.length > 0
+        ? html`<details>
+            <summary>${plural(further.length, 'more tenant')}</summary>
+            <ul>
+              ${further.map(tenantLine)}
+            </ul>
+          </details>`
+        : nothing
+    }`;
+}
+
+/** @param {PlannedTenant} tenant */
+function tenantLine({ name, shards, other_shards: others, groups, skipped }) {
+  if (skipped) return html`<li><strong>${name}</strong> is not restored: ${skipped}.</li>`;
+  return html`<li>
+    <strong>${name}</strong>: ${others ? `shards ${shards}` : 'all shards'}, now in ${list(groups)}.
+    ${others ? `Shards ${others} keep their current keys.` : nothing}
+  </li>`;
 }
 
 /** @param {Api['RestoreComparison']} comparison */

@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { asApiError, request } from '../api/api.js';
+import { scopeOf } from '../backups/scope.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 
@@ -46,7 +47,7 @@ class FirstSteps extends Page {
               words: html`Set up a backup store: add <code>backup.directory</code> to the configuration of each node`,
             },
         {
-          done: schedules.some((schedule) => schedule.tenant === 'system'),
+          done: schedules.some((schedule) => scopeOf(schedule) === 'system'),
           words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the whole cluster`,
         },
         {

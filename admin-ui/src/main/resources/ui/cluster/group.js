@@ -1,8 +1,9 @@
 // @ts-check
-// One group: its replicas on one scale, who leads, what is wrong, and what may be done about it.
+// One group: its health, members, snapshots, backups and restores.
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
+import { groupScope } from '../backups/scope.js';
 import { bytes, clock, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, crumbs, face, findingList, tiles } from '../components/parts.js';
@@ -11,6 +12,7 @@ import { tenantsSection } from './contents.js';
 import { reported } from './groups.js';
 import { memberTable } from './lanes.js';
 import { moveCards, movesOf } from './topology-moves.js';
+import '../backups/scoped.js';
 import './members.js';
 import './moves.js';
 import './scrubs.js';
@@ -112,7 +114,7 @@ class GroupPage extends LitElement {
       }
       <section aria-labelledby="replicas">
         <div class="section-head">
-          <h2 id="replicas">Replicas <span class="number">${group.members.length}</span></h2>
+          <h2 id="replicas">Members <span class="number">${group.members.length}</span></h2>
           ${
             this.session.mayOperate()
               ? html`<button class="primary" ?disabled=${!group.leader} @click=${() => this.ask()}>
@@ -127,17 +129,17 @@ class GroupPage extends LitElement {
             ? html`<q-members
                 .group=${group}
                 .nodes=${this.overview.nodes}
-                @done=${(/** @type {CustomEvent<Api['MembershipPlan']>} */ event) =>
-                  (this.outcome = `Job ${event.detail.job?.job_id} started.`)}
+                .overview=${this.overview}
+                .session=${this.session}
               ></q-members>`
             : nothing
         }
         ${this.changes.length > 0 ? history(this.changes) : nothing}
       </section>
-      ${tenantsSection(group, groups)}
       <section aria-labelledby="snapshots">
         <q-snapshots .group=${group} .session=${this.session}></q-snapshots>
       </section>
+      ${this.backups()} ${tenantsSection(group, groups)}
       <section aria-labelledby="scrubs">
         <q-scrubs .groupId=${group.group_id} .session=${this.session}></q-scrubs>
       </section>
@@ -151,6 +153,23 @@ class GroupPage extends LitElement {
             ></q-transfer>`
           : nothing
       }`;
+  }
+
+  backups() {
+    if (this.groupId === 'meta') {
+      return html`<section aria-labelledby="backups">
+        <h2 id="backups">Backups</h2>
+        <p>
+          This group has the catalog of tenants and users. To save them,
+          <a href="${ROOT}/ui/backups">back up the whole cluster</a>.
+        </p>
+      </section>`;
+    }
+    return html`<q-scoped-backups
+      .scope=${groupScope(this.groupId)}
+      .overview=${this.overview}
+      .session=${this.session}
+    ></q-scoped-backups>`;
   }
 
   /** Opens a new dialog, even while the last one's closing has not been told yet. */

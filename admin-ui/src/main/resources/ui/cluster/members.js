@@ -1,9 +1,9 @@
 // @ts-check
 // The form under a group's replicas that changes its members: what, which node, and for a replacement by which.
 
-import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { html, nothing } from '../vendor/lit/index.js';
+import { Page } from '../components/page.js';
 import { memberAction } from './actions.js';
-import '../components/change.js';
 
 /** @typedef {Api['Group']} Group */
 
@@ -17,15 +17,14 @@ const KINDS = {
   repair: 'Repair',
 };
 
-/** Its dialog's event `done` bubbles, with the plan and its job in its detail. */
-class MembersForm extends LitElement {
+class MembersForm extends Page {
   static properties = {
+    ...Page.properties,
     group: { attribute: false },
     nodes: { attribute: false },
     kind: { state: true },
     node: { state: true },
     spare: { state: true },
-    action: { state: true },
   };
 
   constructor() {
@@ -38,12 +37,6 @@ class MembersForm extends LitElement {
     this.kind = 'replace';
     this.node = '';
     this.spare = '';
-    /** @type {import('../components/change.js').Action | null} */
-    this.action = null;
-  }
-
-  createRenderRoot() {
-    return this;
   }
 
   /** Those that the change can be about; what is broken comes first. */
@@ -71,11 +64,9 @@ class MembersForm extends LitElement {
   }
 
   /** @param {SubmitEvent} event */
-  async plan(event) {
+  plan(event) {
     event.preventDefault();
-    this.action = null;
-    await this.updateComplete;
-    this.action = memberAction(this.kind, this.group.group_id, this.node, this.spare);
+    this.open(memberAction(this.kind, this.group.group_id, this.node, this.spare));
   }
 
   render() {
@@ -104,9 +95,7 @@ class MembersForm extends LitElement {
         }
         <button ?disabled=${!this.node}>Review the change…</button>
       </form>
-      ${
-        this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing
-      }`;
+      ${this.notices()}${this.dialog()}`;
   }
 }
 

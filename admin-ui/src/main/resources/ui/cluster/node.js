@@ -23,12 +23,6 @@ class NodePage extends OutagePage {
     this.nodeId = '';
   }
 
-  /** The job is in the overview. @param {import('../components/change.js').DoneEvent} event */
-  async done(event) {
-    this.outcome = event.detail?.job ? `Job ${event.detail.job.job_id} has begun.` : 'Done.';
-    this.action = null;
-  }
-
   render() {
     const overview = /** @type {import('../api/live.js').Overview} */ (this.overview);
     const node = overview.nodes.find((one) => one.node_id === this.nodeId);

@@ -104,11 +104,6 @@ export class OutagePage extends Page {
     this.autopilotDueAt = performance.now() + AUTOPILOT_MS;
   }
 
-  /** A change of members returns its job within its plan. @param {import('../components/change.js').DoneEvent} event */
-  async done(event) {
-    await this.follow(event.detail?.job ?? event.detail);
-  }
-
   addButton(kind = '') {
     return html`<button class=${kind} @click=${() => (this.isAdding = true)}>Add node…</button>`;
   }

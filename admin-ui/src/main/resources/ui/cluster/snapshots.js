@@ -1,24 +1,25 @@
 // @ts-check
-// A group's snapshots on all its nodes: making one, and the list. Loaded when the page opens and after each change;
+// A group's snapshots on all its nodes: the list and its actions. Loaded when the page opens and after each change;
 // snapshots are not part of the live overview.
 
-import { LitElement, html, nothing } from '../vendor/lit/index.js';
+import { html, nothing } from '../vendor/lit/index.js';
 import { asApiError, request } from '../api/api.js';
 import { bytes, count, dateTime, list } from '../components/format.js';
 import { icon } from '../components/icons.js';
-import { asCommands, skeleton, table } from '../components/parts.js';
+import { Page } from '../components/page.js';
+import { asCommands, table } from '../components/parts.js';
+import { rowMenu } from '../components/row-menu.js';
 import { snapshotCommands } from './actions.js';
+import { snapshotActions } from './snapshot-actions.js';
 
 /** @typedef {Api['Group']} Group */
 
-class Snapshots extends LitElement {
+class Snapshots extends Page {
   static properties = {
+    ...Page.properties,
     group: { attribute: false },
-    session: { attribute: false },
     items: { state: true },
     unanswered: { state: true },
-    problem: { state: true },
-    outcome: { state: true },
     busy: { state: true },
     node: { state: true },
   };
@@ -27,21 +28,12 @@ class Snapshots extends LitElement {
     super();
     /** @type {Group} */
     this.group;
-    /** @type {import('../api/session.js').Session} */
-    this.session;
     /** @type {Api['Snapshot'][] | null} */
     this.items = null;
     /** @type {string[]} */
     this.unanswered = [];
-    /** @type {import('../api/api.js').ApiError | null} */
-    this.problem = null;
-    this.outcome = '';
     this.busy = false;
     this.node = '';
-  }
-
-  createRenderRoot() {
-    return this;
   }
 
   connectedCallback() {
@@ -98,10 +90,8 @@ class Snapshots extends LitElement {
         }
       </div>
       ${this.session.maySnapshot() && node ? asCommands(snapshotCommands(this.group.group_id, node)) : nothing}
-      <div role="status">
-        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}</span></p>` : nothing}
-      </div>
-      ${this.problem ? this.failed(this.problem) : nothing}
+      ${this.notices()}
+      ${this.problem && !this.items ? html`<button class="small" @click=${() => this.load()}>Try again</button>` : nothing}
       ${
         this.unanswered.length > 0
           ? html`<p class="notice off">
@@ -111,7 +101,7 @@ class Snapshots extends LitElement {
             </p>`
           : nothing
       }
-      ${this.list()}`;
+      ${this.list()}${this.dialog()}`;
   }
 
   /** @param {string} node @param {string[]} nodes */
@@ -136,21 +126,19 @@ class Snapshots extends LitElement {
     </div>`;
   }
 
-  /** @param {import('../api/api.js').ApiError} problem */
-  failed(problem) {
-    return html`<div role="alert" class="notice bad">
-      ${icon('stop')}<span
-        >${problem.message}
-        <span class="request-id"
-          ><code>${problem.code}</code
-          >${problem.requestId ? html` Request <code>${problem.requestId}</code>` : nothing}</span
-        > </span
-      ><button class="small" @click=${() => this.load()}>Try again</button>
-    </div>`;
+  /** @param {Api['Snapshot']} snapshot */
+  menu(snapshot) {
+    const { session } = this;
+    const actions = snapshotActions(snapshot);
+    return rowMenu(`${snapshot.snapshot_id} on ${snapshot.node_id}`, [
+      ...(session.maySnapshot() ? [{ label: 'Verify…', choose: () => this.open(actions.verify) }] : []),
+      ...(session.has(['admin']) ? [{ label: 'Download…', choose: () => this.open(actions.download) }] : []),
+      ...(session.mayOperate() ? [{ label: 'Delete…', destroys: true, choose: () => this.open(actions.delete) }] : []),
+    ]);
   }
 
   list() {
-    if (!this.items) return this.problem ? nothing : skeleton('Loading the snapshots', 2);
+    if (!this.items) return this.loading('Loading the snapshots', 2);
     if (this.items.length === 0) {
       return html`<p class="empty">No snapshot yet. Each replica makes its own when its log has grown.</p>`;
     }
@@ -160,14 +148,15 @@ class Snapshots extends LitElement {
         ['Snapshot', (item) => item.snapshot_id],
         ['Node', (item) => item.node_id],
         ['Created', (item) => dateTime(item.created_at)],
-        ['Index', (item) => count(item.index), 'num'],
         ['Term', (item) => count(item.term), 'num'],
         ['Revision', (item) => count(item.revision), 'num'],
         ['Keys', (item) => count(item.keys), 'num'],
         ['Size', (item) => bytes(item.size_bytes), 'num'],
         ['Checksum', (item) => html`<code title=${item.checksum}>${item.checksum.slice(0, 8)}</code>`],
+        ['Actions', (item) => this.menu(item), 'actions'],
       ],
       this.items,
+      { key: (item) => `${item.snapshot_id} ${item.node_id}` },
     );
   }
 }

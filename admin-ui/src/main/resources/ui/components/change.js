@@ -260,7 +260,7 @@ class ChangeDialog extends Dialog {
   render() {
     const { title, act, input, effect } = { ...this.action, ...this.action.reword?.(this.members) };
     const word = this.word();
-    const isPlanned = !this.previewing && (effect || (this.plan && this.plan.length > 0));
+    const isPlanned = !this.previewing && !this.foreseen?.obstacle && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
     const isLoaded = Object.values(this.dependents).every(({ fields }) => fields);
     return this.frame(
@@ -303,7 +303,7 @@ class ChangeDialog extends Dialog {
       <div role="status">
         ${this.preview()} ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
       </div>
-      ${word && !input ? typedField(`Type ${word} to confirm`) : nothing}
+      ${word && !input && !this.foreseen?.obstacle ? typedField(`Type ${word} to confirm`) : nothing}
       ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
   }
 

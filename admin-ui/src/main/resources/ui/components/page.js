@@ -112,8 +112,8 @@ export class Page extends LitElement {
   /** Shows an action's outcome, and follows its job to the end. @param {ActionReply | null} reply */
   async follow(reply) {
     const { title, done = 'Done', advice } = this.action ?? {};
-    /** @type {ActionReply} */
-    let answer = (reply?.moves ? reply.job : reply) ?? {};
+    /** A move or a change of members returns its job within its plan. @type {ActionReply} */
+    let answer = reply?.job ?? reply ?? {};
     const tenant = new URLSearchParams(this.action?.path.split('?')[1]).get('tenant') ?? this.session.user?.tenant;
     const secret = secretIn(answer, tenant);
     if (secret) this.session.showSecret(secret);
@@ -154,7 +154,9 @@ export class Page extends LitElement {
     return html`<div role="status">
         ${
           this.outcome
-            ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${progress}</span></p>`
+            ? html`<p class="notice ${this.followed ? 'off' : 'ok'}">
+                ${icon(this.followed ? 'clock' : 'check')}<span>${this.outcome}${progress}</span>
+              </p>`
             : nothing
         }
       </div>

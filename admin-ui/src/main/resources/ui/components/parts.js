@@ -123,14 +123,16 @@ export function skeleton(label, rows = 4) {
   </div>`;
 }
 
+/** @param {string} label @param {string} text @param {string} [what] names the text for its button */
+export function commandLine(label, text, what = `${label} command`) {
+  return html`<div class="command"><span>${label}</span><code>${text}</code>${copyButton(what, text)}</div>`;
+}
+
 /** The same action by other means. @param {{curl: string, cli: string}} commands */
 export function asCommands(commands) {
   return html`<details class="commands">
     <summary>Show as curl / CLI</summary>
-    <div class="command"><span>CLI</span><code>${commands.cli}</code>${copyButton('CLI command', commands.cli)}</div>
-    <div class="command">
-      <span>curl</span><code>${commands.curl}</code>${copyButton('curl command', commands.curl)}
-    </div>
+    ${commandLine('CLI', commands.cli)}${commandLine('curl', commands.curl)}
   </details>`;
 }
 

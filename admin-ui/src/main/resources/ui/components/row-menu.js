@@ -9,7 +9,7 @@ import { icon } from './icons.js';
 /** @param {string} name of the row, unique on the page @param {MenuItem[]} items */
 export function rowMenu(name, items) {
   if (items.length === 0) return nothing;
-  const id = `menu-${name}`;
+  const id = `menu-${encodeURIComponent(name)}`;
   // Closing first returns the focus to the menu's button, so that a dialog returns it there too.
   const pick = (/** @type {MenuItem} */ item) => {
     document.getElementById(id)?.hidePopover();

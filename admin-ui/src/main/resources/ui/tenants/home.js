@@ -9,18 +9,21 @@ import { dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { tiles } from '../components/parts.js';
+import { connectSection } from './connect.js';
 import { readReport, tenantState, usageSections } from './usage.js';
 import '../keys/version-rules.js';
 
 const REFRESH_MS = 5_000;
 
 class Home extends Page {
-  static properties = { ...Page.properties, report: { state: true } };
+  static properties = { ...Page.properties, report: { state: true }, connects: { state: true } };
 
   constructor() {
     super();
     /** @type {import('./usage.js').Report | undefined} */
     this.report = undefined;
+    /** Whether the help for programs is open. */
+    this.connects = false;
     this.refreshMs = REFRESH_MS;
   }
 
@@ -39,9 +42,14 @@ class Home extends Page {
           <h1>${this.session.user?.tenant}</h1>
           ${report && tenantState(report.tenant, report.usage?.quota_state)}
         </div>
-        <a class="button primary" href="${ROOT}/ui/keys">Browse keys</a>
+        <div class="maker">
+          <button aria-expanded=${this.connects} @click=${() => (this.connects = !this.connects)}>
+            Connect a program
+          </button>
+          <a class="button primary" href="${ROOT}/ui/keys">Browse keys</a>
+        </div>
       </div>
-      ${this.notices()}
+      ${this.connects ? connectSection(this.session) : nothing} ${this.notices()}
       ${
         report?.usage?.quota_state === 'exceeded'
           ? html`<p class="notice bad">

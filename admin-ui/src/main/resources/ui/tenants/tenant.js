@@ -1,5 +1,5 @@
 // @ts-check
-// One tenant as staff see it: its usage, traffic, quotas and users.
+// One tenant as staff see it: tabs for its usage, placement, backups, kept versions and users.
 
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
@@ -10,6 +10,7 @@ import { Page } from '../components/page.js';
 import { crumbs, face, tiles } from '../components/parts.js';
 import { readReport, tenantState, usageSections } from './usage.js';
 import '../access/access.js';
+import '../backups/scoped.js';
 import '../cluster/moves.js';
 import '../keys/version-rules.js';
 
@@ -28,6 +29,7 @@ class TenantPage extends Page {
   static properties = {
     ...Page.properties,
     name: { attribute: false },
+    query: { attribute: false },
     report: { state: true },
     clusterWindow: { state: true },
   };
@@ -35,6 +37,7 @@ class TenantPage extends Page {
   constructor() {
     super();
     this.name = '';
+    this.query = '';
     /** @type {import('./usage.js').Report | null} */
     this.report = null;
     /** The nodes' history window, once it is known. */
@@ -231,22 +234,50 @@ class TenantPage extends Page {
       }
       ${
         tenant.shards > 0
-          ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing}
-              ${usageSections(report, this.session)}${this.figures(tenant)}
-              <q-shards .session=${this.session} .tenant=${tenant.name} .overview=${this.overview}></q-shards>`
-          : html`<p>The tenant of the cluster's staff. It has no keys.</p>`
-      }
-      ${
-        this.session.has(['admin']) && tenant.shards > 0 && tenant.state !== 'deleted'
-          ? html`<q-version-rules .session=${this.session} .tenant=${tenant.name}></q-version-rules>`
-          : nothing
-      }
-      ${
-        this.session.has(['admin'])
-          ? html`<q-access .session=${this.session} .tenant=${tenant.name}></q-access>`
-          : nothing
+          ? html`${this.session.mayAdminister() ? this.actions(tenant) : nothing} ${this.tabs(report)}`
+          : html`<p>The tenant of the cluster's staff. It has no keys.</p>
+              ${this.session.has(['admin']) ? this.access() : nothing}`
       }
       ${this.dialog()}`;
+  }
+
+  access() {
+    return html`<q-access .session=${this.session} .tenant=${this.name}></q-access>`;
+  }
+
+  /** The address names the open tab, so that links and the browser's history lead to it. @param {import('./usage.js').Report} report */
+  tabs(report) {
+    const { session, overview, name } = this;
+    const isAdmin = session.has(['admin']);
+    const tabs = [
+      { id: 'usage', words: 'Usage', content: usageSections(report, session) },
+      {
+        id: 'placement',
+        words: 'Placement',
+        content: html`${this.figures(report.tenant)}<q-shards
+            .session=${session}
+            .tenant=${name}
+            .overview=${overview}
+          ></q-shards>`,
+      },
+      {
+        id: 'backups',
+        words: 'Backups and restores',
+        content: html`<q-scoped-backups .scope=${name} .session=${session} .overview=${overview}></q-scoped-backups>`,
+      },
+      {
+        id: 'versions',
+        words: 'Kept versions',
+        isHidden: !isAdmin || report.tenant.state === 'deleted',
+        content: html`<q-version-rules .session=${session} .tenant=${name}></q-version-rules>`,
+      },
+      { id: 'access', words: 'Access', isHidden: !isAdmin, content: this.access() },
+    ].filter((tab) => !tab.isHidden);
+    const open = tabs.find(({ id }) => id === new URLSearchParams(this.query).get('tab')) ?? tabs[0];
+    return html`<nav class="tabs" aria-label="Parts of this page">
+        ${tabs.map(({ id, words }) => html`<a href="${ROOT}/ui/tenants/${name}?tab=${id}" aria-current=${id === open.id ? 'page' : nothing}>${words}</a>`)}
+      </nav>
+      ${open.content}`;
   }
 
   /** @param {Tenant} tenant */

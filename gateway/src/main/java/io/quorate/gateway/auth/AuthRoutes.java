@@ -109,7 +109,7 @@ public final class AuthRoutes implements RouteModule {
     router.get("/.well-known/jwks.json").handler(this::jwks);
     signOn.mount(router);
     signIn.switches().mount(router, access);
-    new UiSessionRoutes(signIn, tokens, access, signOn).mount(router);
+    new UiSessionRoutes(signIn, tokens, access, signOn, catalogs).mount(router);
   }
 
   /**

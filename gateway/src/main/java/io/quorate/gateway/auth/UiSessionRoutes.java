@@ -6,6 +6,7 @@ import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.RequestReader;
+import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -25,7 +26,12 @@ import org.slf4j.LoggerFactory;
  * Routes for the admin UI's session: an ordinary session whose access token is in a cookie. One per
  * event loop.
  */
-record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access, SignOnRoutes signOn) {
+record UiSessionRoutes(
+    SignIn signIn,
+    SessionTokens tokens,
+    Access access,
+    SignOnRoutes signOn,
+    CatalogSource catalogs) {
   private static final Logger log = LoggerFactory.getLogger(UiSessionRoutes.class);
 
   void mount(Router router) {
@@ -96,9 +102,14 @@ record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access, SignO
     return new JsonObject()
         .put("subject", session.username())
         .put("tenant", session.tenant())
+        .put("cluster", clusterName())
         .put("roles", new JsonArray(session.roles()))
         .put("expires_in", issued.expiresInSeconds())
         .put("session_expires_at", Instant.ofEpochSecond(session.endsAtSeconds()).toString());
+  }
+
+  private String clusterName() {
+    return catalogs.current().getCluster().getName();
   }
 
   /**
@@ -113,7 +124,11 @@ record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access, SignO
                 caller ->
                     signIn
                         .switches()
-                        .withTenants(caller, AuthRoutes.describe(caller).put("signed_in", true)))
+                        .withTenants(
+                            caller,
+                            AuthRoutes.describe(caller)
+                                .put("signed_in", true)
+                                .put("cluster", clusterName())))
             .orElseGet(() -> Future.succeededFuture(new JsonObject().put("signed_in", false))));
   }
 

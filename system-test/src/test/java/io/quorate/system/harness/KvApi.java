@@ -137,7 +137,7 @@ public final class KvApi implements AutoCloseable {
     return found.values().stream().allMatch(count -> count >= perGroup);
   }
 
-  private String groupOf(String tag) throws IOException {
+  public String groupOf(String tag) throws IOException {
     JsonNode before = page("/v1/kv?prefix=tags/&limit=1").required("revisions");
     long revision = put("tags/{" + tag + "}", tag);
     JsonNode after = page("/v1/kv?prefix=tags/&limit=1").required("revisions");

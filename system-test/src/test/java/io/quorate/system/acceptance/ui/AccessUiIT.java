@@ -106,7 +106,7 @@ final class AccessUiIT {
     for (int i = 0; i < 20; i++) {
       staff("user create app-" + i + " --service-account --role reader --tenant crowd");
     }
-    open("system", "/ui/tenants/crowd").button("Create an API key…").click();
+    open("system", "/ui/tenants/crowd?tab=access").button("Create an API key…").click();
     field("name").fill("nightly");
     screen.button("Create an API key").click();
     assertThat(screen.page.locator("dialog [name=username]:invalid:focus").count()).isOne();

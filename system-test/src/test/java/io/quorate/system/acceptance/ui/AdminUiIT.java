@@ -98,9 +98,11 @@ final class AdminUiIT {
   @Test
   void aViewerIsOfferedNothingThatChangesAnything() {
     screen = wide().open("/ui/groups/g1").signIn("system", "viewer", FakeStorage.PASSWORD);
-    screen.heading("Replicas 3").waitFor();
+    screen.heading("Members 3").waitFor();
     assertThat(screen.button("Transfer leadership…").count()).isZero();
     assertThat(screen.button("Create snapshot").count()).isZero();
+    screen.heading("Restores 0").waitFor();
+    assertThat(screen.page.locator("q-scoped-backups button").count()).isZero();
     screen.heading("Scrubs").waitFor();
     assertThat(screen.button("Scrub g1").count()).isZero();
   }
@@ -235,6 +237,22 @@ final class AdminUiIT {
   }
 
   @Test
+  void theHeaderOfAnyPageShowsTheCurrentHealth() {
+    screen = wide().open("/ui/jobs").signIn("system", cluster.username(), cluster.password());
+    screen.link("Cluster: Healthy").waitFor();
+    cluster.killNode("n3");
+    try {
+      screen.link("Cluster: Degraded").waitFor();
+      assertThat(screen.shoot("header-degraded").axe()).isEmpty();
+    } finally {
+      cluster.startNode("n3");
+    }
+    screen.link("Cluster: Healthy").waitFor();
+    screen.button("Pause").click();
+    screen.link("Cluster: Healthy").waitFor(hidden());
+  }
+
+  @Test
   void aLostMajorityIsToldInWords() {
     screen =
         new Screen(chromium.browser(), cluster.url(), ColorScheme.DARK, Screen.WIDE)
@@ -292,7 +310,7 @@ final class AdminUiIT {
     String ended = "event: ended\ndata: {\"code\":\"unauthenticated\"}\n\n";
     screen.stubNext("/admin/v1/events", 200, "text/event-stream", ended);
     screen.signIn("system", cluster.username(), cluster.password());
-    screen.heading("Replicas 3").waitFor();
+    screen.heading("Members 3").waitFor();
     screen.page.context().clearCookies();
     screen.button("Create snapshot").click();
     screen.heading("Your session has ended").waitFor();
@@ -305,7 +323,7 @@ final class AdminUiIT {
     screen.page.getByLabel("Password").fill(cluster.password());
     screen.button("Sign in").click();
     screen.waitForText("Snapshot g1-"); // what was asked for was done
-    screen.heading("Replicas 3").waitFor();
+    screen.heading("Members 3").waitFor();
 
     // Tabs share the cookie, so a sign-in in another tab changes this one's user too.
     Page other = screen.page.context().newPage();

@@ -172,11 +172,14 @@ final class AdminUiPagesIT {
         List.of(
             "/ Healthy",
             "/groups Groups",
-            "/groups/g1 Replicas",
+            "/groups/g1 Restores",
             "/nodes Uptime",
             "/nodes/n2 Maintenance",
             "/tenants Created",
-            "/tenants/default Active sessions",
+            "/tenants/default History kept",
+            "/tenants/default?tab=placement Last moved",
+            "/tenants/default?tab=backups Back up…",
+            "/tenants/default?tab=access Active sessions",
             "/backups Schedules",
             "/jobs Jobs",
             "/metrics Heap",
@@ -184,7 +187,7 @@ final class AdminUiPagesIT {
       String path = page.substring(0, page.indexOf(' '));
       String words = page.substring(path.length() + 1);
       screen.open("/ui" + path).page.locator("main").getByText(words).first().waitFor();
-      check(path.substring(1).replace('/', '-') + suffix);
+      check(path.substring(1).replaceAll("\\W", "-") + suffix);
     }
     screen.open("/ui/settings").waitForText("raft.history_ms");
     check("settings" + suffix);
@@ -329,6 +332,7 @@ final class AdminUiPagesIT {
         "long-staff" + suffix,
         "",
         "tenants/" + tenant,
+        "tenants/" + tenant + "?tab=access",
         "backups",
         "jobs",
         "metrics",
@@ -460,6 +464,7 @@ final class AdminUiPagesIT {
     screen.page.getByLabel("Password of that user").fill("a staple for the horse");
     screen.button("Create a tenant").click();
     screen.page.getByRole(AriaRole.LINK, named("shop")).click();
+    screen.link("Access").click();
     screen.button("Create a role…").click();
     fill("Name", "billing");
     fill("Prefix 1", "bills/");
@@ -501,6 +506,8 @@ final class AdminUiPagesIT {
     screen.button("Set limits…").click();
     fill("Storage", "1.5 GiB");
     screen.button("Set the limits").click();
+    screen.waitForText("Limits of shop saved.");
+    screen.link("Usage").click();
     screen.waitForText("of 1.5 GiB");
     screen.open("/ui/audit").waitForText("max bytes: from none to 1536 MiB");
     assertThat(screen.page.locator("tbody").innerText()).doesNotContain("warn percent");
@@ -508,14 +515,14 @@ final class AdminUiPagesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"default, ''", "system, done"})
-  void onlyAScheduleOfSystemCompletesItsFirstStep(String tenant, String state) {
+  @CsvSource({"default, '', ''", "system, g1, ''", "system, '', done"})
+  void onlyAScheduleOfSystemCompletesItsFirstStep(String tenant, String group, String state) {
     open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/jobs").button("Sign out").waitFor();
     screen.stubNext(
         "/admin/v1/backup-schedules",
         200,
         "application/json",
-        "{\"items\":[{\"tenant\":\"%s\"}]}".formatted(tenant));
+        "{\"items\":[{\"tenant\":\"%s\",\"group\":\"%s\"}]}".formatted(tenant, group));
     // The list is shown only while a step is open.
     screen.stubNext("/admin/v1/tenants", 200, "application/json", "{\"items\":[]}");
 
@@ -539,6 +546,7 @@ final class AdminUiPagesIT {
     screen.page.getByLabel("One shard, for etcd's API").check();
     screen.button("Create a tenant").click();
     screen.page.getByRole(AriaRole.LINK, named("k8s")).click();
+    screen.link("Access").click();
 
     screen.button("Add a client CA…").click();
     fill(

@@ -146,11 +146,25 @@ final class BackupsUiIT {
   }
 
   @Test
+  void aRestoreWithAnObstacleIsNotOffered() throws IOException {
+    var unused = backUp();
+    List<Route> plans = screen.holdNext("/admin/v1/backups/*:plan-restore");
+    open("system").chooseInFirstRow("Restore in place…");
+    screen.page.getByLabel("Type default to confirm").fill("default");
+    screen.page.waitForCondition(() -> !plans.isEmpty());
+    plans
+        .get(0)
+        .fulfill(new Route.FulfillOptions().setBody("{\"obstacle\":\"its tenants were deleted\"}"));
+    screen.waitForText("The restore can't run: its tenants were deleted.");
+    assertThat(screen.button("Replace the current keys").isDisabled()).isTrue();
+  }
+
+  @Test
   void theClusterOrATenantIsChosenFromAList() throws IOException {
     open("system").button("Schedule…").click();
     Locator options = screen.page.locator("dialog [name=tenant] option");
     screen.button("Schedule").waitFor();
-    assertThat(options.allTextContents()).containsExactly("Whole cluster", "default");
+    assertThat(options.allTextContents()).containsExactly("Whole cluster", "default", "Group g1");
     screen.waitForText("Daily at 03:00 UTC.");
     assertThat(screen.page.locator("dialog [name=keep_days]").count()).isZero();
     screen.page.locator("dialog [name=tenant]").selectOption("default");
@@ -170,7 +184,7 @@ final class BackupsUiIT {
             .collect(Collectors.joining(",", "{\"items\":[", "]}"));
     screen.stubNext("/admin/v1/tenants", 200, "application/json", many);
     screen.button("Back up…").click();
-    screen.waitForText("200 of 5,002 are listed.");
+    screen.waitForText("200 of 5,003 are listed.");
     assertThat(screen.shoot("backups-many-tenants").axe()).isEmpty();
     for (String filter : List.of("default", "", "no such tenant", "")) {
       screen.page.getByLabel("Filter the list").fill(filter);

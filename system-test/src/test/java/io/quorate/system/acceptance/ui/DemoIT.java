@@ -10,12 +10,14 @@ import io.quorate.client.admin.BackupRequests.ListBackups;
 import io.quorate.client.admin.VersionRuleInfo;
 import io.quorate.proto.op.Author;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * the README's pictures. The tests that change the example data run last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SlowTest(seconds = 45)
+@SlowTest(seconds = 80)
 final class DemoIT {
   private static DevCluster cluster;
 
@@ -100,6 +102,73 @@ final class DemoIT {
       staff.waitForText("Write p99");
       assertThat(staff.shoot("readme/overview").complaints()).isEmpty();
       traffic.requireNoFailure();
+    }
+  }
+
+  @Test
+  void anOwnerSeesTheClustersNameAndCommandsThatConnect() throws Exception {
+    QuorateClient owner = cluster.client("search");
+    Map<String, String> environment = cluster.environment();
+    environment.put(
+        "API_KEY", owner.identities().createApiKey("program", "admin", List.of(), "1d").apiKey());
+    environment.put("PATH", cluster.distribution().root() + ":" + System.getenv("PATH"));
+    String name = cluster.admin().get("/admin/v1/cluster").required("name").asText();
+    try (Chromium chromium = Chromium.start();
+        Screen screen = signIn(chromium, "search")) {
+      assertThat(screen.page.locator(".cluster-name").innerText()).isEqualTo(name);
+      screen.page.reload();
+      assertThat(screen.page.locator(".cluster-name").innerText()).isEqualTo(name);
+      screen.button("Connect a program").click();
+      for (String tool : List.of("curl", "CLI")) {
+        String command =
+            screen.page.locator(".connect span:text-is('" + tool + "') + code").innerText();
+        assertThat(
+                Command.run(List.of("bash", "-c", command), environment, Await.PATIENCE)
+                    .orFail()
+                    .out())
+            .contains("config/ranking");
+      }
+      assertThat(screen.shoot("connect").axe()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTenantsTabRestoresItToATime() throws Exception {
+    try (Chromium chromium = Chromium.start();
+        Screen screen = signIn(chromium, "system")) {
+      screen.link("Tenants").click();
+      screen.heading("Tenants").waitFor();
+      screen.link("default").click();
+      screen.waitForText("History kept");
+      assertThat(screen.page.locator("q-access, q-shards").count()).isZero();
+      screen.link("Backups and restores").click();
+      screen.button("Choose a time…").click();
+      screen.page.getByLabel("New tenant").fill("earlier");
+      screen.page.getByLabel("As of").fill(Instant.now().toString());
+      screen.button("Restore").click();
+      screen.waitForJob("Restored into earlier. The restored state is that of");
+      screen.heading("Restores 1").waitFor();
+      assertThat(screen.shoot("tenant-backups").axe()).isEmpty();
+      screen.page.goBack();
+      screen.waitForText("History kept");
+      assertThat(screen.complaints()).isEmpty();
+    }
+  }
+
+  @Test
+  void theAuditLogCountsThePurgedVersionsInWords() throws Exception {
+    Cli owner = new Cli(cluster, cluster.signIn("payments"));
+    owner.runInProcess("kv", "put", "secret", "value").orFail();
+    owner.runInProcess("kv", "purge", "secret", "--yes").orFail();
+    Await.untilTrue(
+        "the purge is audited",
+        () -> owner.runInProcess("audit", "list").orFail().out().contains("kv.purge"));
+    try (Chromium chromium = Chromium.start();
+        Screen screen = signIn(chromium, "payments")) {
+      screen.link("Audit log").click();
+      assertThat(screen.page.locator("tr:has-text('kv.purge')").innerText())
+          .contains("0 versions deleted")
+          .doesNotContain("deletions");
     }
   }
 

@@ -174,7 +174,7 @@ final class KeyHistoryUiIT {
 
     screen.button("Sign out").click();
     screen.heading("Sign in to Quorate").waitFor();
-    screen.open("/ui/tenants/default").signIn("system", "admin", cluster.password());
+    screen.open("/ui/tenants/default?tab=versions").signIn("system", "admin", cluster.password());
     screen.button("Remove the rule for keys that begin with secrets/").click();
     screen.button("Remove the rule").click();
     screen.waitForText("Rule removed.");

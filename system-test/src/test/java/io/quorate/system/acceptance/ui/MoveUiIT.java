@@ -26,7 +26,9 @@ final class MoveUiIT {
                 cluster.url().toString().replaceFirst("/$", ""),
                 ColorScheme.LIGHT,
                 Screen.WIDE)) {
-      screen.open("/ui/tenants/default").signIn("system", "admin", cluster.password());
+      screen
+          .open("/ui/tenants/default?tab=placement")
+          .signIn("system", "admin", cluster.password());
       screen.pressAt("Move…");
       Locator target = screen.page.locator("dialog [name=to]");
       target.selectOption("g1");

@@ -189,7 +189,12 @@ final class Screen implements AutoCloseable {
 
   /** Chooses an action in the menu of a table's first row. */
   void chooseInFirstRow(String action) {
-    Locator menu = page.locator(".row-menu").first();
+    chooseInFirstRow("body", action);
+  }
+
+  /** The same within the elements that a selector finds. */
+  void chooseInFirstRow(String selector, String action) {
+    Locator menu = page.locator(selector).locator(".row-menu").first();
     menu.locator("[popovertarget]").click();
     menu.getByText(action).click();
   }
@@ -202,6 +207,31 @@ final class Screen implements AutoCloseable {
       int height = (int) page.evaluate("document.documentElement.scrollHeight");
       page.setViewportSize(window.width, height);
       page.screenshot(new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
+      page.setViewportSize(window.width, window.height);
+    }
+    return this;
+  }
+
+  /** Like {@link #shoot}, but the picture ends below the element that a selector finds. */
+  Screen shootDownTo(String selector, String name) {
+    if (Boolean.getBoolean("ui.screenshots")) {
+      ViewportSize window = page.viewportSize();
+      page.evaluate("scrollTo(0, 0)");
+      var last = page.locator(selector).boundingBox();
+      page.setViewportSize(window.width, (int) (last.y + last.height) + 24);
+      page.screenshot(new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
+      page.setViewportSize(window.width, window.height);
+    }
+    return this;
+  }
+
+  /** Like {@link #shoot}, of the open dialog only. */
+  Screen shootDialog(String name) {
+    if (Boolean.getBoolean("ui.screenshots")) {
+      ViewportSize window = page.viewportSize();
+      page.setViewportSize(window.width, 2 * window.height);
+      page.locator("dialog[open]")
+          .screenshot(new Locator.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
       page.setViewportSize(window.width, window.height);
     }
     return this;
