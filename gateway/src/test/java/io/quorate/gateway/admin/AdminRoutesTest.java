@@ -468,13 +468,13 @@ final class AdminRoutesTest {
 
   @Test
   void aNodeThatCannotDeleteOneSnapshotKeepsAllAndIsNamed() {
-    nodes.snapshots.add(snapshot("n1", 9, 0, 1));
+    nodes.snapshots.add(snapshot("n3", 9, 0, 1));
     nodes.deletesSnapshotsById = false;
-    assertThat(send("DELETE", SNAPSHOTS + "/g1-9").body()).contains("conflict", "n1 can't delete");
-    assertThat(nodes.deletions).containsExactly("n1 keeps 100");
+    assertThat(send("DELETE", SNAPSHOTS + "/g1-9").body()).contains("conflict", "n3 can't delete");
+    assertThat(nodes.deletions).containsExactly("n3 keeps 100");
 
-    nodes.stalled.add("n1");
-    assertThat(send("DELETE", SNAPSHOTS + "/g1-9?node=n1").body()).contains("node_unreachable");
+    nodes.stalled.add("n3");
+    assertThat(send("DELETE", SNAPSHOTS + "/g1-9?node=n3").body()).contains("node_unreachable");
   }
 
   @Test
