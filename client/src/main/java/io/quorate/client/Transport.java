@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.client.AttemptResult.Answered;
 import io.quorate.client.AttemptResult.Failed;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -143,6 +144,11 @@ record Transport(
         HttpRequest.newBuilder(URI.create(server + call.target())).header("User-Agent", userAgent);
     call.applyTo(request);
     if (tokens != null) {
+      if (tokens.accessToken().chars().anyMatch(c -> c < ' ' || c > '~')) {
+        // The JDK's own error would quote the token.
+        throw QuorateException.invalid(
+            "invalid token: it contains a line break or another character that is not printable ASCII");
+      }
       request.header("Authorization", "Bearer " + tokens.accessToken());
     }
     return request.build();

@@ -193,4 +193,14 @@ final class DeadlineTest {
       assertThat(ended.get()).isSameAs(thrown);
     }
   }
+
+  @Test
+  void aTokenWithALineBreakIsRejectedWithoutBeingQuoted() {
+    try (QuorateClient client =
+        QuorateClient.builder(SERVER).tokens(TokenStore.of(Tokens.of("secret\n"))).build()) {
+      assertThatThrownBy(() -> client.kv().put("key", new byte[1]))
+          .hasMessageContaining("invalid token")
+          .hasMessageNotContaining("secret");
+    }
+  }
 }
