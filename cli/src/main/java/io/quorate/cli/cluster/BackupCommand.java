@@ -175,6 +175,9 @@ public final class BackupCommand extends CommandGroup {
     BackupInfo found =
         store.readOrCall(stored -> stored.read(backup), options, new GetBackup(backup));
     options.print(parts, found.parts());
+    found.tenants().stream()
+        .filter(tenant -> tenant.savedShards() != null)
+        .forEach(tenant -> shell.say(tenant.name() + ": shards " + tenant.savedShards()));
   }
 
   @Command(

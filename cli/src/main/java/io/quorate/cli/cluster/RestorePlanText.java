@@ -86,7 +86,7 @@ final class RestorePlanText {
                   keys,
                   plan.replacedKeysUpperBound() ? "at most" : "the",
                   plan.replacedKeys(),
-                  plan.target(),
+                  backup.group() == null ? plan.target() : "its shards",
                   matching,
                   time);
       case "new_cluster" -> keys + ", with all tenants and users, into a new cluster" + time;

@@ -13,8 +13,8 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.KvApi;
+import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.time.Duration;
@@ -119,6 +119,8 @@ final class GroupBackupIT {
 
   @Test
   void aScheduleOutlastsAChangeOfMembersAndDeletesOnlyItsOwnBackups() throws Exception {
+    cli("tenant create scheduled --groups g1");
+    cli("tenant share-groups scheduled");
     assertThat(attempt("system", "backup schedule g1 --cron @daily").err()).contains("--group g1");
     for (String route : List.of("groups/g1/backup-schedule", "backup-schedules/system")) {
       cluster

@@ -91,6 +91,10 @@ public record RestoreActions(
                   : named == null ? backup.tenants().get(0).name() : backup.tenant();
           restore.mergeFrom(RestoreRequests.newTenant(backup, source, call.caller()).build());
           int shards = restore.getTenant().getShards();
+          if (request.shards() != null && request.shards() != shards) {
+            // Other shards are spread as those of a new tenant are.
+            restore.getTenantBuilder().clearMaxGroups();
+          }
           restore
               .getTenantBuilder()
               .setName(Objects.requireNonNullElse(request.into(), ""))
@@ -104,6 +108,11 @@ public record RestoreActions(
   }
 
   private Future<JobInfo> trial(Call<TryBackup> call, BackupInfo backup) {
+    if (backup.group() != null) {
+      throw QuorateException.invalid(
+          "backup %s is not a tenant backup and can't be test-restored: verify it, and preview it with quorate restore plan"
+              .formatted(backup.backupId()));
+    }
     if (backup.shards() == 0) {
       throw QuorateException.invalid(
           "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"

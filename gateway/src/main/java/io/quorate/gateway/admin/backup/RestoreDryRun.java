@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param views supplies a recent view of the cluster
  */
-record RestoreDryRun(CatalogClient client, Supplier<Future<ClusterView>> views) {
+record RestoreDryRun(
+    BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
   Future<RestorePlan> checked(RestorePlan plan, BackupInfo backup, Call<?> call) {
     return change(plan, backup, call.caller())
         .compose(change -> client.dryRun(call.actor(), change))
-        .map(planned -> with(plan, planned.getJob().getWarning(), null))
+        .map(planned -> with(plan, planned.getJob().getWarning(), plan.obstacle()))
         .recover(
             failure ->
                 failure instanceof QuorateException rejection
@@ -47,8 +48,11 @@ record RestoreDryRun(CatalogClient client, Supplier<Future<ClusterView>> views) 
               });
     }
     if (plan.kind().equals("in_place")) {
-      return Future.succeededFuture(
-          change.setRestoreInPlace(RestoreRequests.inPlace(backup, source).setUntilMs(untilMs)));
+      return backups
+          .requireBelowLimit(caller)
+          .map(
+              change.setRestoreInPlace(
+                  RestoreRequests.inPlace(backup, source).setUntilMs(untilMs)));
     }
     RestoreBackupRequest.Builder restore =
         RestoreRequests.newTenant(backup, caller.isStaff() ? source : backup.tenant(), caller)

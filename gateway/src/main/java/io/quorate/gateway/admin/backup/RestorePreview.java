@@ -54,7 +54,7 @@ public record RestorePreview(
     RestorePlan plan =
         new RestorePlanner(backups.catalogs().current(), request, backup)
             .plan(call.caller().isStaff());
-    return new RestoreDryRun(client, views)
+    return new RestoreDryRun(backups, client, views)
         .checked(plan, backup, call)
         .compose(
             checked ->

@@ -105,13 +105,10 @@ public record GroupBackup(BackupInfo backup, TenantDirectory current) {
     if (tenant.groups().size() == 1) {
       return true;
     }
-    for (Handover move : route.getHandoversList()) {
-      if (!isAfterBackup(move)) {
-        continue;
-      }
+    for (Handover move : sinceBackup(route)) {
       if (move.getSource().isEmpty()) {
         throw ErrorCode.CONFLICT.error(
-            "an earlier version made this backup without listing its shards, and those of tenant %s have been recovered or moved too often since: restore a later backup, or read its keys with quorate backup extract"
+            "an earlier version made this backup without listing its shards, and those of tenant %s have been recovered or moved too often: restore a later backup, or read its keys with quorate backup extract"
                 .formatted(tenant.name()));
       }
       if (involves(move)) {
@@ -124,20 +121,31 @@ public record GroupBackup(BackupInfo backup, TenantDirectory current) {
   /** Whether shards have come to the group or have left it since the backup. */
   public boolean hasMoved() {
     return current.view().getRoutesList().stream()
-        .flatMap(route -> route.getHandoversList().stream())
-        .anyMatch(move -> involves(move) && isAfterBackup(move));
+        .flatMap(route -> sinceBackup(route).stream())
+        .anyMatch(this::involves);
   }
 
   private boolean involves(Handover move) {
     return move.getSource().equals(backup.group()) || move.getTarget().equals(backup.group());
   }
 
-  private boolean isAfterBackup(Handover move) {
+  /** The handovers after the last one that certainly precedes the backup. */
+  private List<Handover> sinceBackup(ShardRangeRecord route) {
+    int first = route.getHandoversCount();
+    while (first > 0 && !precedesBackup(route.getHandovers(first - 1))) {
+      first--;
+    }
+    return route.getHandoversList().subList(first, route.getHandoversCount());
+  }
+
+  /** The handover of a recovery has no time, and often no revision. */
+  private boolean precedesBackup(Handover move) {
     long revision =
         move.getTarget().equals(backup.group())
             ? move.getTargetRevision()
-            : move.getSourceRevision();
-    return (involves(move) && revision > backup.parts().get(0).revision())
-        || move.getAtMs() > Instant.parse(backup.createdAt()).toEpochMilli();
+            : involves(move) ? move.getSourceRevision() : 0;
+    return (revision > 0 || move.getAtMs() > 0)
+        && revision <= backup.parts().get(0).revision()
+        && move.getAtMs() <= Instant.parse(backup.createdAt()).toEpochMilli();
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeText;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,15 @@ public final class RestoreChecks {
     return shards;
   }
 
+  /** Why a tenant of a backup can't be restored by itself; empty if it can. */
+  public static Optional<String> damageOf(BackupInfo.Tenant source) {
+    return Optional.ofNullable(source.lostShards())
+        .map(
+            shards ->
+                "tenant %s had lost shards %s when this backup was made; restore one from before the recovery"
+                    .formatted(source.name(), shards));
+  }
+
   /** Fails unless a backup can be restored over the current keys of a tenant or group. */
   public static void requireTarget(String target, BackupInfo backup, CatalogView catalog) {
     boolean isTarget =
@@ -58,7 +68,12 @@ public final class RestoreChecks {
     if (!isTarget) {
       throw ErrorCode.CONFLICT.error(
           "backup %s was not taken from the existing tenant or group %s%s"
-              .formatted(backup.backupId(), target, otherwise(backup)));
+              .formatted(
+                  backup.backupId(),
+                  target,
+                  backup.group() == null
+                      ? otherwise(backup)
+                      : ": name " + backup.group() + ", and the restore follows its shards"));
     }
     if (!backup.clusterId().equals(catalog.getCluster().getClusterId())) {
       throw ErrorCode.CONFLICT.error(

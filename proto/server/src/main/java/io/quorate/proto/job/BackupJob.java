@@ -128,6 +128,13 @@ public record BackupJob(JobRecord record) implements Job {
         record.hasOverwrite() && !work.getOverwrite()
             ? "saving the present keys of " + groupIds
             : "copying the keys of " + groupIds;
+    boolean isAtMeta =
+        work.getRestore()
+            ? work.getGroupsList().contains(CatalogKeys.GROUP)
+            : BackupWorks.groups(work).equals(List.of(CatalogKeys.GROUP));
+    if (isAtMeta) {
+      report.progress = work.getRestore() ? "verifying the backup" : "completing the backup";
+    }
     report.transfer = transfer(cluster.observation());
   }
 

@@ -84,7 +84,11 @@ public record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInf
             .flatMap(groupId -> torn.ofGroupRestore(groupId, tenants))
             .orElse(null),
         null,
-        null,
+        backup.tenants().stream()
+            .filter(tenant -> backup.group() == null && tenant.name().equals(source))
+            .findFirst()
+            .flatMap(RestoreChecks::damageOf)
+            .orElse(null),
         tenants);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.RestoredShards;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Handover;
@@ -11,6 +12,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.placement.Placement;
+import io.quorate.proto.plan.RestorePlanner;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,36 @@ final class GroupBackupTest {
     }
     assertThatThrownBy(() -> backup(null, null).scope()).hasMessageContaining("moved too often");
     assertThat(backup("0-3", null).scope().getRangesList()).hasSize(1);
+  }
+
+  @Test
+  void shardsThatARecoveryHasRoutedToTheGroupAreNotTakenForSavedOnes() {
+    routes =
+        MoveWorks.rerouted(routes, 4, 7, Handover.newBuilder().setEpoch(9).setTarget("g1").build());
+    assertThat(backup(null, null).hasMoved()).isTrue();
+    assertThatThrownBy(() -> backup(null, null).scope()).hasMessageContaining("recovered");
+  }
+
+  @Test
+  void aPlanRejectsATenantThatHadLostShards() {
+    BackupInfo group = backup(null, "1").backup();
+    BackupInfo cluster =
+        new BackupInfo(
+            2,
+            "b",
+            "c",
+            "system",
+            0,
+            group.createdAt(),
+            0,
+            0,
+            false,
+            group.parts(),
+            group.tenants());
+    RestorePlanner planner =
+        new RestorePlanner(
+            CatalogView.getDefaultInstance(), new PlanRestore("b", "copy", "acme", null), cluster);
+    assertThat(planner.plan(true).obstacle()).contains("had lost shards 1");
   }
 
   @Test

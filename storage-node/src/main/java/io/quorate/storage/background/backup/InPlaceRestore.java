@@ -51,10 +51,11 @@ final class InPlaceRestore {
     this.reader = reader;
     this.backup = backup;
     this.savedRevision = savedRevision;
-    this.groups = reader.hasMovedShards() ? any -> true : groupId::equals;
+    this.groups = reader.work.hasScope() || reader.hasMovedShards() ? any -> true : groupId::equals;
+    // After a rollback of the disks, routes can differ from the backup without any handover.
     this.parts =
         BackupCuts.dataParts(reader.narrowed(backup)).stream()
-            .filter(part -> groups.test(part.groupId()))
+            .filter(part -> backup.stateAt() != null || groups.test(part.groupId()))
             .toList();
     if (parts.isEmpty()) {
       throw ErrorCode.CONFLICT.error("the backup has no keys of " + groupId);

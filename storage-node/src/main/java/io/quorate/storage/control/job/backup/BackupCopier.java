@@ -5,14 +5,20 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.storage.background.backup.BackupCompletion;
 import io.quorate.storage.background.backup.BackupReader;
 import io.quorate.storage.background.backup.BackupStore;
 import io.quorate.storage.background.backup.BackupWriter;
+import io.quorate.storage.cluster.catalog.BootstrapPlan;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.command.Command.AssignShards;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -69,7 +75,7 @@ public record BackupCopier(
       restoreStart.run(group, job, view, paced, cancelled, result);
     } else {
       if (work.getTenant().getShards() == 0 && !work.getOverwrite()) {
-        RestoredPlacement.releaseBootstrapShards(group, view);
+        releaseBootstrapShards(group, view);
       }
       long saved = BackupWorks.savedRevision(job, group.groupId()).orElse(0);
       BackupReader reader = new BackupReader(store, group, work, paced, cancelled, copied, saved);
@@ -77,6 +83,39 @@ public record BackupCopier(
       if (work.getOverwrite()) {
         result.setCounts(reader.differences().getCounts());
       }
+    }
+  }
+
+  /**
+   * Releases the empty shards that a group got at the bootstrap, and that a cluster restore has
+   * placed elsewhere. They could otherwise never move to this group.
+   */
+  private static void releaseBootstrapShards(Group group, CatalogView view) {
+    int tenantId = BootstrapPlan.DEFAULT_TENANT_ID;
+    List<ShardRangeRecord> routes =
+        view.getRoutesList().stream().filter(route -> route.getTenantId() == tenantId).toList();
+    if (routes.isEmpty()) {
+      return;
+    }
+    BitSet spare = new BitSet();
+    try (StateView state = group.confirmedView()) {
+      state.ownership().shards(tenantId).forEach(spare::set);
+    }
+    spare.andNot(
+        ShardScopes.shards(
+            routes.stream().filter(route -> route.getGroupId().equals(group.groupId())).toList()));
+    for (ShardRangeRecord range : ShardScopes.ranges(routes.get(0), spare)) {
+      var unused =
+          group
+              .propose(
+                  new AssignShards(
+                      tenantId,
+                      range.getFirstShard(),
+                      range.getLastShard(),
+                      range.getEpoch(),
+                      false))
+              .toCompletableFuture()
+              .join();
     }
   }
 }

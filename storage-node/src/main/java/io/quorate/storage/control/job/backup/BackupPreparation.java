@@ -83,7 +83,7 @@ public record BackupPreparation(
             (planned, rejection) ->
                 // A rejected change is submitted too, so that it gets its audit line. No job can
                 // begin with the empty cut.
-                rejection == null
+                rejection == null && planned.getJob().hasBackup()
                     ? cut(planned.getJob().getBackup())
                     : CompletableFuture.completedStage(Cut.getDefaultInstance()))
         .thenCompose(cut -> cut)

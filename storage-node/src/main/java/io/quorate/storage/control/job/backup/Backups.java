@@ -60,6 +60,12 @@ final class Backups {
                           .build(),
                   catalog)
               .orElseThrow(() -> conflict("the schedule was deleted"));
+      if (!request.getGroup().isEmpty()
+          && !catalog.placement().shardsByGroup().containsKey(request.getGroup())) {
+        // Empty backups would displace those that have the keys of the tenants that have left.
+        catalog.detail("skipped", "the group has no shards");
+        return JobRecord.getDefaultInstance();
+      }
     }
     JobRecord.Builder job =
         Jobs.create(

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreCatalogRequest;
+import io.quorate.proto.backup.RestoreChecks;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -216,11 +217,9 @@ public record RestoreStart(
     if (work.getTenant().getShards() == 0) {
       return;
     }
-    BackupInfo.Tenant source = BackupReader.source(backup, work.getSource());
-    if (source.lostShards() != null) {
-      throw ErrorCode.CONFLICT.error(
-          "tenant %s had lost shards %s when this backup was made; restore one from before the recovery"
-              .formatted(source.name(), source.lostShards()));
+    Optional<String> damage = RestoreChecks.damageOf(BackupReader.source(backup, work.getSource()));
+    if (damage.isPresent()) {
+      throw ErrorCode.CONFLICT.error(damage.get());
     }
   }
 

@@ -1,17 +1,9 @@
 package io.quorate.storage.control.job.backup;
 
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.TenantDirectory;
-import io.quorate.storage.cluster.catalog.BootstrapPlan;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
-import io.quorate.storage.data.apply.state.StateView;
-import io.quorate.storage.data.command.Command.AssignShards;
-import io.quorate.storage.data.group.Group;
-import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -64,38 +56,5 @@ final class RestoredPlacement {
             ? ""
             : "the reservation of %s is not restored, because other tenants need such a group or the cluster lacks it: to reserve another, run quorate tenant move, and then quorate tenant reserve-groups"
                 .formatted(String.join(", ", lost)));
-  }
-
-  /**
-   * Releases the empty shards that a group got at the bootstrap, and that a cluster restore has
-   * placed elsewhere. They could otherwise never move to this group. Blocks.
-   */
-  static void releaseBootstrapShards(Group group, CatalogView view) {
-    int tenantId = BootstrapPlan.DEFAULT_TENANT_ID;
-    List<ShardRangeRecord> routes =
-        view.getRoutesList().stream().filter(route -> route.getTenantId() == tenantId).toList();
-    if (routes.isEmpty()) {
-      return;
-    }
-    BitSet spare = new BitSet();
-    try (StateView state = group.confirmedView()) {
-      state.ownership().shards(tenantId).forEach(spare::set);
-    }
-    spare.andNot(
-        ShardScopes.shards(
-            routes.stream().filter(route -> route.getGroupId().equals(group.groupId())).toList()));
-    for (ShardRangeRecord range : ShardScopes.ranges(routes.get(0), spare)) {
-      var unused =
-          group
-              .propose(
-                  new AssignShards(
-                      tenantId,
-                      range.getFirstShard(),
-                      range.getLastShard(),
-                      range.getEpoch(),
-                      false))
-              .toCompletableFuture()
-              .join();
-    }
   }
 }

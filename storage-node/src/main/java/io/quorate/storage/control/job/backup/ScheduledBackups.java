@@ -16,6 +16,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.job.BackupJob;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
@@ -62,6 +63,8 @@ public final class ScheduledBackups {
                     .handoversBefore(Claim.tenant(Use.SCHEDULED_BACKUP, due.tenant()))
                     .findAny()
                     .isEmpty())
+        // A restore can take hours, and a group that kept its turn would stop all other schedules.
+        .filter(due -> due.group().isEmpty() || running.stream().noneMatch(BackupJob::isRestore))
         // A schedule of every minute must not starve the others.
         .sorted(Comparator.comparingLong(due -> due.schedule().getLastAtMs()))
         .filter(

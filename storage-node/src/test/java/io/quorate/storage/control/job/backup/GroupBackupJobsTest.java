@@ -86,7 +86,12 @@ final class GroupBackupJobsTest {
   }
 
   @Test
-  void aFailedScheduledBackupIsAFindingOfItsGroup() {
+  void aScheduleSkipsAGroupWithoutShards() {
+    assertThat(runSchedule().hasBackup()).isFalse();
+    assertThat(read().group("g1").getBackupSchedule().getLastAtMs()).isEqualTo(MapCatalog.NOW_MS);
+  }
+
+  private JobRecord runSchedule() {
     CatalogChange.Builder schedule = CatalogChange.newBuilder();
     schedule
         .getScheduleBackupsBuilder()
@@ -98,7 +103,13 @@ final class GroupBackupJobsTest {
     change(schedule);
     CatalogChange.Builder due = CatalogChange.newBuilder();
     due.getCreateBackupBuilder().setGroup("g1").setScheduled(true);
-    advance(change(due).getJob(), "g1", "backup_store_full");
+    return change(due).getJob();
+  }
+
+  @Test
+  void aFailedScheduledBackupIsAFindingOfItsGroup() {
+    create("acme");
+    advance(runSchedule(), "g1", "backup_store_full");
 
     CatalogView view = CatalogView.newBuilder().addAllGroups(read().groups()).build();
     assertThat(BackupFindings.ofCatalog(view, false, MapCatalog.NOW_MS))
