@@ -89,8 +89,9 @@ export class BackupsPage extends Page {
   async load() {
     await this.attempt(async () => {
       this.schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
-      this.backups = (await request('GET', '/admin/v1/backups')).items;
+      const backups = (await request('GET', '/admin/v1/backups')).items;
       this.restores = (await request('GET', '/admin/v1/restores')).items;
+      this.backups = backups; // Only the restores say which of them were made before a restore.
       if (this.session.isOwner()) {
         const tenants = (await request('GET', '/admin/v1/tenants')).items;
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');

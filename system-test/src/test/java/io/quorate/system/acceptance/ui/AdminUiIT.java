@@ -311,6 +311,7 @@ final class AdminUiIT {
     screen.stubNext("/admin/v1/events", 200, "text/event-stream", ended);
     screen.signIn("system", cluster.username(), cluster.password());
     screen.heading("Members 3").waitFor();
+    screen.heading("Restores 0").waitFor(); // the page has finished loading
     screen.page.context().clearCookies();
     screen.button("Create snapshot").click();
     screen.heading("Your session has ended").waitFor();
