@@ -30,19 +30,24 @@ public final class Ownership {
     DONE
   }
 
-  /** Sentinels that replace the epochs of a removed tenant; compared by identity. */
+  /** Replaces the epochs of a tenant that is being removed; compared by identity. */
   private static final long[] REMOVING = {};
 
-  private static final long[] REMOVED = {};
+  private static final long[] NO_SHARDS = {};
 
   // Per tenant and shard: 0 never assigned, n owned since epoch n, -n released at epoch n.
   private final Map<Integer, long[]> epochs;
   private final Map<Integer, MoveState> moves;
 
+  /** The tenants whose removal is done. They have no entry in {@link #epochs}. */
+  private final TenantIdSet removed;
+
   /** Computed on first use, since each publication needs it. */
   private volatile @Nullable List<MoveState> unfinished;
 
-  public Ownership(Map<Integer, long[]> epochs, Map<Integer, MoveState> moves) {
+  public Ownership(
+      Map<Integer, long[]> epochs, TenantIdSet removed, Map<Integer, MoveState> moves) {
+    this.removed = removed;
     this.epochs = epochs;
     this.moves = moves;
   }
@@ -206,12 +211,12 @@ public final class Ownership {
 
   /** The shards of a tenant that the group has. */
   public IntStream shards(int tenantId) {
-    return IntStream.range(0, epochs.getOrDefault(tenantId, REMOVED).length)
+    return IntStream.range(0, epochs.getOrDefault(tenantId, NO_SHARDS).length)
         .filter(shard -> epochOf(tenantId, shard) > 0);
   }
 
   public Ownership withMoves(Map<Integer, MoveState> others) {
-    return new Ownership(epochs, others);
+    return new Ownership(epochs, removed, others);
   }
 
   /** Whether the assignment has a newer epoch than the shard, and the tenant is not removed. */
@@ -235,16 +240,30 @@ public final class Ownership {
 
   public Removal removal(int tenantId) {
     long[] shards = epochs.get(tenantId);
-    return shards == REMOVED ? Removal.DONE : shards == REMOVING ? Removal.IN_FLIGHT : Removal.NONE;
+    if (shards == REMOVING) {
+      return Removal.IN_FLIGHT;
+    }
+    return shards == null && removed.contains(tenantId) ? Removal.DONE : Removal.NONE;
   }
 
   /** A copy in which the tenant is permanently removed and has no shards. */
   public Ownership without(int tenantId, boolean done) {
-    return replace(tenantId, removed(done));
+    return done
+        ? new Ownership(
+            SharedMap.copyOf(epochs).with(List.of(tenantId), Map.of()),
+            removed.with(tenantId),
+            moves)
+        : replace(tenantId, REMOVING);
+  }
+
+  /** The number of entries that take heap. */
+  int entries() {
+    return epochs.size() + removed.runs();
   }
 
   private Ownership replace(int tenantId, long[] shards) {
-    return new Ownership(SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)), moves);
+    return new Ownership(
+        SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)), removed, moves);
   }
 
   /** The element of {@link #epochs} for a shard after that assignment. */
@@ -252,9 +271,9 @@ public final class Ownership {
     return assign.owned() ? assign.epoch() : -assign.epoch();
   }
 
-  /** The value in {@link #epochs} for a removed tenant. */
-  public static long[] removed(boolean done) {
-    return done ? REMOVED : REMOVING;
+  /** The value in {@link #epochs} for a tenant that is being removed. */
+  public static long[] removing() {
+    return REMOVING;
   }
 
   private long epochOf(int tenantId, int shard) {

@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.TenantIdSet;
 import io.quorate.storage.data.command.Command.AssignShards;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
@@ -59,11 +60,20 @@ public final class OwnershipRecords {
 
   /** Loads the ownership from a store's records, without the moves; on the apply thread. */
   public static Ownership read(MvccStore store) {
-    // Descending, so that a tenant's highest shard comes first and sizes its array.
-    Deque<KeyVersion> records = new ArrayDeque<>();
-    StoreKeys.forEachOwn(store, StoreKeys.OWNERSHIP, records::addFirst);
-    Map<Integer, long[]> epochs = new HashMap<>();
-    for (KeyVersion record : records) {
+    Loader loader = new Loader();
+    StoreKeys.forEachOwn(store, StoreKeys.OWNERSHIP, loader::add);
+    return loader.finish();
+  }
+
+  /** Takes the records in ascending order, and keeps no object for a finished removal. */
+  private static final class Loader {
+    private final Map<Integer, long[]> epochs = new HashMap<>();
+    private final TenantIdSet.Builder removed = new TenantIdSet.Builder();
+
+    /** Descending, so that a tenant's highest shard comes first and sizes its array. */
+    private final Deque<AssignShards> shards = new ArrayDeque<>();
+
+    void add(KeyVersion record) {
       ByteReader key = new ByteReader(StoreKeys.keyOf(record.key()));
       ByteReader value = new ByteReader(record.version().value());
       int tenantId = key.i32();
@@ -72,19 +82,26 @@ public final class OwnershipRecords {
         throw new IllegalStateException(
             "ownership record of format " + format + ", tenant " + tenantId);
       }
-
-      if (key.remaining() == 0) {
-        epochs.put(tenantId, Ownership.removed(value.flag()));
-      } else {
+      if (key.remaining() > 0) {
         int shard = key.i32();
         boolean owned = value.flag();
-        AssignShards assign = new AssignShards(tenantId, shard, shard, value.i64(), owned);
-        epochs.computeIfAbsent(tenantId, id -> new long[shard + 1])[shard] =
-            Ownership.signedEpoch(assign);
+        shards.addFirst(new AssignShards(tenantId, shard, shard, value.i64(), owned));
+      } else if (value.flag()) {
+        removed.add(tenantId);
+      } else {
+        epochs.put(tenantId, Ownership.removing());
       }
       key.end();
       value.end();
     }
-    return new Ownership(epochs, Map.of());
+
+    Ownership finish() {
+      for (AssignShards assign : shards) {
+        int shard = assign.firstShard();
+        epochs.computeIfAbsent(assign.tenantId(), id -> new long[shard + 1])[shard] =
+            Ownership.signedEpoch(assign);
+      }
+      return new Ownership(epochs, removed.build(), Map.of());
+    }
   }
 }
