@@ -1,6 +1,7 @@
 package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.Cut;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.key.XxHash64;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -66,6 +67,17 @@ public record BackupId(String name, LocalDate day, String cluster, long jobId, b
 
   boolean isOf(String clusterId) {
     return cluster.equals(clusterDigits(clusterId));
+  }
+
+  /** Long names are cut, and the backups of groups belong to {@code system}. */
+  boolean mayBeOfTenant(String tenant) {
+    return tenant.equals(Principal.SYSTEM_TENANT)
+        || (name.length() == NAME_CHARS ? tenant.startsWith(name) : tenant.equals(name));
+  }
+
+  /** A time that is not before the start of the backup. */
+  long latestMs() {
+    return day.plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli() - 1;
   }
 
   /** A time that is not after the start of the backup. */

@@ -17,8 +17,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.SeekableByteChannel;
 import java.security.GeneralSecurityException;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +36,11 @@ public final class BackupStore implements StoredBackups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupStore.class);
 
   private static final Pattern ID = Pattern.compile("[a-z0-9][a-z0-9-]{0,127}");
-  private static final int KNOWN_BACKUPS = 1_000;
+
+  private static final int CACHE_BYTES = 16 << 20;
+
+  /** About the heap of one tenant, part or history in a manifest. */
+  private static final int ITEM_BYTES = 256;
 
   private final @Nullable BackupFiles files;
   private final Encryption encryption;
@@ -46,9 +48,13 @@ public final class BackupStore implements StoredBackups {
   /** The id that the store's marker must have; empty while the cluster has adopted no store. */
   private volatile String expectedId = "";
 
-  /** Cache of manifests: they never change, and a listing reads them all. */
+  /** Cache of manifests: they never change, and listings read them again and again. */
   private final Cache<String, BackupInfo> listed =
-      Caffeine.newBuilder().maximumSize(KNOWN_BACKUPS).build();
+      Caffeine.newBuilder()
+          .maximumWeight(CACHE_BYTES)
+          .weigher((String backupId, BackupInfo backup) -> heapBytes(backup))
+          .executor(Runnable::run)
+          .build();
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
@@ -166,13 +172,22 @@ public final class BackupStore implements StoredBackups {
    */
   @Override
   public List<BackupInfo> list() {
-    return backupIds().stream()
-        .flatMap(backupId -> find(backupId).stream())
-        .sorted(
-            Comparator.comparing((BackupInfo backup) -> Instant.parse(backup.createdAt()))
-                .thenComparing(BackupInfo::backupId)
-                .reversed())
-        .toList();
+    return newest("", Integer.MAX_VALUE);
+  }
+
+  /**
+   * Lists the newest backups, as {@link #list} does.
+   *
+   * @param tenant empty for the backups of all tenants
+   */
+  public List<BackupInfo> newest(String tenant, int limit) {
+    return BackupListing.newest(backupIds(), this::find, tenant, limit);
+  }
+
+  /** The manifest of a cluster's backup lists every tenant, and can take megabytes. */
+  private static int heapBytes(BackupInfo backup) {
+    return ITEM_BYTES
+        * (2 + backup.tenants().size() + backup.parts().size() + backup.history().size());
   }
 
   /** A backup's manifest, from the cache if possible; empty if it is missing or damaged. */

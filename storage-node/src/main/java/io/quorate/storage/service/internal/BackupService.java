@@ -50,12 +50,7 @@ public record BackupService(BackupStore store, CatalogFeed feed) implements Serv
     if (!request.getBackupId().isEmpty()) {
       return message(List.of(checkedStore().read(request.getBackupId())));
     }
-    String tenant = request.getTenant();
-    return message(
-        checkedStore().list().stream()
-            .filter(backup -> tenant.isEmpty() || backup.tenant().equals(tenant))
-            .limit(LISTED_BACKUPS)
-            .toList());
+    return message(checkedStore().newest(request.getTenant(), LISTED_BACKUPS));
   }
 
   private BackupList deleteBackup(BackupRequest request) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.backup.StoredBackups;
@@ -19,10 +20,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,5 +172,32 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
 
   private static BackupStore store(Path directory, MasterKeySource keys) {
     return new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), keys));
+  }
+
+  @Test
+  void largeManifestsAreNotAllCached() {
+    List<BackupInfo.Tenant> tenants =
+        Collections.nCopies(10_000, new BackupInfo.Tenant("acme", 3, 1));
+    for (int i = 0; i < 8; i++) {
+      store.complete(
+          new BackupInfo(
+              BackupInfo.FORMAT,
+              "b" + i,
+              "c",
+              "system",
+              0,
+              "2026-12-31T00:00:00Z",
+              0,
+              0,
+              false,
+              List.of(),
+              tenants),
+          Map.of());
+    }
+    Set<BackupInfo> first = Collections.newSetFromMap(new IdentityHashMap<>());
+    first.addAll(store.list());
+
+    assertThat(first.size()).isEqualTo(8);
+    assertThat(store.list().stream().filter(first::contains).count()).isLessThanOrEqualTo(6);
   }
 }
