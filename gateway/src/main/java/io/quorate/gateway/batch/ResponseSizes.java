@@ -1,6 +1,6 @@
 package io.quorate.gateway.batch;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -8,13 +8,17 @@ import java.util.Map;
  * when it is sent, before its size is known; without an estimate, a tenant that reads megabytes
  * would get as many turns as one that reads bytes.
  *
- * <p>Only large averages are kept. On its event loop only.
+ * <p>Only large averages are kept, and only those of the tenants that have read last. On its event
+ * loop only.
  */
 final class ResponseSizes {
   /** From this size on, a response costs more than the operation itself. */
   private static final int SMALL_BYTES = 1 << 10;
 
-  private final Map<Integer, Integer> expected = new HashMap<>();
+  static final int MAX_TENANTS = 1_024;
+
+  /** The least recently used first. */
+  private final Map<Integer, Integer> expected = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Returns a tenant's estimated response size; 0 if it is small. */
   int expected(int tenantId) {
@@ -31,6 +35,9 @@ final class ResponseSizes {
       expected.remove(tenantId);
     } else {
       expected.put(tenantId, now);
+      if (expected.size() > MAX_TENANTS) {
+        expected.remove(expected.keySet().iterator().next());
+      }
     }
   }
 }

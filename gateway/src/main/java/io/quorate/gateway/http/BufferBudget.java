@@ -13,9 +13,12 @@ import java.util.Map;
  * On its event loop only.
  */
 public final class BufferBudget {
+  private static final int MIN_SHARES_TO_EVICT = 1_024;
+
   private final long limitBytes;
   private final Map<Integer, Share> shares = new HashMap<>();
   private long usedBytes;
+  private int sharesToEvict = MIN_SHARES_TO_EVICT;
 
   public BufferBudget(long limitBytes) {
     this.limitBytes = limitBytes;
@@ -23,7 +26,26 @@ public final class BufferBudget {
 
   /** Returns a tenant's share; callers that need it for every write should cache it. */
   public Share of(int tenantId) {
-    return shares.computeIfAbsent(tenantId, none -> new Share());
+    Share share = shares.get(tenantId);
+    if (share == null) {
+      if (shares.size() >= sharesToEvict) {
+        evictEmpty();
+      }
+      share = new Share(tenantId);
+      shares.put(tenantId, share);
+    }
+    return share;
+  }
+
+  /** Tenants come and go. Doubling the threshold keeps the amortized cost constant. */
+  private void evictEmpty() {
+    shares.values().forEach(share -> share.isEvicted = share.bytes == 0);
+    shares.values().removeIf(share -> share.isEvicted);
+    sharesToEvict = Math.max(MIN_SHARES_TO_EVICT, 2 * shares.size());
+  }
+
+  int shareCount() {
+    return shares.size();
   }
 
   public long usedBytes() {
@@ -32,9 +54,18 @@ public final class BufferBudget {
 
   /** One tenant's share of the budget. */
   public final class Share {
+    private final int tenantId;
     private long bytes;
+    private boolean isEvicted;
 
-    private Share() {}
+    private Share(int tenantId) {
+      this.tenantId = tenantId;
+    }
+
+    /** A caller may have cached an evicted share, which then stands for its successor. */
+    private Share current() {
+      return isEvicted ? of(tenantId) : this;
+    }
 
     /** Whether {@link #reserve} would succeed for this many bytes now. */
     public boolean hasRoom(long more) {
@@ -43,7 +74,7 @@ public final class BufferBudget {
 
     /** Half the gap between free and held bytes: each reserved byte also reduces the free ones. */
     private long free() {
-      return (limitBytes - usedBytes - bytes) >> 1;
+      return (limitBytes - usedBytes - current().bytes) >> 1;
     }
 
     /** Reserves bytes if they are available. */
@@ -67,8 +98,9 @@ public final class BufferBudget {
     }
 
     public void release(long less) {
-      if (less > bytes) {
-        throw new IllegalStateException("releases " + less + " of " + bytes);
+      long held = current().bytes;
+      if (less > held) {
+        throw new IllegalStateException("releases " + less + " of " + held);
       }
       add(-less);
     }
@@ -80,7 +112,7 @@ public final class BufferBudget {
     }
 
     private void add(long more) {
-      bytes += more;
+      current().bytes += more;
       usedBytes += more;
     }
   }

@@ -13,6 +13,24 @@ final class BufferBudgetTest {
   private final BufferBudget budget = new BufferBudget(64 << 20);
 
   @Test
+  void emptySharesAreEvictedAndCachedOnesStillCount() {
+    BufferBudget.Share cached = budget.of(1);
+    assertThat(budget.of(2).reserve(100)).isTrue();
+
+    for (int tenantId = 3; tenantId < 10_000; tenantId++) {
+      budget.of(tenantId).sending(1, Future.succeededFuture());
+    }
+
+    assertThat(budget.shareCount()).isLessThanOrEqualTo(1_024);
+    budget.of(2).release(100);
+    assertThat(cached.reserve(32 << 20)).isTrue();
+    assertThat(cached.hasRoom(1)).isFalse();
+    assertThat(budget.of(1).hasRoom(1)).isFalse();
+    cached.release(32 << 20);
+    assertThat(budget.usedBytes()).isZero();
+  }
+
+  @Test
   void aTenantMayHaveAsMuchAsIsFree() {
     assertThat(budget.of(1).reserve(32 << 20)).isTrue();
     assertThat(budget.of(1).reserve(1)).isFalse();
