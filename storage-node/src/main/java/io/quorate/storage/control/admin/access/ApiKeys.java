@@ -13,6 +13,7 @@ import io.quorate.proto.access.RoleNames;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -38,15 +39,12 @@ public final class ApiKeys {
         throw invalid("user " + user.getUsername() + " has no role '" + role + "'");
       }
     }
-    if (all(identity.catalog(), identity.tenantId()).size() >= MAX_PER_TENANT) {
-      throw conflict(
-          "the tenant has reached its limit of %s API keys; revoke unused ones"
-              .formatted(MAX_PER_TENANT));
-    }
+
     String name = CatalogKeys.apiKey(user.getTenantId(), request.getKeyId());
     if (identity.catalog().getBytes(name).isPresent()) {
       throw conflict("an API key with this id exists");
     }
+    makeRoom(identity);
     Actor maker = identity.catalog().actor();
     long nowMs = identity.nowMs();
     ApiKeyRecord key =
@@ -64,6 +62,26 @@ public final class ApiKeys {
             .build();
     identity.catalog().put(name, key);
     return key;
+  }
+
+  /** At the limit, evicts the key that expired first, so that rotation never fills the table. */
+  private static void makeRoom(Identity identity) {
+    List<ApiKeyRecord> keys = all(identity.catalog(), identity.tenantId());
+    if (keys.size() < MAX_PER_TENANT) {
+      return;
+    }
+    ApiKeyRecord expired =
+        keys.stream()
+            .filter(key -> key.getExpiresAtMs() != 0 && key.getExpiresAtMs() <= identity.nowMs())
+            .min(Comparator.comparingLong(ApiKeyRecord::getExpiresAtMs))
+            .orElseThrow(
+                () ->
+                    conflict(
+                        "the tenant has reached its limit of %s API keys; revoke unused ones"
+                            .formatted(MAX_PER_TENANT)));
+    identity.catalog().detail("evicted", expired.getKeyId());
+    delete(identity, expired);
+    SlidingSessions.endAllOf(identity, expired);
   }
 
   static ApiKeyRecord delete(Identity identity, DeleteApiKeyRequest request) {

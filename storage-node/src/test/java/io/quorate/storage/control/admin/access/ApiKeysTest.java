@@ -45,6 +45,26 @@ class ApiKeysTest {
   }
 
   @Test
+  void atTheLimitANewKeyEvictsTheOneThatExpiredFirst() {
+    IdentityChange.Builder lasting = create("lasting", "robot");
+    lasting.getCreateApiKeyBuilder().clearLifetimeMs();
+    acme.change(lasting);
+    acme.change(create("oldest", "robot"));
+    acme.nowMs++;
+    for (int i = 2; i < ApiKeys.MAX_PER_TENANT; i++) {
+      acme.change(create("k" + i, "robot"));
+    }
+    acme.refused(ErrorCode.CONFLICT, create("new", "robot"));
+    acme.nowMs += 1_000;
+
+    acme.change(create("new", "robot"));
+
+    acme.refused(ErrorCode.NOT_FOUND, delete("oldest"));
+    acme.change(delete("lasting"));
+    acme.change(delete("k2"));
+  }
+
+  @Test
   void aKeyHasNoMoreRightsThanItsUser() {
     ApiKeyRecord key = acme.change(create("k1", "robot", "reader")).getApiKey();
 
