@@ -30,9 +30,7 @@ import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Leaders;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Groups;
-import io.quorate.storage.platform.memory.MemoryAccount;
 import io.quorate.storage.platform.memory.MemoryBudget;
-import io.quorate.storage.platform.memory.MemoryUse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
@@ -44,8 +42,6 @@ import io.quorate.v1.TxnResponse;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -78,8 +74,7 @@ public final class KvService implements Service {
   private final RangeDeletionJournal deletions;
   private final Cuts cuts;
   private final Counter calls;
-  private final MemoryBudget memory;
-  private final Map<Integer, MemoryAccount> tenantMemory = new ConcurrentHashMap<>();
+  private final TenantAccounts accounts;
 
   /**
    * Creates the service.
@@ -93,7 +88,7 @@ public final class KvService implements Service {
       Cuts cuts,
       MemoryBudget memory,
       MeterRegistry registry) {
-    this.memory = memory;
+    this.accounts = new TenantAccounts(memory);
     this.feed = feed;
     this.groups = groups;
     this.deletions = deletions;
@@ -195,10 +190,7 @@ public final class KvService implements Service {
       if (!caller.has(permission)) {
         throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
       }
-      MemoryAccount tenant =
-          tenantMemory.computeIfAbsent(
-              caller.tenantId(), id -> memory.account(MemoryUse.RESPONSES));
-      return session(caller, callerNow, new CallMemory(tenant));
+      return session(caller, callerNow, new CallMemory(accounts.of(caller.tenantId())));
     }
 
     private KvSession session(Principal caller, Supplier<Principal> callerNow, CallMemory charged) {
