@@ -15,6 +15,7 @@ import io.quorate.storage.data.apply.handover.LeaseHandover;
 import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.state.HistoryHold;
 import io.quorate.storage.data.apply.state.KeyLocks;
+import io.quorate.storage.data.apply.state.MoveState;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -24,6 +25,7 @@ import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.apply.txn.TxnApplier;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
+import io.quorate.storage.data.apply.write.ErasureRounds;
 import io.quorate.storage.data.apply.write.ExpirationIndex;
 import io.quorate.storage.data.apply.write.IngestRun;
 import io.quorate.storage.data.apply.write.KeyRenumbering;
@@ -31,6 +33,7 @@ import io.quorate.storage.data.apply.write.KeyWriter;
 import io.quorate.storage.data.apply.write.LeaseTable;
 import io.quorate.storage.data.apply.write.MoveTable;
 import io.quorate.storage.data.apply.write.OwnershipRecords;
+import io.quorate.storage.data.apply.write.PurgeTable;
 import io.quorate.storage.data.apply.write.TenantRemoval;
 import io.quorate.storage.data.apply.write.TenantRevisions;
 import io.quorate.storage.data.apply.write.TimeMarkWriter;
@@ -67,6 +70,7 @@ final class Applier {
   private final MoveTable moves;
   private final LeaseHandover movedLeases;
   private final TenantRemoval removal;
+  private final PurgeTable purges;
   private final TimeMarkWriter marks;
   private final TenantRevisions tenants;
   private final TxnApplier transactions;
@@ -102,6 +106,7 @@ final class Applier {
     this.moves = writer.moves();
     this.movedLeases = new LeaseHandover(store, writer, leases);
     this.removal = new TenantRemoval(store, writer, leases, requests);
+    this.purges = new PurgeTable(store, writer);
     this.marks = new TimeMarkWriter(writer);
     this.transactions = new TxnApplier(store, writer, leases, requests, tenants);
     this.holds = StoredHolds.read(store);
@@ -240,6 +245,7 @@ final class Applier {
         yield CommandResult.DONE;
       }
       case COMPACT_KEYSPACE -> compact((Command.CompactKeyspace) command);
+      case ERASE -> erase((Command.Erase) command);
       case CHECKPOINT -> {
         long checksum = writer.stateChecksum(position());
         checkpoints.apply((Command.Checkpoint) command, appliedIndex, revision, checksum);
@@ -369,8 +375,13 @@ final class Applier {
 
   private Outcome revise(Operation.Revise operation) {
     boolean isEmpty = usage.of(operation.tenantId()).keys() == 0;
+    long before = revision;
     TenantRevisions.Applied applied = tenants.apply(writer, operation, isEmpty, revision);
     revision = applied.revision();
+    if (purges.records(operation, applied.outcome())) {
+      revision = before + 1;
+      purges.purged(operation.tenantId(), before, position());
+    }
     return applied.outcome();
   }
 
@@ -447,12 +458,18 @@ final class Applier {
     if (update.mutations().stream().anyMatch(StoredHolds::isChangedBy)) {
       holds = StoredHolds.read(store);
     }
+    if (revision == next) {
+      purges.catalogChanged(update, position());
+    }
     return new CommandResult.Committed(revision);
   }
 
   private CommandResult remove(Command.RemoveTenant remove) {
     if (ownership.removal(remove.tenantId()) != Ownership.Removal.DONE) {
       revision++;
+      if (purges.mayHave(remove.tenantId())) {
+        purges.purged(remove.tenantId(), revision, position());
+      }
       tenants.remove(writer, remove.tenantId(), revision);
       removeMove(remove.tenantId());
       transactions.removeTenant(remove.tenantId(), revision);
@@ -470,6 +487,14 @@ final class Applier {
     if (wanted > compactRevision(compact.keyspace())) {
       writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
     }
+    return CommandResult.DONE;
+  }
+
+  private CommandResult erase(Command.Erase erase) {
+    ErasureRounds rounds = new ErasureRounds(purges, requests, position());
+    rounds.apply(erase.step(), ownership, holds.with(ownership));
+    revision = rounds.revision();
+    compactRevision = rounds.compactRevision();
     return CommandResult.DONE;
   }
 
@@ -510,9 +535,13 @@ final class Applier {
   private CommandResult move(Command.Move move) {
     MoveRun run =
         new MoveRun(movedLeases, requests, tenants, ownership, transactions.open(), position());
+    MoveState before = moves.of(move.step().getMove().getTenantId());
     MoveStatus status = run.apply(move.step());
     ownership = run.ownership();
-    revision = run.revision();
+    if (run.revision() != revision) {
+      revision = run.revision();
+      purges.moved(before, position());
+    }
     return new CommandResult.Moved(status);
   }
 

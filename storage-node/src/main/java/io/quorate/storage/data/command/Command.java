@@ -32,7 +32,8 @@ public sealed interface Command {
     RAISE_REVISION(8),
     COMPACT_KEYSPACE(9),
     MOVE(10),
-    COMMIT_STEP(11);
+    COMMIT_STEP(11),
+    ERASE(12);
 
     private static final Kind[] ALL = values();
 
@@ -143,6 +144,37 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.COMMIT_STEP;
+    }
+  }
+
+  /** A step of the erasure of purged data. It needs the format level {@code LONG_RUNNING}. */
+  record Erase(Step step) implements Command {
+    /** The steps, with their codes in the log. */
+    public enum Step {
+      /** Makes the group record purges from now on, and records the earlier ones. */
+      ENABLE(1),
+      /** Begins a round, and drops the stored responses that may have purged values. */
+      BEGIN(2),
+      /** Compacts the purged history. Each replica then rewrites its files. */
+      FINISH(3);
+
+      final int code;
+
+      Step(int code) {
+        this.code = code;
+      }
+
+      static Step ofCode(int code) {
+        if (code < 1 || code > values().length) {
+          throw new MalformedException("unknown step of an erasure " + code);
+        }
+        return values()[code - 1];
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.ERASE;
     }
   }
 

@@ -128,6 +128,9 @@ class EntryCodecTest {
             new Command.Data(
                 new Operation.DeleteRange(7, 3, 2, key, nothing, 1_000), WriteContext.KEPT)));
     samples.put("expire-stamped", List.of(new Command.Expire(STAMP_MS, 200, true)));
+    samples.put(
+        "erase",
+        Arrays.stream(Command.Erase.Step.values()).<Command>map(Command.Erase::new).toList());
     return samples;
   }
 

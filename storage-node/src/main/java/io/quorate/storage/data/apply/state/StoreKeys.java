@@ -25,7 +25,8 @@ import java.util.function.Consumer;
  * io.quorate.storage.data.mvcc.CompactRevisions} of tenants, shard 8 their {@link TenantRevision},
  * shard 9 their {@link MoveState}, shard 10 the leases that a move has staged, shard 11 the intents
  * of transactions over several groups, shard 12 their commit records, shard 13 each tenant's {@link
- * LastCommit}, and shard 14 the {@link AuthorNames}.
+ * LastCommit}, shard 14 the {@link AuthorNames}, shard 15 the {@link ErasureState}, and shard 16
+ * the purges that wait for an erasure.
  *
  * <p>Each shard of a tenant has a twin, whose number has the highest bit set. It holds the shard's
  * {@link KeptRow kept versions}.
@@ -48,6 +49,8 @@ public final class StoreKeys {
   public static final int COMMIT_RECORDS = 12;
   static final int LAST_COMMITS = 13;
   static final int AUTHORS = 14;
+  static final int ERASURE = 15;
+  public static final int PURGES = 16;
 
   /** Marks the shard of a kept version. */
   private static final int KEPT = 0x8000;

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.apply.write;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -302,17 +304,47 @@ public final class DeduplicationTable {
         StoreKeys.REQUESTS,
         record -> {
           if (record.version().modRevision() > certainUpTo) {
-            forgetOutcomes(record.key(), record.version(), revision);
+            forgetOutcomes(record.key(), record.version(), any -> true, revision);
           }
         });
   }
 
-  private void forgetOutcomes(byte[] storeKey, Version version, long revision) {
+  /** Does the same for a tenant's outcomes up to a group time, if they have keys or values. */
+  void forgetReads(int tenantId, long upToMs, long revision) {
+    for (int id : List.of(tenantId, importedOf(tenantId))) {
+      byte[] start = new RequestRow.Key(id, 0, 0).storeKey();
+      byte[] end = new RequestRow.Key(id, Long.MAX_VALUE, 0).storeKey();
+      for (List<MvccStore.KeyVersion> next = store.latest(start, end, 1);
+          !next.isEmpty();
+          next = store.latest(Keys.successor(next.get(0).key()), end, 1)) {
+        MvccStore.KeyVersion stored = next.get(0);
+        RequestRow row = RequestRow.read(stored.key(), stored.version().value());
+        if (row.stampMs() > upToMs) {
+          break;
+        }
+        if (row.requests().stream().anyMatch(DeduplicationTable::hasReads)) {
+          forgetOutcomes(stored.key(), stored.version(), DeduplicationTable::hasReads, revision);
+        }
+      }
+    }
+  }
+
+  private static boolean hasReads(AppliedRequest request) {
+    return request.outcome() instanceof Outcome.Committed committed
+        && committed.results().stream().anyMatch(result -> result.bytes() > 0);
+  }
+
+  private void forgetOutcomes(
+      byte[] storeKey, Version version, Predicate<AppliedRequest> isChosen, long revision) {
     RequestRow row = RequestRow.read(storeKey, version.value());
     Outcome unknown = new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
     List<AppliedRequest> requests =
         row.requests().stream()
-            .map(request -> AppliedRequest.of(request.requestId(), request.fingerprint(), unknown))
+            .map(
+                request ->
+                    isChosen.test(request)
+                        ? AppliedRequest.of(request.requestId(), request.fingerprint(), unknown)
+                        : request)
             .toList();
     RequestRow next = new RequestRow(row.key(), row.stampMs(), row.steadyMs(), requests);
     writer.write(storeKey, version, KeyWriter.next(version, 0, 0, next.value(), revision));
