@@ -4,6 +4,7 @@ import io.quorate.storage.data.mvcc.StoreDamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.locks.StampedLock;
 import java.util.zip.CRC32C;
 import kotlin.collections.LongIterator;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +35,23 @@ final class CheckedStore implements StoreBinary {
   private static final ThreadLocal<RecordBuffer> READER_BUFFER =
       ThreadLocal.withInitial(RecordBuffer::new);
 
+  /** What {@link #getNode} returns if nodes were merged since its stamp. */
+  static final long MERGED = -2;
+
+  /**
+   * Locked for writing during each merge of two nodes. A merge frees a node, and MapDB reuses its
+   * id at once. So the id of a node is valid only as long as the stamp under which it was found.
+   * Readers use optimistic stamps, and after a merge repeat one descent under the read lock.
+   */
+  final StampedLock merges = new StampedLock();
+
   private final StoreDirect store;
+  private final FreeLists freeLists;
   private final RecordBuffer writerBuffer = new RecordBuffer();
   private final WriterCache cache = new WriterCache();
 
-  CheckedStore(StoreDirect store) {
+  CheckedStore(StoreDirect store, TreeVolume volume) {
+    this.freeLists = new FreeLists(store, volume);
     this.store = store;
   }
 
@@ -76,6 +89,30 @@ final class CheckedStore implements StoreBinary {
   @Override
   public long getBinaryLong(long recid, StoreBinaryGetLong reader) {
     return read(recid, reader, READER_BUFFER.get());
+  }
+
+  /**
+   * As {@link #getBinaryLong}, for a node that may have been freed.
+   *
+   * @param stamp of {@link #merges}; if it has become invalid, the reader is not called
+   */
+  long getNode(long recid, StoreBinaryGetLong reader, long stamp) {
+    RecordBuffer buffer = READER_BUFFER.get();
+    try {
+      long size = store.getBinaryLong(recid, buffer);
+      return merges.validate(stamp)
+          ? reader.get(buffer.checked(recid, size), (int) size - CHECKSUM_BYTES)
+          : MERGED;
+    } catch (DBException.GetVoid freed) {
+      if (merges.validate(stamp)) {
+        throw damaged(recid, freed);
+      }
+      return MERGED;
+    } catch (DBException | IndexOutOfBoundsException e) {
+      throw damaged(recid, e);
+    } catch (IOException e) {
+      throw new DBException.SerializationError(e);
+    }
   }
 
   /** As {@link #getBinaryLong}, for the writer: the input is valid until its next such call. */
@@ -127,7 +164,7 @@ final class CheckedStore implements StoreBinary {
   public <R> void update(long recid, @Nullable R record, Serializer<R> serializer) {
     cache.remove(recid);
     try {
-      store.update(recid, record, new Checked<>(recid, serializer));
+      store.update(recid, record, new Checked<>(recid, serializer, freeLists));
     } catch (DBException.DataCorruption | DBException.VolumeEOF | DBException.GetVoid e) {
       throw damaged(recid, e);
     }
@@ -144,6 +181,7 @@ final class CheckedStore implements StoreBinary {
   public <R> void delete(long recid, Serializer<R> serializer) {
     cache.remove(recid);
     try {
+      freeLists.beforeDelete(recid);
       store.delete(recid, serializer);
     } catch (DBException.DataCorruption | DBException.VolumeEOF | DBException.GetVoid e) {
       throw damaged(recid, e);
@@ -205,8 +243,17 @@ final class CheckedStore implements StoreBinary {
     return store.getAllFiles();
   }
 
-  /** Adds the checksum to what another serializer writes, and checks it before that one reads. */
-  private record Checked<R>(long recid, Serializer<R> content) implements Serializer<R> {
+  /**
+   * Adds the checksum to what another serializer writes, and checks it before that one reads.
+   *
+   * @param freeLists of an update, which learn the new size just before MapDB writes
+   */
+  private record Checked<R>(long recid, Serializer<R> content, @Nullable FreeLists freeLists)
+      implements Serializer<R> {
+    Checked(long recid, Serializer<R> content) {
+      this(recid, content, null);
+    }
+
     @Override
     public void serialize(DataOutput2 out, R record) throws IOException {
       content.serialize(out, record);
@@ -217,6 +264,9 @@ final class CheckedStore implements StoreBinary {
       crc.update(out.buf, 0, out.pos);
       DataIO.putInt(out.buf, out.pos, checksum(recid, crc));
       out.pos += CHECKSUM_BYTES;
+      if (freeLists != null) {
+        freeLists.beforeUpdate(recid, out.pos);
+      }
     }
 
     @Override

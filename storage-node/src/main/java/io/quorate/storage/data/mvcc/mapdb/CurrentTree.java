@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
-import org.mapdb.Serializer;
 
 /**
  * The newest version of each live key, in a MapDB B-tree in one mapped file. One thread writes, any
@@ -35,6 +34,11 @@ final class CurrentTree {
   /** Smaller files are not worth a rebuild. */
   private static final long WASTE_FLOOR_BYTES = 64L << 20;
 
+  /**
+   * So many empty leaves in one chunk of a scan are worth a rebuild, whatever the size of the file.
+   */
+  private static final int WORN_LEAVES = 64;
+
   /** Placeholder for a large value that was not read; compared by identity. */
   static final byte[] LATER = new byte[0];
 
@@ -47,11 +51,22 @@ final class CurrentTree {
 
   final Path file;
   final TreeVolume volume;
+  final BTreeMap<byte[], byte[]> tree;
   private final DB db;
   private final CheckedStore store;
-  private final BTreeMap<byte[], byte[]> tree;
+
   private final LargeValues large;
   private final LeafBounds bounds;
+  private final NodeMerger merger;
+
+  /** Whether a scan has met many empty leaves, which only earlier versions have left. */
+  private volatile boolean isWorn;
+
+  /**
+   * A key in an empty leaf that a scan has met. Writes merge such leaves, since a rebuild may lack
+   * space or time.
+   */
+  private volatile byte @Nullable [] wornAt;
 
   /** The writer's last lookup; null once the tree was changed other than through it. */
   private @Nullable Lookup found;
@@ -68,6 +83,7 @@ final class CurrentTree {
     this.store = (CheckedStore) db.getStore();
     this.tree = tree;
     this.large = new LargeValues(store);
+    this.merger = new NodeMerger(store, tree);
     this.bounds = new LeafBounds(store, tree.getRootRecidRecid());
   }
 
@@ -103,7 +119,8 @@ final class CurrentTree {
   @Nullable Version get(byte[] key) {
     byte @Nullable [] unresolved = null;
     while (true) {
-      byte @Nullable [] record = new Lookup(store, key, false).from(root()).record();
+      byte @Nullable [] record =
+          new Lookup(store, key, false).fromRoot(tree.getRootRecidRecid()).record();
       if (record == null) {
         return null;
       }
@@ -124,11 +141,7 @@ final class CurrentTree {
   }
 
   private long root() {
-    @Nullable Long root = store.get(tree.getRootRecidRecid(), Serializer.RECID);
-    if (root == null) {
-      throw new StoreDamagedException("the tree has no root");
-    }
-    return root;
+    return TreeNode.root(store, tree.getRootRecidRecid());
   }
 
   /** Null when the version's large value was freed, because the key changed concurrently. */
@@ -156,6 +169,11 @@ final class CurrentTree {
     }
     if (old != null && VersionCodec.isExternal(old)) {
       large.delete(VersionCodec.decode(old, false).value());
+    }
+    byte @Nullable [] worn = wornAt;
+    if (worn != null) {
+      found = null;
+      wornAt = merger.mergeEmptyFrom(worn);
     }
   }
 
@@ -198,7 +216,16 @@ final class CurrentTree {
       return leaf.record();
     }
     found = null;
-    return record == null ? tree.remove(key) : tree.put(key, record);
+    return record == null ? remove(key, leaf) : tree.put(key, record);
+  }
+
+  private byte @Nullable [] remove(byte[] key, @Nullable Lookup last) {
+    Lookup leaf = last != null && last.isOf(key) ? last : new Lookup(store, key, true).from(root());
+    byte @Nullable [] removed = tree.remove(key);
+    if (leaf.recordCount() <= NodeMerger.MIN_RECORDS) {
+      merger.mergeAround(key);
+    }
+    return removed;
   }
 
   /** Returns a version's record for a leaf, after storing its value separately if it is large. */
@@ -216,13 +243,13 @@ final class CurrentTree {
    */
   Chunk ascending(byte[] start, byte[] end, int rows, long bytes, Values values) {
     List<KeyVersion> found = new ArrayList<>(Math.min(rows, 128));
-    long leaf = new Lookup(store, start, false).from(root()).leaf();
-    LeafScan entries = new LeafScan(store, leaf, start, end, values == Values.NONE);
+    LeafScan entries =
+        new LeafScan(store, tree.getRootRecidRecid(), start, end, values == Values.NONE);
     long taken = 0;
     byte @Nullable [] last = null;
     while (entries.next()) {
       if (found.size() >= rows || taken >= bytes) {
-        return new Chunk(found, last);
+        return chunk(found, last, entries);
       }
       last = entries.key();
       @Nullable Version version = entries.version();
@@ -237,15 +264,26 @@ final class CurrentTree {
         taken += last.length + version.value().length;
       }
     }
-    return new Chunk(found, null);
+    return chunk(found, null, entries);
+  }
+
+  private Chunk chunk(List<KeyVersion> rows, byte @Nullable [] last, LeafScan scan) {
+    if (scan.emptyLeaves() > 0) {
+      wornAt = scan.firstEmpty();
+    }
+    if (scan.emptyLeaves() >= WORN_LEAVES) {
+      isWorn = true;
+    }
+    return new Chunk(rows, last, scan.leaves());
   }
 
   /**
    * Rows in order.
    *
    * @param last the last key examined when more may follow, else null
+   * @param leaves how many were read for it
    */
-  record Chunk(List<KeyVersion> rows, byte @Nullable [] last) {}
+  record Chunk(List<KeyVersion> rows, byte @Nullable [] last, int leaves) {}
 
   /** A key in the range that is about {@code rows} keys before {@code end}. */
   byte[] someWayBefore(byte[] end, byte[] start, int rows) {
@@ -254,7 +292,7 @@ final class CurrentTree {
 
   /** See {@link DirectoryWalk}. */
   void verifyDirectories(IntConsumer pace) {
-    DirectoryWalk.run(store, root(), pace);
+    DirectoryWalk.run(store, tree.getRootRecidRecid(), pace);
   }
 
   /** The writer's last call before a clean close. */
@@ -275,10 +313,10 @@ final class CurrentTree {
     return store.unchecked().getTotalSize() - store.unchecked().getFreeSize();
   }
 
-  /** Whether more than half of the file is free, and it is large enough to be worth a rebuild. */
+  /** Whether the tree has many empty leaves, or more than half of a large file is free. */
   boolean isWasteful() {
     long total = store.unchecked().getTotalSize();
-    return total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2;
+    return isWorn || (total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2);
   }
 
   /** Iterates over the newest version of every key, each as of some moment during the iteration. */
@@ -298,7 +336,7 @@ final class CurrentTree {
 
   private Chunk chunkAfter(Chunk chunk) {
     byte @Nullable [] last = chunk.last();
-    return last == null ? new Chunk(List.of(), null) : chunkFrom(Keys.successor(last));
+    return last == null ? new Chunk(List.of(), null, 0) : chunkFrom(Keys.successor(last));
   }
 
   private void unmap() {

@@ -1,53 +1,49 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
-import java.io.IOException;
+import io.quorate.proto.op.Keys;
 import java.util.function.IntConsumer;
-import org.mapdb.DataIO;
-import org.mapdb.DataInput2;
-import org.mapdb.StoreBinaryGetLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every directory node of a tree, level by level, so that its checksum is checked. A scan
- * reads all leaves, but follows their links and skips most directory nodes. The tree may change
- * meanwhile, because MapDB never frees a node.
+ * Reads every directory node of a tree, so that its checksum is checked. A scan reads all leaves,
+ * but follows their links and skips most directory nodes. The tree may change meanwhile, so the
+ * walk descends from the root to each of the lowest directories, and keeps only a key in between.
  */
-final class DirectoryWalk implements StoreBinaryGetLong {
-  private static final KeySerializer KEYS = new KeySerializer();
-  private static final long NO_NODE = 0;
-
-  // Of the node that was read last.
-  private long firstChild;
-  private int bytes;
-
+final class DirectoryWalk {
   private DirectoryWalk() {}
 
   /**
-   * @param pace is called with the size of each node
+   * @param pace is called with about the size of each of the lowest directories
    */
-  static void run(CheckedStore store, long root, IntConsumer pace) {
-    DirectoryWalk walk = new DirectoryWalk();
-    for (long leftmost = root; leftmost != NO_NODE; ) {
-      long next = store.getBinaryLong(leftmost, walk);
-      leftmost = walk.firstChild;
-      while (next != NO_NODE) {
-        pace.accept(walk.bytes);
-        next = store.getBinaryLong(next, walk);
-      }
+  static void run(CheckedStore store, long rootRecidRecid, IntConsumer pace) {
+    byte @Nullable [] key = new byte[0];
+    while (key != null) {
+      TreeNode lowest = lowestDirectory(store, rootRecidRecid, key);
+      pace.accept(lowest.keys().raw.length + Long.BYTES * lowest.size());
+      byte @Nullable [] high = lowest.high();
+      key = high == null ? null : Keys.successor(high);
     }
   }
 
-  /** Returns the right neighbour of a directory node. */
-  @Override
-  public long get(DataInput2 input, int size) throws IOException {
-    bytes = size;
-    firstChild = NO_NODE;
-    int head = DataIO.parity1Get(input.unpackInt()) >>> 1;
-    if ((head & TreeNode.DIRECTORY) == 0) {
-      return NO_NODE;
+  /** The parent of a key's leaf, or the root if that is a leaf. */
+  private static TreeNode lowestDirectory(CheckedStore store, long rootRecidRecid, byte[] key) {
+    long stamp = store.merges.readLock();
+    try {
+      TreeNode node =
+          TreeNode.read(store, TreeNode.root(store, rootRecidRecid), TreeNode.SERIALIZER);
+      TreeNode lowest = node;
+      while (node.isDirectory()) {
+        lowest = node;
+        int child = node.childOf(key);
+        node =
+            TreeNode.read(
+                store,
+                child < node.size() ? node.children()[child] : node.link(),
+                TreeNode.SERIALIZER);
+      }
+      return lowest;
+    } finally {
+      store.merges.unlockRead(stamp);
     }
-    long neighbour = (head & TreeNode.RIGHT) == 0 ? input.unpackLong() : NO_NODE;
-    var unused = KEYS.valueArrayDeserialize(input, head >>> 4);
-    firstChild = input.unpackLong();
-    return neighbour;
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.storage.data.mvcc.mapdb;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.Serializer;
 
 /**
  * Finds where a chunk of a reverse scan begins. MapDB's descending iterators are not safe under
@@ -10,7 +9,7 @@ import org.mapdb.Serializer;
  * looks at the directory nodes for a key some leaves before the end.
  *
  * <p>Any key below the end gives correct results; a good one gives chunks of a useful size. So
- * concurrent changes of the tree do no harm.
+ * concurrent splits do no harm. Merges wait for the one descent.
  */
 record LeafBounds(CheckedStore store, long rootRecidRecid) {
   /**
@@ -20,8 +19,17 @@ record LeafBounds(CheckedStore store, long rootRecidRecid) {
    * @param leaves how many leaves to go back, if the directory node has that many
    */
   byte[] before(byte[] end, byte[] start, int leaves) {
+    long stamp = store.merges.readLock();
+    try {
+      return descend(end, start, leaves);
+    } finally {
+      store.merges.unlockRead(stamp);
+    }
+  }
+
+  private byte[] descend(byte[] end, byte[] start, int leaves) {
     byte[] best = start;
-    long root = TreeNode.read(store, rootRecidRecid, Serializer.RECID);
+    long root = TreeNode.root(store, rootRecidRecid);
     TreeNode node = TreeNode.read(store, root, TreeNode.SERIALIZER);
     while (node.isDirectory()) {
       int last = node.children().length - 1;

@@ -1,12 +1,14 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
 import org.mapdb.StoreBinaryGetLong;
@@ -16,16 +18,18 @@ import org.mapdb.StoreBinaryGetLong;
  * versions from the checked copy of each leaf; MapDB's iterator would copy each value twice more.
  *
  * <p>A concurrent split only moves keys to the right, between a leaf and its old neighbour. So the
- * scan sees each key once, whether it reads the leaf before or after the split. Not thread-safe.
+ * scan sees each key once, whether it reads the leaf before or after the split. After a merge, it
+ * descends again to where its last leaf ended. Not thread-safe.
  */
 final class LeafScan implements StoreBinaryGetLong {
   private static final long NO_LEAF = -1;
+  private static final long NOT_FOUND_YET = 0;
   private static final KeySerializer KEYS = new KeySerializer();
 
   private record Entry(byte[] key, Version version, boolean isExternal) {}
 
   private final CheckedStore store;
-  private final byte[] start;
+  private final long rootRecidRecid;
   private final byte[] end;
   private final boolean withoutValues;
 
@@ -33,16 +37,30 @@ final class LeafScan implements StoreBinaryGetLong {
   private final List<Entry> entries = new ArrayList<>(CurrentTree.NODE_SIZE);
 
   private int current = -1;
-  private long nextLeaf;
+
+  /** No key from here on was passed before the last descent. */
+  private byte[] start;
+
+  /** The keys of the last leaf, which end with its high bound. */
+  private KeyBlock passed = KeyBlock.EMPTY;
+
+  /** Under which {@link #nextLeaf} was found. */
+  private long stamp;
+
+  private long nextLeaf = NOT_FOUND_YET;
+  private int leaves;
+  private int emptyLeaves;
+  private byte @Nullable [] firstEmpty;
   private boolean hasReachedStart;
 
   /**
-   * @param firstLeaf the leaf that {@code start} belongs in, or one to its left
    * @param end exclusive; empty for no end
    */
-  LeafScan(CheckedStore store, long firstLeaf, byte[] start, byte[] end, boolean withoutValues) {
+  LeafScan(
+      CheckedStore store, long rootRecidRecid, byte[] start, byte[] end, boolean withoutValues) {
     this.store = store;
-    this.nextLeaf = firstLeaf;
+    this.rootRecidRecid = rootRecidRecid;
+    this.stamp = store.merges.tryOptimisticRead();
     this.start = start;
     this.end = end;
     this.withoutValues = withoutValues;
@@ -54,9 +72,49 @@ final class LeafScan implements StoreBinaryGetLong {
     while (current >= entries.size() && nextLeaf != NO_LEAF) {
       entries.clear();
       current = 0;
-      nextLeaf = store.getBinaryLong(nextLeaf, this);
+      nextLeaf = nextLeaf == NOT_FOUND_YET ? descend() : store.getNode(nextLeaf, this, stamp);
+      if (nextLeaf == CheckedStore.MERGED) {
+        resume();
+      }
     }
     return current < entries.size();
+  }
+
+  /** Reads the leaf of {@link #start}, and returns the next one. */
+  private long descend() {
+    Lookup first = new Lookup(store, start, false);
+    return first.tryFromRoot(rootRecidRecid, stamp)
+        ? store.getNode(first.leaf(), this, stamp)
+        : CheckedStore.MERGED;
+  }
+
+  /** Reads the next leaf while merges wait, so that they can't starve a scan. */
+  private void resume() {
+    if (passed.count > 0 && passed.search(start) >= -passed.count) {
+      start = Keys.successor(passed.get(passed.count - 1));
+    }
+    hasReachedStart = false;
+    stamp = store.merges.readLock();
+    try {
+      nextLeaf = descend();
+    } finally {
+      stamp = store.merges.tryConvertToOptimisticRead(stamp);
+    }
+  }
+
+  /** The number of leaves that were read so far. */
+  int leaves() {
+    return leaves;
+  }
+
+  /** The high bound of the first empty leaf; null if there was none. */
+  byte @Nullable [] firstEmpty() {
+    return firstEmpty;
+  }
+
+  /** The bulk loader's last leaf does not count, because it can be empty in a new tree. */
+  int emptyLeaves() {
+    return emptyLeaves;
   }
 
   byte[] key() {
@@ -84,6 +142,11 @@ final class LeafScan implements StoreBinaryGetLong {
     KeyBlock keys = (KeyBlock) KEYS.valueArrayDeserialize(input, count);
     int firstKey = (head & TreeNode.LEFT) != 0 ? 0 : 1;
     int present = TreeNode.recordCount(head, count);
+    passed = keys;
+    leaves++;
+    if (present == 0 && link != NO_LEAF && emptyLeaves++ == 0) {
+      firstEmpty = keys.get(count - 1);
+    }
     ByteBuffer leaf = BlockSerializer.buffer(input);
     for (int i = 0; i < present; i++) {
       byte[] key = keys.get(firstKey + i);
@@ -98,7 +161,7 @@ final class LeafScan implements StoreBinaryGetLong {
         entries.add(new Entry(key, version, VersionCodec.isExternal(flags)));
       }
     }
-    // The high bound ends the scan before a row of emptied leaves.
+    // The high bound can end the scan without a read of the next leaf.
     return end.length == 0 || keys.search(end) < -count ? link : NO_LEAF;
   }
 }

@@ -69,13 +69,41 @@ final class Lookup implements StoreBinaryGetLong {
     this.toWrite = toWrite;
   }
 
-  /** Searches from a node above the key's leaf, or from that leaf. */
+  /** For the writer: searches from a node above the key's leaf, or from that leaf. */
   Lookup from(long node) {
     for (long next = node; next != NO_NODE; ) {
       recid = next;
-      next = toWrite ? store.getForUpdate(recid, this) : store.getBinaryLong(recid, this);
+      next = store.getForUpdate(recid, this);
     }
     return this;
+  }
+
+  /** For a reader: searches from the root. Returns false if nodes were merged since the stamp. */
+  boolean tryFromRoot(long rootRecidRecid, long stamp) {
+    long next = TreeNode.root(store, rootRecidRecid);
+    while (next != NO_NODE && next != CheckedStore.MERGED) {
+      recid = next;
+      next = store.getNode(recid, this, stamp);
+    }
+    return next == NO_NODE;
+  }
+
+  /** For a reader: searches from the root, and once more if a merge has interfered. */
+  Lookup fromRoot(long rootRecidRecid) {
+    if (!tryFromRoot(rootRecidRecid, store.merges.tryOptimisticRead())) {
+      long stamp = store.merges.readLock();
+      try {
+        var unused = tryFromRoot(rootRecidRecid, stamp);
+      } finally {
+        store.merges.unlockRead(stamp);
+      }
+    }
+    return this;
+  }
+
+  /** The number of records that the leaf had when it was found. */
+  int recordCount() {
+    return present;
   }
 
   /** The record id of the leaf that was found. */

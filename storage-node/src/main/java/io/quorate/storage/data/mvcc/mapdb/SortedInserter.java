@@ -32,9 +32,9 @@ import org.mapdb.Store;
  */
 final class SortedInserter {
   /** The most records of a leaf that MapDB does not split: it also counts both bounds. */
-  private static final int LEAF_RECORDS = CurrentTree.NODE_SIZE - 3;
+  static final int LEAF_RECORDS = CurrentTree.NODE_SIZE - 3;
 
-  private static final int DIRECTORY_CHILDREN = CurrentTree.NODE_SIZE - 2;
+  static final int DIRECTORY_CHILDREN = CurrentTree.NODE_SIZE - 2;
 
   /** Provides the records. It is called once for each key, in ascending order. */
   interface Records {
@@ -104,8 +104,7 @@ final class SortedInserter {
       }
     }
     SortedInserter inserter = new SortedInserter(store, keys, source);
-    List<Child> level =
-        inserter.merge(TreeNode.read(store, rootRecidRecid, Serializer.RECID), 0, keys.size());
+    List<Child> level = inserter.merge(TreeNode.root(store, rootRecidRecid), 0, keys.size());
     if (level.isEmpty()) {
       return;
     }

@@ -129,7 +129,13 @@ final class TreeFiles {
             /* checksumHeaderBypass= */ !checksHeader);
     try {
       FreeSpaceField.set(store, 0);
-      DB db = new DB(new CheckedStore(store), fileBytes > 0, true, DB.class.getClassLoader(), 0);
+      DB db =
+          new DB(
+              new CheckedStore(store, volumes.opened()),
+              fileBytes > 0,
+              true,
+              DB.class.getClassLoader(),
+              0);
       return new Opened(file, volumes.opened(), db);
     } catch (Throwable e) {
       store.close();

@@ -1,6 +1,8 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
+import io.quorate.storage.data.mvcc.StoreDamagedException;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
@@ -43,13 +45,31 @@ record TreeNode(int flags, long link, KeyBlock keys, long[] children, RecordBloc
     return keys - 2 + Integer.bitCount(flags & (LEFT | RIGHT | LAST_KEY_TWICE));
   }
 
-  /** Reads a record that must exist: a node, or the id of the root. */
+  /** Reads a record that must exist. */
   static <T> T read(Store store, long recid, Serializer<T> serializer) {
     @Nullable T found = store.get(recid, serializer);
     if (found == null) {
       throw new IllegalStateException("no node " + recid);
     }
     return found;
+  }
+
+  /** Reads the id of the root from the record that holds it. */
+  static long root(Store store, long rootRecidRecid) {
+    @Nullable Long root = store.get(rootRecidRecid, Serializer.RECID);
+    if (root == null) {
+      throw new StoreDamagedException("the tree has no root");
+    }
+    return root;
+  }
+
+  /** The number of children or records. */
+  int size() {
+    return isDirectory() ? children.length : records.count;
+  }
+
+  boolean isRoot() {
+    return (flags & (LEFT | RIGHT)) == (LEFT | RIGHT);
   }
 
   boolean isDirectory() {
@@ -81,6 +101,63 @@ record TreeNode(int flags, long link, KeyBlock keys, long[] children, RecordBloc
   int childOf(byte[] key) {
     int at = keys.search(key);
     return Math.max(0, (at < 0 ? -at - 1 : at) - firstKey());
+  }
+
+  /** The union with the right neighbour. */
+  TreeNode joinedWith(TreeNode right) {
+    // The common bound stays if it separates two children, or has a record.
+    int own = (flags & (DIRECTORY | LAST_KEY_TWICE)) != 0 ? keys.count : keys.count - 1;
+    Object[] allRecords = new Object[records.count + right.records.count];
+    Arrays.setAll(
+        allRecords, i -> i < records.count ? records.get(i) : right.records.get(i - records.count));
+    long[] allChildren = Arrays.copyOf(children, children.length + right.children.length);
+    System.arraycopy(right.children, 0, allChildren, children.length, right.children.length);
+    return new TreeNode(
+        (flags & LEFT) | right.flags,
+        right.link,
+        concat(keys.toArray(0, own), right.keys.toArray(1, right.keys.count)),
+        allChildren,
+        RecordBlock.of(allRecords));
+  }
+
+  /** The left part of a directory. */
+  TreeNode childrenBefore(int end, long neighbour) {
+    return directory(
+        flags & LEFT,
+        neighbour,
+        KeyBlock.of(keys.toArray(0, firstKey() + end)),
+        Arrays.copyOf(children, end));
+  }
+
+  /** The right part of a directory. */
+  TreeNode childrenFrom(int start) {
+    return directory(
+        flags & RIGHT,
+        link,
+        KeyBlock.of(keys.toArray(firstKey() + start - 1, keys.count)),
+        Arrays.copyOfRange(children, start, children.length));
+  }
+
+  /** This directory with another bound between a child and the next. */
+  TreeNode withHighOf(int child, byte[] high) {
+    byte[][] bounds = keys.toArray(0, keys.count);
+    bounds[firstKey() + child] = high;
+    return directory(flags, link, KeyBlock.of(bounds), children);
+  }
+
+  /** This directory after a child has taken over the keys of the next. */
+  TreeNode withoutChildAfter(int child) {
+    int bound = firstKey() + child;
+    long[] others = new long[children.length - 1];
+    Arrays.setAll(others, i -> children[i <= child ? i : i + 1]);
+    return directory(
+        flags, link, concat(keys.toArray(0, bound), keys.toArray(bound + 1, keys.count)), others);
+  }
+
+  private static KeyBlock concat(byte[][] first, byte[][] second) {
+    byte[][] all = Arrays.copyOf(first, first.length + second.length);
+    System.arraycopy(second, 0, all, first.length, second.length);
+    return KeyBlock.of(all);
   }
 
   private static final class NodeSerializer implements Serializer<TreeNode> {

@@ -3,15 +3,14 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.op.Limits;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.mapdb.DB;
-import org.mapdb.DBMaker;
-import org.mapdb.StoreDirect;
 
 class LargeValuesTest {
   private static final byte[] KEY = {'k'};
@@ -19,12 +18,17 @@ class LargeValuesTest {
   /** Of a record of 65,520 bytes, the revision, this key and the checksum take 14. */
   private static final int PART = 65_506;
 
-  private final DB db = DBMaker.tempFileDB().fileMmapEnable().make();
-  private final LargeValues large = new LargeValues(new CheckedStore((StoreDirect) db.getStore()));
+  private final CurrentTree tree;
+  private final LargeValues large;
+
+  LargeValuesTest(@TempDir Path directory) {
+    tree = TreeFiles.create(directory.resolve("tree"));
+    large = new LargeValues((CheckedStore) tree.tree.getStore());
+  }
 
   @AfterEach
   void close() {
-    db.close();
+    tree.release();
   }
 
   @ParameterizedTest

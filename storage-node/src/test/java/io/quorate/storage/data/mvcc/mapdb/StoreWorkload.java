@@ -40,6 +40,13 @@ final class StoreWorkload {
       write.putSorted(block);
       return revision;
     }
+    if (revision % 10 == 5) {
+      // Adjacent keys go, so that nodes are merged.
+      store
+          .latest(Mutator.bytes(key(first)), new byte[0], 60)
+          .forEach(row -> write.delete(row.key()));
+      return revision;
+    }
     for (int i = 0; i < 8; i++) {
       String key = key((first + 37 * i) % KEYS);
       if (random.nextInt(4) == 0) {
