@@ -497,7 +497,7 @@ final class AdminRoutesTest {
             {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",\
             "created_at":"2026-12-31T00:00:00Z","keys":1,"size_bytes":9,"replaced_keys":0,\
             "estimated_seconds":1,"at":"latest","prefix":null,"replaced_keys_upper_bound":false,\
-            "warning":null,"comparison":null}""");
+            "warning":null,"comparison":null,"obstacle":null,"tenants":[]}""");
     nodes.differences = RestoreDifferences.newBuilder().setCurrentKeys(1).build();
     assertThat(restorePlan("viewer", "target", "default", null))
         .contains("\"replaced_keys\":3,", "upper_bound\":false");

@@ -40,7 +40,8 @@ final class OpenApiIT {
   /**
    * Those that want a spare node, or a broken cluster: see {@code MembersIT}; or a backup: see
    * {@code BackupGuideIT}; or a history that no example has compacted: see {@code RevertIT}; or an
-   * identity provider: see {@code SingleSignOnIT}.
+   * identity provider: see {@code SingleSignOnIT}; or a group that other tests don't share: see
+   * {@code GroupBackupIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -50,6 +51,7 @@ final class OpenApiIT {
           "drainNode",
           "recoverGroup",
           "acceptLoss",
+          "reserveGroups",
           "restartNodes",
           "getJob",
           "updateJob",
