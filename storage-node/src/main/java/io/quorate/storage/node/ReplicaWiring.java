@@ -86,6 +86,9 @@ final class ReplicaWiring implements ReplicaFactory {
   final SlowWrites slowWrites;
   final DamageCounts damage = new DamageCounts();
 
+  /** Called with the group of each deleted replica. It is set before the node starts. */
+  volatile Consumer<String> onDeleted = groupId -> {};
+
   private final ProcessWiring process;
   private final DataDirectory directory;
   private final Consumer<Group> onOpened;
@@ -258,7 +261,7 @@ final class ReplicaWiring implements ReplicaFactory {
         .start(incrementThread, INCREMENT_CHECK_MS, INCREMENT_CHECK_MS);
   }
 
-  private boolean isRestoring() {
+  boolean isRestoring() {
     return process
         .feed
         .current()
@@ -292,6 +295,7 @@ final class ReplicaWiring implements ReplicaFactory {
   public void delete(String groupId) {
     log.destroy(groupId);
     archives.delete(groupId);
+    onDeleted.accept(groupId);
     directory.forgetReplica(groupId);
   }
 

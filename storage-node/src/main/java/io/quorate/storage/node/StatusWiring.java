@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.metrics.MetricsSampler;
 import io.quorate.proto.metrics.ProcessMeters;
+import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
 import io.quorate.storage.control.controller.NodeBackups;
@@ -27,7 +28,8 @@ final class StatusWiring {
   final TenantSampler tenants = new TenantSampler();
   final MetricsService history;
 
-  StatusWiring(ProcessWiring process, ReplicaWiring local, ControllerWiring controller) {
+  StatusWiring(
+      ProcessWiring process, ReplicaWiring local, ControllerWiring controller, Eraser eraser) {
     NodeBackups backups = controller.backups;
     NodeConfig config = process.config;
     Replicas replicas = local.replicas;
@@ -52,6 +54,7 @@ final class StatusWiring {
     process.tls.ifPresent(tls -> ProcessMeters.bindCertificate(process.registry, tls));
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
+    metrics.bindErasures(eraser);
     metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindTenants(process.feed::current);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
@@ -87,6 +90,7 @@ final class StatusWiring {
             backups,
             controller.moveDrivers,
             controller.jobs,
+            eraser,
             local.raft.transport()::duplicates);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.guard.PortGuard;
+import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
 import io.quorate.storage.cluster.rpc.RpcServer;
@@ -54,6 +55,7 @@ public final class StorageNode {
   private final ProcessWiring process;
   private final ReplicaWiring local;
   private final ControllerWiring controller;
+  private final Eraser eraser;
   private final StatusWiring status;
   private final RpcServer server;
 
@@ -65,7 +67,8 @@ public final class StorageNode {
     NetworkWiring network = new NetworkWiring(process);
     this.local = new ReplicaWiring(process, network, log, this::opened);
     this.controller = new ControllerWiring(process, network, local);
-    this.status = new StatusWiring(process, local, controller);
+    this.eraser = new ErasureWiring(process, local, controller.backups.archiver()).newEraser();
+    this.status = new StatusWiring(process, local, controller, eraser);
     this.server =
         new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
     process.everySecond(
@@ -104,6 +107,7 @@ public final class StorageNode {
     node.bind(config);
     node.controller.start();
     node.local.scrubber.start();
+    node.eraser.start();
     LOG.info(
         "node {} of cluster {} listens on {} (native transport: {}), metrics on {}",
         config.node().id(),
@@ -229,6 +233,7 @@ public final class StorageNode {
         controller.deletions.close().timeout(1, TimeUnit.SECONDS), "the audit of range deletions");
     controller.catalog.close();
     local.replicas.close();
+    eraser.close();
     awaitQuietly(server.stop(), "the gRPC port");
     local.close();
     awaitQuietly(status.metricsServer.stop(), "the metrics port");

@@ -51,6 +51,7 @@ public final class TestCluster implements AutoCloseable {
   private String host = "127.0.0.1";
   private int electionTimeoutMs = 500;
   private int archiveMs;
+  private final Map<String, String> environment = new TreeMap<>();
   private final Optional<TestCertificates> certificates;
 
   /** Nodes {@code n1..nN}, not started. */
@@ -97,6 +98,12 @@ public final class TestCluster implements AutoCloseable {
   /** Lengthens the election timeout, so that a busy machine causes no elections. */
   TestCluster patient() {
     electionTimeoutMs = 1_000;
+    return this;
+  }
+
+  /** Overrides a setting in the nodes that are started from now on. */
+  TestCluster with(String variable, long value) {
+    environment.put(variable, Long.toString(value));
     return this;
   }
 
@@ -187,7 +194,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Of a node that was started before. */
   NodeConfig config(String nodeId) {
-    return NodeConfigFile.read(directory.resolve(nodeId + ".yaml"), Map.of());
+    return NodeConfigFile.read(directory.resolve(nodeId + ".yaml"), environment);
   }
 
   /** The node listens elsewhere from its next start on; the others are configured as before. */

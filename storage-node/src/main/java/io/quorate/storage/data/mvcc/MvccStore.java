@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc;
 
+import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -163,6 +164,15 @@ public interface MvccStore extends AutoCloseable {
    * failure leaves the store unchanged, except that damage poisons it. For any thread.
    */
   Optional<Runnable> reclaim();
+
+  /**
+   * Rewrites the files that may have data which was deleted and compacted by a revision. Blocks a
+   * background thread while the store stays in use, and stops early when the store is closed.
+   *
+   * @return false if it must wait for an older pin, for kept changes or for {@link #reclaim}
+   * @throws IOException if the disk lacks the space, or the copy can't catch up with the writes
+   */
+  boolean erase(long revision) throws IOException;
 
   /** Closes cleanly: after this the files can be trusted by the next open. */
   @Override

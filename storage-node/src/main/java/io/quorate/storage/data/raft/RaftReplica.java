@@ -1,6 +1,7 @@
 package io.quorate.storage.data.raft;
 
 import io.quorate.proto.error.ErrorCode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -98,6 +99,14 @@ public interface RaftReplica extends AutoCloseable {
 
   /** Takes a snapshot now; completes when it is durable. */
   CompletionStage<Void> snapshot();
+
+  /**
+   * Drops the log up to an index, and the snapshots before it, which are otherwise kept in case the
+   * newest snapshot is damaged. That one must include the index. Blocks.
+   *
+   * @return false if some are left, so that the call must be repeated
+   */
+  boolean dropUpTo(long index) throws IOException;
 
   /** The directory of the newest snapshot. It exists only until a newer snapshot replaces it. */
   Path snapshotDirectory();

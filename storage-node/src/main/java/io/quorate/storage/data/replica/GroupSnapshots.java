@@ -197,6 +197,16 @@ public final class GroupSnapshots implements SnapshotFiles {
           && isOldestRecent();
     }
 
+    @Override
+    public boolean hasFullSnapshotSince(long index) {
+      try {
+        return chain.hasFullSnapshotSince(index);
+      } catch (IOException | SnapshotDamagedException e) {
+        LOG.warn("group {}: its oldest saved file is unusable: {}", groupId, e.getMessage());
+        return false;
+      }
+    }
+
     private boolean isOldestRecent() {
       try {
         return System.currentTimeMillis() - chain.oldestInfo().createdAtMs() < MAX_FILE_AGE_MS;

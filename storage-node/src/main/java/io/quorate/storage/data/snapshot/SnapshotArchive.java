@@ -104,6 +104,22 @@ public final class SnapshotArchive {
     }
   }
 
+  /** Deletes the snapshots before a log index, also unreadable ones, and what a crash has left. */
+  public synchronized void deleteBefore(long index) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return;
+    }
+    DurableFiles.deleteTree(directory.resolve("new.tmp"));
+    DurableFiles.deleteTree(directory.resolve("old.tmp"));
+    for (Path file : DurableFiles.list(directory)) {
+      Matcher name = names.matcher(String.valueOf(file.getFileName()));
+      if (name.matches() && Long.parseUnsignedLong(name.group(1)) < index) {
+        delete(file);
+      }
+    }
+    DurableFiles.syncDirectory(directory);
+  }
+
   /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
   public synchronized void deleteAllBut(int newest) throws IOException {
     List<Archived> all = list();

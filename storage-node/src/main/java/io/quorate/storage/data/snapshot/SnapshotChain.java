@@ -88,6 +88,13 @@ public final class SnapshotChain {
     }
   }
 
+  /** Whether the oldest part, which must exist, is a full snapshot at or after a log index. */
+  public boolean hasFullSnapshotSince(long index) throws IOException {
+    try (SnapshotParts oldest = SnapshotParts.open(directory, manifest.first(1))) {
+      return !oldest.beginsWithIncrement() && oldest.position().appliedIndex() >= index;
+    }
+  }
+
   /** Whether an increment must wait for a merge. */
   public boolean isAtLimit() {
     return manifest.parts().size() >= MAX_PARTS;

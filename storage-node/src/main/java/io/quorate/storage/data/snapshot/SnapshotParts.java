@@ -96,6 +96,10 @@ public final class SnapshotParts implements Closeable {
     return isFull;
   }
 
+  boolean beginsWithIncrement() {
+    return readers.get(0).isIncrement();
+  }
+
   /** The files of the parts, oldest first. */
   List<Path> files() {
     return files;

@@ -37,11 +37,14 @@ public final class SnapshotReader implements AutoCloseable {
   private final long rowCount;
   private final long versionCount;
 
+  private final boolean isIncrement;
+
   private SnapshotReader(SeekableByteChannel channel, boolean mayBeIncrement) throws IOException {
     this.channel = channel;
     this.size = channel.size();
     ByteReader head = new ByteReader(bytes(0, SnapshotFormat.META_HEAD_BYTES));
     long magic = head.i64();
+    this.isIncrement = magic == SnapshotFormat.INCREMENT_MAGIC;
     if (magic != SnapshotFormat.MAGIC
         && !(mayBeIncrement && magic == SnapshotFormat.INCREMENT_MAGIC)) {
       throw new SnapshotDamagedException("not a snapshot of format 1");
@@ -271,5 +274,9 @@ public final class SnapshotReader implements AutoCloseable {
       }
     }
     return bytes;
+  }
+
+  boolean isIncrement() {
+    return isIncrement;
   }
 }

@@ -143,13 +143,14 @@ public record NodeConfig(
       long snapshotIntervalMs) {}
 
   /**
-   * How damage to the node's files is found and repaired.
+   * How damage to the node's files is found and repaired, and when purged data leaves them.
    *
    * @param scrubIntervalMs the pause between two scrubs of a replica; 0: only on request
    * @param scrubBytesPerSecond 0: no limit
    * @param repairsPerDay automatic repairs of each replica; 0: none
    */
-  public record Integrity(long scrubIntervalMs, long scrubBytesPerSecond, int repairsPerDay) {}
+  public record Integrity(
+      long scrubIntervalMs, long scrubBytesPerSecond, int repairsPerDay, long erasureDeadlineMs) {}
 
   /** The settings that apply while this node leads {@code meta}. */
   public record Controller(

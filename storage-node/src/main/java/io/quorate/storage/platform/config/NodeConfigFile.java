@@ -85,6 +85,9 @@ public final class NodeConfigFile {
               .means("Rate limit of a node's scrubs; 0: no limit"),
           Setting.number("repair.max_per_day", 3, 0, 10_000)
               .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none"),
+          Setting.number("erasure.deadline_ms", 86_400_000, 10_000, 86_400_000)
+              .means(
+                  "Time within which purged values and tenants leave the files; the same in all nodes"),
           Setting.number("jobs.deadline_ms", 86_400_000, 10_000, 2_592_000_000L)
               .means("How long a job can make no progress before it fails"),
           Setting.number("autopilot.replace_after_ms", 900_000, 10_000, 604_800_000)
@@ -208,7 +211,8 @@ public final class NodeConfigFile {
         new NodeConfig.Integrity(
             settings.number("scrub.interval_ms"),
             settings.number("scrub.bytes_per_second"),
-            settings.integer("repair.max_per_day")),
+            settings.integer("repair.max_per_day"),
+            settings.number("erasure.deadline_ms")),
         new NodeConfig.Controller(
             settings.integer("backup.parallel_jobs"),
             settings.number("jobs.deadline_ms"),

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.metrics.ProcessMeters;
+import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.background.scrub.Scrubber;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.memory.MemoryBudget;
@@ -52,6 +53,17 @@ public final class NodeMetrics implements AutoCloseable {
         "quorate_backup_failed_schedules",
         "Tenants and groups whose last scheduled backup, or its trial, failed",
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
+  }
+
+  public void bindErasures(Eraser eraser) {
+    gauge(
+        "quorate_erasure_pending_seconds",
+        "Age of the oldest purge whose data may still be in the node's files",
+        eraser::pendingSeconds);
+    gauge(
+        "quorate_erasure_overdue_seconds",
+        "How late the erasure of purged data is; 0 within its deadline",
+        eraser::overdueSeconds);
   }
 
   public void bindJobs(Supplier<Number> stalledSeconds) {

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
 import io.quorate.storage.cluster.rpc.InboundCall;
@@ -34,6 +35,7 @@ public record StatusService(
     NodeBackups backups,
     MoveDrivers moves,
     JobRunner jobs,
+    Eraser eraser,
     Supplier<List<DuplicateProcess>> duplicates)
     implements Service {
 
@@ -69,6 +71,7 @@ public record StatusService(
       status.putAllConfiguration(config.settings());
     }
     findings.addTo(status);
+    eraser.finding().ifPresent(status::addFindings);
     backups.addTo(status, request);
     status.addAllCopies(moves.progress()).addAllFindings(jobs.findings());
     return status.build();

@@ -64,4 +64,9 @@ final class NoIncrements implements SnapshotFiles.Increments {
   public Runnable scrub() {
     return () -> {};
   }
+
+  @Override
+  public boolean hasFullSnapshotSince(long index) {
+    return false;
+  }
 }

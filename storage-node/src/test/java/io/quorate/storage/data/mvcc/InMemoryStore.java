@@ -404,4 +404,10 @@ final class InMemoryStore implements MvccStore {
     @Override
     public void close() {}
   }
+
+  /** Does nothing, since this store has no files. */
+  @Override
+  public boolean erase(long revision) {
+    return true;
+  }
 }

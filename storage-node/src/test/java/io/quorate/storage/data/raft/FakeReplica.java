@@ -43,4 +43,9 @@ public interface FakeReplica extends RaftReplica {
   default boolean isSnapshotIntact() {
     return true;
   }
+
+  @Override
+  default boolean dropUpTo(long index) {
+    throw new UnsupportedOperationException();
+  }
 }

@@ -72,6 +72,9 @@ public interface SnapshotFiles {
     /** Whether the next snapshot of a store of this size should be made of the saved files. */
     boolean suitsSnapshot(long storeBytes);
 
+    /** Whether the oldest saved file is a full snapshot at or after a log index. */
+    boolean hasFullSnapshotSince(long index);
+
     /**
      * Makes the directory a snapshot of the saved position, as {@link SnapshotFiles#write} does.
      */

@@ -3,6 +3,7 @@ package io.quorate.storage.data.apply.saving;
 import io.quorate.storage.data.apply.saving.SavedRows.IncompleteChangesException;
 import io.quorate.storage.data.apply.saving.SnapshotFiles.Increments;
 import io.quorate.storage.data.apply.saving.UnsavedLog.LogBytes;
+import io.quorate.storage.data.apply.state.ErasureState;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
@@ -137,7 +138,11 @@ public final class StateSaver {
     PendingSnapshot snapshot;
     try {
       handle.store().keepChangesAfter(increments.position().revision());
-      snapshot = new PendingSnapshot(handle, handle.store().pin(), unsaved.mark());
+      long erasedIndex =
+          ErasureState.of(handle.store().latest(ErasureState.storeKey()))
+              .map(ErasureState::finishedIndex)
+              .orElse(0L);
+      snapshot = new PendingSnapshot(handle, handle.store().pin(), unsaved.mark(), erasedIndex);
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
       handle.release();
@@ -151,7 +156,8 @@ public final class StateSaver {
     }
   }
 
-  private record PendingSnapshot(StoreHandle handle, PinnedView view, LogBytes appliedBytes) {}
+  private record PendingSnapshot(
+      StoreHandle handle, PinnedView view, LogBytes appliedBytes, long erasedIndex) {}
 
   private void release(PendingSnapshot snapshot) {
     try {
@@ -190,6 +196,10 @@ public final class StateSaver {
         !needsFull
             && increments.position().appliedIndex() <= position.appliedIndex()
             && increments.suitsSnapshot(store.sizeBytes())
+            // No snapshot after an erasure has the purged data, so a follower never installs it
+            // again.
+            && (snapshot.erasedIndex() == 0
+                || increments.hasFullSnapshotSince(snapshot.erasedIndex()))
             && tryIncrements(
                 () -> {
                   if (increments.isAtLimit()) {

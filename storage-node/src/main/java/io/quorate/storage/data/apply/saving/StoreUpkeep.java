@@ -4,6 +4,7 @@ import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.io.IOException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -84,5 +85,15 @@ public record StoreUpkeep(String groupId, StoreOwner owner, Executor background)
     } catch (RejectedExecutionException e) {
       LOG.debug("group {}: the node stops, so no space is reclaimed", groupId, e);
     }
+  }
+
+  /**
+   * As {@link io.quorate.storage.data.mvcc.MvccStore#erase}; also false if the store was replaced.
+   */
+  public boolean erase(long revision) throws IOException {
+    // The handle is not acquired, so that closing the store cancels the work instead of awaiting
+    // it.
+    StoreHandle handle = owner.handle();
+    return handle.store().erase(revision) && owner.handle() == handle;
   }
 }

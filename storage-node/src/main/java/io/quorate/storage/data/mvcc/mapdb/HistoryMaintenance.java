@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The background work on a {@link History}: merging its files, and verifying them. It retains only
@@ -37,12 +38,48 @@ record HistoryMaintenance(History history, MergePolicy policy, LongSupplier usab
       if (usableBytes.getAsLong() < 2 * plan.bytes()) {
         continue;
       }
-      try (Generations sources = history.retain(plan.sources())) {
-        history.replace(
-            sources.list(),
-            HistoryMerge.merge(
-                sources, plan.records(), retention.filter(), history.nextFile(), progress));
+      rewrite(plan.sources(), plan.records(), retention, progress);
+    }
+  }
+
+  /**
+   * Rewrites each sealed file that has an unneeded record which was superseded by a revision.
+   * Blocks, and must not run beside {@link #merge}.
+   */
+  void erase(HistoryRetention retention, long revision, IntConsumer pace) throws IOException {
+    IntConsumer progress = inSteps(pace);
+    Predicate<KeyspaceSection> hasUnneeded =
+        section ->
+            section.minSupersededBy() <= Math.min(revision, retention.floorOf(section.keyspace()));
+    for (Generation file : history.unretained()) {
+      if (file.isSealed() && file.tryRetain()) {
+        try {
+          if (file.index().sections().stream().anyMatch(hasUnneeded)) {
+            requireSpaceFor(file.usedBytes());
+            rewrite(List.of(file), file.index().records(), retention, progress);
+          }
+        } finally {
+          file.release();
+        }
       }
+    }
+  }
+
+  /** Requires twice the space of a copy: a write that finds the disk full stops the replica. */
+  void requireSpaceFor(long copyBytes) throws IOException {
+    if (usableBytes.getAsLong() < 2 * copyBytes) {
+      throw new IOException(
+          "a copy of the store needs " + 2 * copyBytes + " free bytes on the disk");
+    }
+  }
+
+  private void rewrite(
+      List<Generation> files, int records, HistoryRetention retention, IntConsumer progress)
+      throws IOException {
+    try (Generations sources = history.retain(files)) {
+      history.replace(
+          sources.list(),
+          HistoryMerge.merge(sources, records, retention.filter(), history.nextFile(), progress));
     }
   }
 

@@ -135,9 +135,19 @@ final class LiveTree {
     }
   }
 
-  private void rebuildQuietly() {
+  /**
+   * Rebuilds the tree on this thread, however little space that gains.
+   *
+   * @return false if another rebuild is pending, or the store is closed
+   * @throws CancellationException as {@link TreeRebuild#run} does
+   */
+  boolean rebuildNow() {
+    return isPlanned.compareAndSet(false, true) && rebuildAsPlanned();
+  }
+
+  private boolean rebuildAsPlanned() {
     if (!rebuilding.tryAcquire()) {
-      return; // The store is closed, or being closed.
+      return false; // The store is closed, or being closed.
     }
     try {
       @Nullable CurrentTree old = tryRetain();
@@ -148,15 +158,22 @@ final class LiveTree {
           old.release();
         }
       }
+      return old != null;
+    } finally {
+      notBeforeNanos = System.nanoTime() + policy.pauseNanos();
+      isPlanned.set(false);
+      rebuilding.release();
+    }
+  }
+
+  private void rebuildQuietly() {
+    try {
+      var unused = rebuildAsPlanned();
     } catch (CancellationException e) {
       LOG.info("{}: not rebuilt now: {}", directory, e.getMessage());
     } catch (RuntimeException | AssertionError | InternalError e) {
       // For example a full disk. The old file is still correct, only larger.
       LOG.warn("{}: can't be rebuilt, going on with the old file", directory, e);
-    } finally {
-      notBeforeNanos = System.nanoTime() + policy.pauseNanos();
-      isPlanned.set(false);
-      rebuilding.release();
     }
   }
 

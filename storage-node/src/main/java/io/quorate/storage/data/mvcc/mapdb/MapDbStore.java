@@ -399,14 +399,54 @@ final class MapDbStore implements MvccStore {
         });
   }
 
+  @Override
+  public boolean erase(long revision) throws IOException {
+    if (isNeededBefore(revision) || isMergePlanned.getAndSet(true)) {
+      return false;
+    }
+    try {
+      long treeBytes = read(CurrentTree::usedBytes);
+      maintenance.requireSpaceFor(treeBytes);
+      // The undo log has overwritten records, and its savepoint names the files that are replaced.
+      savepoints.suspend();
+      guard.mutate(
+          () -> {
+            isRetentionStale = true;
+            dropUnneededHistory();
+            history.seal();
+          });
+      HistoryRetention retention = history.retention();
+      if (retention.ceiling() < revision) {
+        return false;
+      }
+      maintenance.erase(retention, revision, this::pace);
+      return current.rebuildNow();
+    } catch (StoreDamagedException e) {
+      throw guard.poison(e);
+    } catch (CancellationException | InternalError e) {
+      throw new IOException("the store was not rebuilt: " + e.getMessage(), e);
+    } finally {
+      savepoints.resume();
+      isMergePlanned.set(false);
+    }
+  }
+
+  private boolean isNeededBefore(long revision) {
+    synchronized (pins) {
+      return keptAfter < revision
+          || pins.stream().anyMatch(pin -> pin.position().revision() < revision);
+    }
+  }
+
+  private void pace(int bytes) {
+    guard.requireUsable();
+    pace.pass(bytes, guard::hasFailed);
+  }
+
   private void mergeHistory() {
     try {
       guard.requireUsable();
-      maintenance.merge(
-          bytes -> {
-            guard.requireUsable();
-            pace.pass(bytes, guard::hasFailed);
-          });
+      maintenance.merge(this::pace);
     } catch (StoreDamagedException e) {
       var unused = guard.poison(e);
     } catch (CancellationException | StoreFailedException e) {

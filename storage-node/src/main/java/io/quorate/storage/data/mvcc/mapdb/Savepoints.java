@@ -20,7 +20,17 @@ final class Savepoints {
 
   private final Path directory;
   private final History history;
-  private final @Nullable UndoLog undo;
+
+  /** For the apply thread. */
+  private @Nullable UndoLog undo;
+
+  /** Whether the next savepoint needs a new undo log. Changed under this object's lock. */
+  private volatile boolean isRenewalDue;
+
+  // Guarded by this.
+  private boolean isSuspended;
+  private boolean isRevoked;
+
   private final AtomicLong listNumber = new AtomicLong();
 
   Savepoints(Path directory, History history) {
@@ -63,6 +73,9 @@ final class Savepoints {
 
   /** Makes the files' current content the savepoint; for the apply thread, between two runs. */
   void take(Position position, CurrentTree tree) {
+    if (isRenewalDue) {
+      renew();
+    }
     if (undo != null) {
       HistoryFileList.Entry active = history.activeFile();
       long treeBytes = tree.fileBytes();
@@ -79,8 +92,33 @@ final class Savepoints {
     }
   }
 
+  /** Deletes the undo log, until the first savepoint after {@link #resume}; for any thread. */
+  synchronized void suspend() throws IOException {
+    if (!isRevoked) {
+      Files.deleteIfExists(directory.resolve(UndoLog.NAME));
+      isSuspended = true;
+      isRenewalDue = false;
+    }
+  }
+
+  synchronized void resume() {
+    isRenewalDue = isSuspended;
+  }
+
+  private synchronized void renew() {
+    if (isRenewalDue) {
+      isRenewalDue = false;
+      isSuspended = false;
+      if (undo != null && !isRevoked) {
+        undo.close();
+        undo = createUndoLog(directory);
+      }
+    }
+  }
+
   /** Makes a start after a kill rebuild the store; for any thread. */
-  void revoke() {
+  synchronized void revoke() {
+    isRevoked = true;
     try {
       Files.deleteIfExists(directory.resolve(UndoLog.NAME));
     } catch (IOException e) {

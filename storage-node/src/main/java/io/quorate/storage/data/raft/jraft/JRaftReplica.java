@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.google.protobuf.ByteString;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.log.GroupLog;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -378,6 +379,23 @@ final class JRaftReplica implements RaftReplica {
     } catch (IllegalStateException | RejectedExecutionException stopped) {
       request.run(new com.alipay.sofa.jraft.Status(RaftError.ESHUTDOWN, "%s", stopped));
     }
+  }
+
+  @Override
+  public boolean dropUpTo(long index) throws IOException {
+    if (log.firstIndex() > index) {
+      return snapshots.deleteAbandonedDownload() && machine.deleteSnapshotsBefore(index);
+    }
+    if (!isLogNeededByFollower()) {
+      // With or without new entries, JRaft then truncates the log up to the current snapshot.
+      node.snapshot(
+          status -> {
+            if (!status.isOk() && status.getRaftError() != RaftError.EBUSY) {
+              LOG.warn("log not truncated group={} error={}", groupId, status);
+            }
+          });
+    }
+    return false;
   }
 
   @Override

@@ -61,6 +61,17 @@ final class ReplicaSnapshotStorage extends LocalSnapshotStorage {
     return super.create();
   }
 
+  /** Deletes the files of an abandoned download, and returns whether none are left. */
+  boolean deleteAbandonedDownload() {
+    // The lock keeps another attempt from starting meanwhile.
+    synchronized (download) {
+      if (!download.isPending()) {
+        directory.delete();
+      }
+    }
+    return !Files.exists(directory.path());
+  }
+
   @Override
   public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
     RemoteSnapshot remote = new RemoteSnapshot(options.getRaftClientService(), uri);

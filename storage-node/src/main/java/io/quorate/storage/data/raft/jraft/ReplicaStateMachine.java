@@ -137,6 +137,10 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     return snapshots.isNewestIntact(machine);
   }
 
+  boolean deleteSnapshotsBefore(long index) throws IOException {
+    return snapshots.deleteBefore(index);
+  }
+
   long snapshotTerm() {
     return snapshotTerm;
   }

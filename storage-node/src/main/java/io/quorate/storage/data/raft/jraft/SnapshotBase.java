@@ -32,6 +32,7 @@ final class SnapshotBase {
   private final String groupId;
   private final Path snapshots;
   private final Path previous;
+  private final Path aside;
 
   /**
    * Manages the snapshots of a replica.
@@ -41,6 +42,7 @@ final class SnapshotBase {
   SnapshotBase(String groupId, Path directory) {
     this.groupId = groupId;
     this.snapshots = directory.resolve("snapshot");
+    this.aside = directory.resolve("snapshot-damaged");
     this.previous = directory.resolve("snapshot-previous");
   }
 
@@ -55,7 +57,7 @@ final class SnapshotBase {
   void prepare(long firstLogIndex, StateMachine machine) {
     try {
       long newest = SnapshotDirectories.newestIndex(snapshots);
-      Path aside = snapshots.resolveSibling("snapshot-damaged");
+
       if (newest > 0) {
         if (isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine::canStartFrom)) {
           return;
@@ -151,13 +153,27 @@ final class SnapshotBase {
   }
 
   /** Called when a newer snapshot is complete, before JRaft deletes the one that it replaces. */
-  void keepNewest() throws IOException {
+  synchronized void keepNewest() throws IOException {
     long newest = SnapshotDirectories.newestIndex(snapshots);
     if (newest == 0 || SnapshotDirectories.newestIndex(previous) == newest) {
       return;
     }
     DurableFiles.deleteTree(previous);
     link(SnapshotDirectories.of(snapshots, newest), SnapshotDirectories.of(previous, newest));
+  }
+
+  /**
+   * Deletes a damaged snapshot, and the previous one if it is before an index.
+   *
+   * @return false while JRaft keeps such a snapshot, because a follower is copying it
+   */
+  synchronized boolean deleteBefore(long index) throws IOException {
+    DurableFiles.deleteTree(aside);
+    if (SnapshotDirectories.newestIndex(previous) < index) {
+      DurableFiles.deleteTree(previous);
+    }
+    DurableFiles.syncDirectory(snapshots.resolveSibling(""));
+    return SnapshotDirectories.indexes(snapshots).allMatch(kept -> kept >= index);
   }
 
   /** Links into a temporary directory first, so that a partial copy never counts as a snapshot. */

@@ -1,10 +1,12 @@
 package io.quorate.storage.data.raft.jraft;
 
+import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Read-only access to JRaft's snapshot directories. */
@@ -38,16 +40,18 @@ final class SnapshotDirectories {
 
   /** The index of the newest snapshot in the directory, 0 for none. */
   static long newestIndex(Path directory) {
+    return indexes(directory).max().orElse(0);
+  }
+
+  static LongStream indexes(Path directory) {
     if (!Files.isDirectory(directory)) {
-      return 0;
+      return LongStream.empty();
     }
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries
+    try {
+      return DurableFiles.list(directory).stream()
           .map(path -> path.getFileName().toString())
           .filter(name -> name.matches(PREFIX + "\\d{1,19}"))
-          .mapToLong(name -> Long.parseLong(name.substring(PREFIX.length())))
-          .max()
-          .orElse(0);
+          .mapToLong(name -> Long.parseLong(name.substring(PREFIX.length())));
     } catch (IOException e) {
       throw new UncheckedIOException("snapshots can't be listed", e);
     }

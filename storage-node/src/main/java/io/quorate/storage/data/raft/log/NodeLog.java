@@ -2,6 +2,7 @@ package io.quorate.storage.data.raft.log;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,8 @@ public final class NodeLog implements AutoCloseable {
   private long retryBytes;
   // The number of the newest damaged segment. It and all older ones are freed, whatever they hold.
   private long damagedSegment;
+  // Likewise for an erasure, whose segments are not recycled. Written by the cleaner.
+  private long erasedSegment;
 
   /** Opens the log in a directory, or creates it. */
   public static NodeLog open(Path directory) throws IOException {
@@ -205,6 +208,37 @@ public final class NodeLog implements AutoCloseable {
     return true;
   }
 
+  /** Copies the live entries to new files, and deletes all files with dropped entries; blocks. */
+  void erase() {
+    // On the cleaner's thread, so that no file is recycled meanwhile.
+    CompletableFuture.runAsync(
+            () -> UncheckedIo.run("the log was not rewritten", this::replaceFiles), cleaner)
+        .join();
+  }
+
+  private void replaceFiles() throws IOException {
+    pool.renewSpares();
+    synchronized (writing) {
+      throwIfFailed();
+      pool.prepareAtOnce();
+      WalSegment active = wal.newestFirst().get(0);
+      try {
+        wal.leave(active);
+      } catch (IOException e) {
+        fail(e);
+        throw e;
+      }
+      erasedSegment = active.number();
+      retryBytes = 0;
+    }
+    boolean released = cleanOldest();
+    while (released) {
+      released = cleanOldest();
+    }
+    throwIfFailed();
+    pool.syncDirectory();
+  }
+
   private @Nullable WalSegment newestDamaged(IntConsumer pace) {
     List<WalSegment> segments;
     long end;
@@ -243,7 +277,7 @@ public final class NodeLog implements AutoCloseable {
     }
     long slack = (long) SLACK_SEGMENTS * pool.segmentBytes();
     return index.live(oldest.number()) == 0
-        || (oldest.number() <= damagedSegment && wal.bytes() >= retryBytes)
+        || (oldest.number() <= Math.max(damagedSegment, erasedSegment) && wal.bytes() >= retryBytes)
         || (wal.bytes() >= retryBytes
             && wal.bytes() > slack
             && wal.bytes() > slack + 2 * index.liveBytes());
@@ -303,7 +337,11 @@ public final class NodeLog implements AutoCloseable {
       retryBytes = 0;
     }
     oldest.close();
-    pool.recycle(oldest.path());
+    if (oldest.number() <= erasedSegment) {
+      Files.delete(oldest.path());
+    } else {
+      pool.recycle(oldest.path());
+    }
     return true;
   }
 

@@ -196,6 +196,11 @@ public final class SharedLog implements AutoCloseable {
     return log.scrub(pace);
   }
 
+  /** See {@link NodeLog#erase}. */
+  public void eraseDroppedEntries() {
+    log.erase();
+  }
+
   /** Rewrites the damaged parts of the watermark file, and returns whether there were any. */
   public synchronized boolean restoreWatermarks() {
     return watermarks.restore();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pool of spare segment files, preallocated or recycled.
@@ -119,6 +120,22 @@ public final class WalPool {
     } finally {
       isWriterWaiting = false;
     }
+  }
+
+  /** Replaces the spares, which may have records of their earlier use, by a new one. */
+  void renewSpares() throws IOException {
+    for (Path spare = takeSpare(); spare != null; spare = takeSpare()) {
+      Files.delete(spare);
+    }
+    prepare();
+  }
+
+  private synchronized @Nullable Path takeSpare() {
+    return spares.poll();
+  }
+
+  void syncDirectory() throws IOException {
+    DurableFiles.syncDirectory(directory);
   }
 
   synchronized boolean isEmpty() {

@@ -1,0 +1,117 @@
+package io.quorate.storage.background.erase;
+
+import io.quorate.storage.data.apply.state.ErasureState;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.MonotonicClock;
+import io.quorate.storage.platform.file.UncheckedIo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the passes of a node's replicas, and then rewrites the shared log. A pass that fails or
+ * waits does not delay the others. One thread calls {@link #tick}.
+ */
+final class PassRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(PassRunner.class);
+
+  private final Replicas replicas;
+  private final ErasureLedger ledger;
+  private final ErasureTimes times;
+  private final Eraser.Host host;
+  private final Map<Group, ErasurePass> passes = new HashMap<>();
+  private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
+
+  private record Obstacle(String reason, long retryAtMs) {}
+
+  PassRunner(Replicas replicas, ErasureLedger ledger, ErasureTimes times, Eraser.Host host) {
+    this.replicas = replicas;
+    this.ledger = ledger;
+    this.times = times;
+    this.host = host;
+  }
+
+  /** Why a group's pass has not ended; for any thread. */
+  String obstacle(String groupId) {
+    Obstacle known = obstacles.getOrDefault(groupId, obstacles.get(ErasureLedger.FORMER_REPLICAS));
+    return known == null ? "the files are still being rewritten" : known.reason();
+  }
+
+  void tick() {
+    List<Group> due =
+        replicas.serving().filter(group -> ledger.of(group.groupId()).needsPass()).toList();
+    passes.keySet().retainAll(due);
+    obstacles.keySet().retainAll(ledger.all().keySet());
+    List<Group> done = new ArrayList<>();
+    for (Group group : due) {
+      if (attempt(group.groupId(), () -> proceed(group))) {
+        done.add(group);
+      }
+    }
+    ErasureProgress former = ledger.of(ErasureLedger.FORMER_REPLICAS);
+    boolean isLogDue = !done.isEmpty() || former.passAgeMs() >= times.coalesceMs();
+    if (isLogDue && attempt(ErasureLedger.FORMER_REPLICAS, this::rewriteLog)) {
+      ledger.update(ErasureLedger.FORMER_REPLICAS, known -> known.erased(former.round()));
+      done.forEach(this::finish);
+      ledger.save();
+    }
+  }
+
+  private Optional<String> proceed(Group group) throws IOException {
+    ErasurePass pass =
+        passes.computeIfAbsent(
+            group,
+            first ->
+                new ErasurePass(
+                    group,
+                    RoundProposer.stateOf(group).orElse(ErasureState.INITIAL),
+                    host.archiveOf(group.groupId())));
+    // The snapshots that other passes have requested will need their space too.
+    long reservedBytes = passes.values().stream().mapToLong(ErasurePass::pendingBytes).sum();
+    return pass.proceed(host.freeBytes() - reservedBytes);
+  }
+
+  private Optional<String> rewriteLog() {
+    host.rewriteLog();
+    return Optional.empty();
+  }
+
+  private void finish(Group group) {
+    long round = Objects.requireNonNull(passes.remove(group)).round();
+    if (replicas.serving(group.groupId()).equals(Optional.of(group))) {
+      ledger.update(group.groupId(), known -> known.erased(round));
+      LOG.info("purged data erased group={} index={}", group.groupId(), round);
+    }
+  }
+
+  /** Runs work that returns why it must wait, and returns whether it is done. */
+  private boolean attempt(String groupId, UncheckedIo.Call<Optional<String>> work) {
+    Obstacle last = obstacles.get(groupId);
+    if (last != null && MonotonicClock.nowMs() < last.retryAtMs()) {
+      return false;
+    }
+    try {
+      Optional<String> wait = host.freeBytes() == 0 ? Optional.of("the disk is full") : work.run();
+      wait.ifPresentOrElse(
+          reason -> obstacles.put(groupId, new Obstacle(reason, MonotonicClock.nowMs())),
+          () -> obstacles.remove(groupId));
+      return wait.isEmpty();
+    } catch (IOException | RuntimeException e) {
+      Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
+      String reason = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+      LOG.warn("erasure failed, retrying group={} error={}", groupId, reason);
+      LOG.debug("erasure failed", e);
+      obstacles.put(groupId, new Obstacle(reason, MonotonicClock.nowMs() + times.pauseMs()));
+      return false;
+    }
+  }
+}
