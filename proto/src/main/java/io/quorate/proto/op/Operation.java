@@ -51,6 +51,21 @@ public sealed interface Operation {
     };
   }
 
+  /** Whether it can delete keys. */
+  default boolean mayDelete() {
+    return switch (kind()) {
+      case DELETE, DELETE_RANGE, REVOKE_LEASE -> true;
+      case PUT, INGEST, GRANT_LEASE, KEEP_LEASE, REVISE -> false;
+      case TRANSACT, TRANSACT_SHARDS ->
+          ((OfTxn) this)
+              .txn()
+              .steps()
+              .anyMatch(
+                  step -> step instanceof TxnStep.Delete || step instanceof TxnStep.DeleteRange);
+      case IDEMPOTENT -> ((Idempotent) this).operation().mayDelete();
+    };
+  }
+
   /** This operation without the {@link Idempotent} around it. */
   default Operation plain() {
     return this instanceof Idempotent idempotent ? idempotent.operation() : this;

@@ -1,9 +1,11 @@
 package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Use;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.background.scrub.LogScrub;
 import io.quorate.storage.background.scrub.PeerScrubs;
@@ -11,6 +13,7 @@ import io.quorate.storage.background.scrub.Scrubber;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.cluster.client.TxnCalls;
 import io.quorate.storage.cluster.health.DiskSpace;
+import io.quorate.storage.cluster.health.ReplicaDisks;
 import io.quorate.storage.control.job.membership.ReplicaCopyPace;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.commit.TxnCoordinator;
@@ -73,6 +76,7 @@ final class ReplicaWiring implements ReplicaFactory {
   private static final int READ_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
   private static final int MAX_QUEUED_READS = 1_024;
   private static final long INCREMENT_CHECK_MS = 500;
+  private static final long DISK_POLL_TIMEOUT_MS = 2_000;
 
   final UsageLedger usage = new UsageLedger();
   final SharedLog log;
@@ -95,6 +99,7 @@ final class ReplicaWiring implements ReplicaFactory {
   private final MvccStores stores;
   private final HistoryBudget historyBudget;
   private final PeerScrubs peerScrubs;
+  private final ReplicaDisks replicaDisks;
   private final TxnCalls txnCalls;
   private final TenantRules tenantRules = new TenantRules(usage);
   private final ExecutorService readThreads;
@@ -144,6 +149,13 @@ final class ReplicaWiring implements ReplicaFactory {
     this.replicas = new Replicas(process.nodeId, this, integrity.repairsPerDay(), damage);
     PeerCalls calls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     this.peerScrubs = new PeerScrubs(process.nodeId, calls, process.feed);
+    StatusRequest diskOnly = StatusRequest.newBuilder().setDiskOnly(true).build();
+    this.replicaDisks =
+        new ReplicaDisks(
+            process.nodeId,
+            disk,
+            process.feed::current,
+            nodeId -> calls.call(nodeId, Methods.NODE_STATUS, diskOnly, DISK_POLL_TIMEOUT_MS));
     this.transactions = new TxnService(replicas, process.feed);
     this.txnCalls =
         new TxnCalls(
@@ -164,6 +176,8 @@ final class ReplicaWiring implements ReplicaFactory {
     disk.refresh();
     scheduleIncrements();
     process.everySecond("checking free disk space", 1, disk::refresh);
+    process.everySecond(
+        "polling the disks of replicas", 1, () -> replicaDisks.tick(replicas.serving().toList()));
     process.everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
   }
 
@@ -215,6 +229,10 @@ final class ReplicaWiring implements ReplicaFactory {
     Group group =
         new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
     group.admitBy(tenantRules);
+    if (!group.isMeta()) {
+      group.limitDeletionsTo(() -> replicaDisks.spaceBytes(groupId));
+    }
+    machine.saver().failWhile(disk::isExhausted);
     group.observeWith(slowWrites);
     TxnCoordinator.attach(group, txnCalls);
     onOpened.accept(group);

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * again when free space exceeds the reserve by a quarter.
  *
  * <p>The reserve must hold what is written between two checks, so reading a stale state triggers a
- * check in the background. Thread-safe; only {@link #refresh} blocks.
+ * check in the background. Thread-safe; only {@link #refresh} and {@link #isExhausted} block.
  */
 public final class DiskSpace implements BooleanSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
@@ -64,8 +64,27 @@ public final class DiskSpace implements BooleanSupplier {
     }
   }
 
-  /** A twentieth of the disk, within bounds. */
+  /** What the history of deleted keys may take of a disk: all but half of the reserve. */
+  static long spaceForDeletions(long freeBytes, long totalBytes) {
+    return Math.max(0, freeBytes - reserveBytes(totalBytes) / 2);
+  }
+
+  long spaceForDeletions() {
+    return spaceForDeletions(freeBytes, totalBytes);
+  }
+
+  /** Measures whether only the last quarter of the reserve is left, which no snapshot may take. */
+  public boolean isExhausted() {
+    refresh();
+    return freeBytes < reserveBytes() / 4;
+  }
+
   private long reserveBytes() {
+    return reserveBytes(totalBytes);
+  }
+
+  /** A twentieth of the disk, within bounds. */
+  private static long reserveBytes(long totalBytes) {
     return Math.max(MIN_RESERVE, Math.min(MAX_RESERVE, totalBytes / 20));
   }
 

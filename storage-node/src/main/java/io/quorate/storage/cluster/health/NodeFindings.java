@@ -37,7 +37,7 @@ public record NodeFindings(
           Findings.error(
               "disk_full",
               disk.freeBytes() + " bytes are free: writes that add data are rejected.",
-              "Free or add disk space. Deletes are still accepted; other writes resume above %s free bytes."
+              "Free or add disk space. Deletes are still accepted, but may discard the history; other writes resume above %s free bytes."
                   .formatted(disk.resumeBytes())));
     }
     tls.ifPresent(credentials -> checkCertificate(credentials.state(), findings));

@@ -13,11 +13,13 @@ import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.handover.LeaseHandover;
 import io.quorate.storage.data.apply.handover.MoveRun;
+import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.HistoryHold;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.MoveState;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
+import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds;
 import io.quorate.storage.data.apply.state.TenantRevision;
@@ -75,6 +77,7 @@ final class Applier {
   private final TenantRevisions tenants;
   private final TxnApplier transactions;
   private final UsageCounts usage;
+  private final DeletedValues deletedValues;
   private final Checkpoints checkpoints = new Checkpoints();
   private volatile StoredHolds holds;
   private Ownership ownership;
@@ -93,14 +96,14 @@ final class Applier {
   /**
    * Resumes from the store's position.
    *
-   * @param usage the tenants' storage usage in the store
    * @param changed called for each key of a tenant that is written or deleted
    */
-  Applier(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
-    this.store = store;
-    this.usage = usage;
+  Applier(StoreHandle handle, Consumer<byte[]> changed) {
+    this.store = handle.store();
+    this.usage = handle.usage();
+    this.deletedValues = handle.deleted();
     this.tenants = new TenantRevisions(store);
-    this.writer = new KeyWriter(store, usage, changed.andThen(tenants::changed));
+    this.writer = new KeyWriter(store, usage, deletedValues, changed.andThen(tenants::changed));
     this.requests = new DeduplicationTable(store, writer, Limits.MAX_DEDUPLICATION_BYTES);
     this.leases = new LeaseTable(store, writer, Limits.MAX_LEASES);
     this.moves = writer.moves();
@@ -191,6 +194,7 @@ final class Applier {
     appliedTerm = term;
     stampMs = Math.max(stampMs, entry.stampMs());
     wallMs = entry.wallMs();
+    deletedValues.beginEntry(deletionLimit(entry.commands()));
     transactions.beginEntry(term, stampMs, wallMs);
     List<CommandResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
@@ -208,7 +212,17 @@ final class Applier {
     if (entry.wallMs() != 0) {
       revision = marks.endEntry(entry.wallMs(), term, revisionBefore, revision);
     }
+    if (deletedValues.endEntry()) {
+      compactRevision = revision;
+    }
     return results;
+  }
+
+  private static long deletionLimit(List<Command> commands) {
+    return !commands.isEmpty()
+            && commands.get(commands.size() - 1) instanceof Command.LimitDeletions limit
+        ? limit.bytes()
+        : Long.MAX_VALUE;
   }
 
   /** The steps of a two-phase commit have the contexts of their parts. */
@@ -246,6 +260,7 @@ final class Applier {
       }
       case COMPACT_KEYSPACE -> compact((Command.CompactKeyspace) command);
       case ERASE -> erase((Command.Erase) command);
+      case LIMIT_DELETIONS -> CommandResult.DONE;
       case CHECKPOINT -> {
         long checksum = writer.stateChecksum(position());
         checkpoints.apply((Command.Checkpoint) command, appliedIndex, revision, checksum);
@@ -341,8 +356,17 @@ final class Applier {
     if (previous == null) {
       return new Outcome.Deleted(revision, 0, false);
     }
+    if (!deletedValues.fits(storeKey, previous) && isByHolder()) {
+      return new Outcome.Refused(ErrorCode.OVERLOADED);
+    }
     writer.delete(storeKey, previous, ++revision);
     return new Outcome.Deleted(revision, 1, false);
+  }
+
+  /** A job that holds history waits for disk space, since it can't finish without that history. */
+  private boolean isByHolder() {
+    Author author = context.author();
+    return author != null && holds.byJob().containsKey(author.jobId());
   }
 
   private Outcome deleteRange(Operation.DeleteRange range) {

@@ -14,6 +14,7 @@ import io.quorate.storage.data.apply.saving.StoreOpener;
 import io.quorate.storage.data.apply.saving.StoreOwner;
 import io.quorate.storage.data.apply.saving.StoreUpkeep;
 import io.quorate.storage.data.apply.saving.UsageFile;
+import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StateView;
@@ -92,7 +93,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     this.saver = new StateSaver(groupId, owner, files, background);
     this.loader = new StateLoader(groupId, owner, opener, files, saver);
     this.upkeep = new StoreUpkeep(groupId, owner, background);
-    this.applier = new Applier(handle.store(), handle.usage(), this::changed);
+    this.applier = new Applier(handle, this::changed);
     this.published = PublishedState.of(handle, applier);
   }
 
@@ -194,6 +195,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.transactions();
   }
 
+  public DeletedValues.Totals deletions() {
+    return published.handle().deleted().totals();
+  }
+
   public StoredHolds storedHolds() {
     return applier.storedHolds();
   }
@@ -259,7 +264,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       operations = 0;
       long blockBytesBefore = applier.insertBlockBytes();
       while (run.next()) {
+        long discards = deletions().discards();
         applyEntry(run, answers);
+        if (deletions().discards() > discards) {
+          dropHistory();
+        }
         entryBytes += run.entry().length;
       }
       publish();
@@ -272,6 +281,15 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       throw e;
     }
     answers.forEach(this::deliver);
+  }
+
+  /** Frees the space of a discarded history before the run's next entry needs it. */
+  private void dropHistory() {
+    if (published.handle().deleted().affects(position().revision())) {
+      // No increment can be made of placeholders.
+      saver.stopKeepingChanges();
+    }
+    publish();
   }
 
   private record Answer(AppliedProposal proposal, List<CommandResult> results) {}
@@ -386,7 +404,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     @Override
     public void replaceBy(StoreHandle loaded) {
       StoreHandle old = published.handle();
-      applier = new Applier(loaded.store(), loaded.usage(), GroupStateMachine.this::changed);
+      applier = new Applier(loaded, GroupStateMachine.this::changed);
       published = PublishedState.of(loaded, applier);
       old.retire(() -> opener.discard(old));
       listener.published(published.position());

@@ -33,7 +33,8 @@ public sealed interface Command {
     COMPACT_KEYSPACE(9),
     MOVE(10),
     COMMIT_STEP(11),
-    ERASE(12);
+    ERASE(12),
+    LIMIT_DELETIONS(13);
 
     private static final Kind[] ALL = values();
 
@@ -52,6 +53,23 @@ public sealed interface Command {
   }
 
   Kind kind();
+
+  /** Whether it can delete keys of tenants. */
+  default boolean mayDelete() {
+    return switch (kind()) {
+      case DATA -> ((Data) this).operation().mayDelete();
+      case EXPIRE, REMOVE_TENANT, MOVE, COMMIT_STEP -> true;
+      case ASSIGN_SHARDS,
+          COMPACT,
+          CHECKPOINT,
+          CATALOG_UPDATE,
+          RAISE_REVISION,
+          COMPACT_KEYSPACE,
+          ERASE,
+          LIMIT_DELETIONS ->
+          false;
+    };
+  }
 
   /** A user's write. */
   record Data(Operation operation, WriteContext context) implements Command {
@@ -175,6 +193,24 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.ERASE;
+    }
+  }
+
+  /**
+   * Limits what the deletions of its entry may copy to the history. An entry that exceeds the limit
+   * compacts the whole group, regardless of holds. It is the entry's last command, and needs the
+   * format level {@code LONG_RUNNING}.
+   */
+  record LimitDeletions(long bytes) implements Command {
+    public LimitDeletions {
+      if (bytes < 0) {
+        throw new IllegalArgumentException("a limit of " + bytes + " bytes");
+      }
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.LIMIT_DELETIONS;
     }
   }
 

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class Group implements AutoCloseable {
   private final GroupStateMachine machine;
   private final GroupClock clock;
   private final Proposer proposer;
+  private final DeletionBudget deletions;
   private final ReadExecutor reader;
   private final ReadService reads;
   private final WriteService writes;
@@ -93,12 +95,14 @@ public final class Group implements AutoCloseable {
     this.machine = machine;
     this.clock = clock;
     this.load = new TenantOperations(clock::nanoTime);
+    this.deletions = new DeletionBudget(machine::deletions, clock::nanoTime);
     this.proposer =
         new Proposer(
             replica,
             limits,
             memory.account(MemoryUse.WRITES, replica.groupId()),
             clock,
+            deletions,
             () -> marksTime || machine.lastTimeMark() != null);
     this.reader = new ReadExecutor(machine, limits, clock);
     this.hold = new RevisionHold(machine);
@@ -371,6 +375,16 @@ public final class Group implements AutoCloseable {
 
   public TenantOperations load() {
     return load;
+  }
+
+  /**
+   * Sets the disk space that every replica has for the history of deleted keys.
+   *
+   * @param spaceBytes must not block; Long.MAX_VALUE for no limit, which is required below the
+   *     format level {@code LONG_RUNNING}
+   */
+  public void limitDeletionsTo(LongSupplier spaceBytes) {
+    deletions.measureBy(spaceBytes);
   }
 
   public boolean isDiskFull() {

@@ -92,6 +92,7 @@ public final class Housekeeping implements AutoCloseable {
   private final AtomicInteger inFlight = new AtomicInteger();
   private boolean hasCheckpointed;
   private long lastCheckpointMs;
+  private long loggedDiscards;
   // The wall clock less the monotonic time, when the replica was opened.
   private final long wallOffsetMs;
   // The last tick at which this replica did not lead.
@@ -148,6 +149,7 @@ public final class Housekeeping implements AutoCloseable {
     Position position = group.machine().position();
     window.sample(nowMs, position.revision());
     group.machine().upkeep().reclaimSpace();
+    logDiscards(position);
     if (group.machine().failure() != null) {
       return;
     }
@@ -164,6 +166,17 @@ public final class Housekeeping implements AutoCloseable {
     if (!hasCheckpointed || nowMs - lastCheckpointMs >= settings.checkpointEveryMs()) {
       checkpoint(nowMs, position);
     }
+  }
+
+  private void logDiscards(Position position) {
+    long discards = group.machine().deletions().discards();
+    if (discards > loggedDiscards) {
+      LOG.warn(
+          "history discarded, a replica's disk has no space for deleted values group={} compact_revision={}",
+          group.groupId(),
+          position.compactRevision());
+    }
+    loggedDiscards = discards;
   }
 
   /** Measures the history, and returns the compactions that are due if this replica proposes. */

@@ -48,6 +48,11 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
   }
 
   @Override
+  public boolean mayDelete() {
+    return command.mayDelete();
+  }
+
+  @Override
   public void addTo(EntryBuilder entry) {
     entry.add(command);
   }

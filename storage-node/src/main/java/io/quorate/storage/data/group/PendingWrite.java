@@ -102,6 +102,11 @@ final class PendingWrite implements QueuedCommands {
   }
 
   @Override
+  public boolean mayDelete() {
+    return decoded.stream().anyMatch(Command::mayDelete);
+  }
+
+  @Override
   public void addTo(EntryBuilder entry) {
     for (int i = 0; i < decoded.size(); i++) {
       if (isAccepted(i)) {

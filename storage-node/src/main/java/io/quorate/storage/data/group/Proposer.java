@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.EntryBuilder;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.platform.memory.MemoryAccount;
@@ -43,6 +44,16 @@ final class Proposer {
   private int entries; // dequeued and not yet completed; inFlight lags behind it
   private final Set<Hold> holds = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
+  private final DeletionBudget deletions;
+
+  /**
+   * Whether the newest entry has a limit on its deletions. The next limit depends on its result.
+   */
+  private boolean isLimited;
+
+  private record Batch(List<QueuedCommands> requests, long deletionLimitBytes) {
+    static final Batch NONE = new Batch(List.of(), Long.MAX_VALUE);
+  }
 
   /**
    * @param clock timestamps entries; the only clock that affects the replicated state
@@ -53,11 +64,13 @@ final class Proposer {
       GroupLimits limits,
       MemoryAccount memory,
       GroupClock clock,
+      DeletionBudget deletions,
       BooleanSupplier writesWallTime) {
     this.writesWallTime = writesWallTime;
     this.replica = replica;
     this.limits = limits;
     this.clock = clock;
+    this.deletions = deletions;
     this.queue = new WriteQueue(limits, memory);
   }
 
@@ -68,7 +81,7 @@ final class Proposer {
   void submit(QueuedCommands pending) {
     ErrorCode reason;
     List<QueuedCommands> refused = List.of();
-    List<QueuedCommands> next = List.of();
+    Batch next = Batch.NONE;
     synchronized (this) {
       reason = ended;
       if (reason == null) {
@@ -116,7 +129,7 @@ final class Proposer {
   }
 
   private void release(Hold hold) {
-    List<QueuedCommands> next;
+    Batch next;
     synchronized (this) {
       holds.remove(hold);
       next = takeNext();
@@ -129,29 +142,34 @@ final class Proposer {
   }
 
   /** Dequeues the batch for the next entry, empty when none may be sent; under the lock. */
-  private List<QueuedCommands> takeNext() {
+  private Batch takeNext() {
     if (queue.isEmpty() || !holds.isEmpty() || !mayPropose()) {
-      return List.of();
+      return Batch.NONE;
     }
     entries++;
-    return queue.take();
+    List<QueuedCommands> batch = queue.take();
+    long limitBytes = deletions.limitOf(batch);
+    isLimited = limitBytes != Long.MAX_VALUE;
+    return new Batch(batch, limitBytes);
   }
 
   private boolean mayPropose() {
     return entries == 0
-        || (entries < limits.entriesInFlight()
+        || (!isLimited
+            && entries < limits.entriesInFlight()
             && (queue.operations() >= limits.entryOperations() / WORTHWHILE_PART
                 || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART));
   }
 
-  private void send(List<QueuedCommands> batch) {
-    if (batch.isEmpty()) {
+  private void send(Batch batch) {
+    if (batch.requests().isEmpty()) {
       return;
     }
     GroupClock.Stamp stamp = clock.now();
     EntryBuilder.Built built = build(batch, stamp.ms());
     EntryInFlight entry =
-        new EntryInFlight(replica.groupId(), batch, built.entry(), clock, observer, this::answered);
+        new EntryInFlight(
+            replica.groupId(), batch.requests(), built.entry(), clock, observer, this::answered);
     boolean refused;
     synchronized (this) {
       refused = ended != null;
@@ -171,17 +189,20 @@ final class Proposer {
     }
   }
 
-  private EntryBuilder.Built build(List<QueuedCommands> batch, long stampMs) {
+  private EntryBuilder.Built build(Batch batch, long stampMs) {
     EntryBuilder builder = new EntryBuilder();
-    for (QueuedCommands pending : batch) {
+    for (QueuedCommands pending : batch.requests()) {
       pending.addTo(builder);
+    }
+    if (batch.deletionLimitBytes() != Long.MAX_VALUE) {
+      builder.add(new Command.LimitDeletions(batch.deletionLimitBytes()));
     }
     return builder.build(stampMs, writesWallTime.getAsBoolean() ? clock.wallMs() : 0);
   }
 
   private void answered(EntryInFlight entry) {
     queue.completed(entry.requests());
-    List<QueuedCommands> next;
+    Batch next;
     List<Hold> drained;
     synchronized (this) {
       inFlight.remove(entry);

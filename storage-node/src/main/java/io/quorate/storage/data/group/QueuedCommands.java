@@ -20,6 +20,11 @@ interface QueuedCommands {
     return 0;
   }
 
+  /** Whether the commands can delete keys of tenants. */
+  default boolean mayDelete() {
+    return false;
+  }
+
   void addTo(EntryBuilder entry);
 
   /** Delivers the results of the commands, in order. */

@@ -99,6 +99,10 @@ final class ReadExecutor {
             ? new ReadResult.Page(operation.revision(), page.more(), page.entries())
             : result;
       } catch (RevisionException e) {
+        if (e.position().compactRevision() > machine.position().revision()) {
+          // The entry that discards this value is still being applied, so the caller retries later.
+          throw e;
+        }
         // A concurrent compaction can remove the revision of a read of the latest state, or
         // the time marks that a search was reading.
         if (attempt == ATTEMPTS) {

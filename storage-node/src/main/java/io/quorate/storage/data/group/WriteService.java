@@ -24,6 +24,7 @@ record WriteService(
     TenantOperations load,
     MemoryAccount leaseMemory,
     BooleanSupplier diskFull) {
+  private static final String DISK_FULL = "disk full";
   private static final String NO_MEMORY_FOR_LEASES =
       "the node has no memory for more leases; retry after some have ended";
 
@@ -80,7 +81,7 @@ record WriteService(
       return;
     }
     if (write.operations() == 0) {
-      write.allRefused(diskFull.getAsBoolean() ? "disk full" : NO_MEMORY_FOR_LEASES);
+      write.allRefused(diskFull.getAsBoolean() ? DISK_FULL : NO_MEMORY_FOR_LEASES);
     } else {
       proposer.submit(write);
     }
@@ -110,8 +111,10 @@ record WriteService(
         ErrorCode ofRead = rules.refusalOfRead(operation.tenantId());
         return ofRead == null ? null : new Outcome.Refused(ofRead);
       }
-      return (isDiskFull && operation.adds())
-              || (grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false))
+      if (isDiskFull && operation.adds()) {
+        return new Outcome.Refused(ErrorCode.OVERLOADED, DISK_FULL);
+      }
+      return grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false)
           ? new Outcome.Refused(ErrorCode.OVERLOADED)
           : rules.refusalOfWrite(groupId, operation, machine);
     };

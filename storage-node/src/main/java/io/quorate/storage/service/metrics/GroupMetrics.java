@@ -51,6 +51,10 @@ public final class GroupMetrics implements AutoCloseable {
         "quorate_group_history_holds_broken",
         "Holds on the history that were broken because of their age or a nearly full disk",
         g -> g.historyHolds().breaks());
+    counter(
+        "quorate_group_history_discards",
+        "Times that the history was discarded, because a replica's disk had no space for deleted values",
+        g -> g.machine().deletions().discards());
     gauge(
         "quorate_group_queued_operations",
         "Requests that wait for a log entry",

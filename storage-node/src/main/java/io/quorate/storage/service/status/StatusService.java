@@ -44,7 +44,19 @@ public record StatusService(
     InboundCall.serveBlocking(server, Methods.NODE_STATUS, this::status);
   }
 
+  private NodeStatus disk() {
+    NodeStatus.Builder status =
+        NodeStatus.newBuilder()
+            .setDiskFreeBytes(findings.disk().freeBytes())
+            .setDiskTotalBytes(findings.disk().totalBytes());
+    replicas.serving().forEach(group -> status.addReplicasBuilder().setGroupId(group.groupId()));
+    return status.build();
+  }
+
   private NodeStatus status(StatusRequest request) {
+    if (request.getDiskOnly()) {
+      return disk();
+    }
     NodeStatus.Builder status =
         NodeStatus.newBuilder()
             .setFormatLevel(FormatLevel.SUPPORTED.number())

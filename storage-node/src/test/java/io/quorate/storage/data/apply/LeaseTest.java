@@ -11,6 +11,7 @@ import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.LeaseRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -309,7 +310,8 @@ class LeaseTest {
   void aTenantHasABoundedNumberOfLeases() {
     MvccStore store = new InMemoryStores().create(Path.of("store"));
     LeaseTable leases =
-        new LeaseTable(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2);
+        new LeaseTable(
+            store, new KeyWriter(store, new UsageCounts(), new DeletedValues(), key -> {}), 2);
     Outcome tooMany = new Outcome.Refused(ErrorCode.TOO_MANY_LEASES);
     for (int i = 1; i <= 2; i++) {
       assertThat(leases.apply(new Operation.GrantLease(1, 0, 1, i, TTL_MS), 0, i))
@@ -318,7 +320,10 @@ class LeaseTest {
     Operation.GrantLease third = new Operation.GrantLease(1, 0, 1, 3, TTL_MS);
     assertThat(leases.apply(third, 0, 3)).isEqualTo(tooMany);
     assertThat(
-            new LeaseTable(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2)
+            new LeaseTable(
+                    store,
+                    new KeyWriter(store, new UsageCounts(), new DeletedValues(), key -> {}),
+                    2)
                 .apply(third, 0, 3))
         .isEqualTo(tooMany);
     assertThat(leases.apply(new Operation.GrantLease(2, 0, 1, 3, TTL_MS), 0, 3))

@@ -207,7 +207,8 @@ class GroupWriteTest {
     assertThat(fixture.submit(put(0, "b", "1")).failure().code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(fixture.write(put(0, "c", "1"), delete(0, "a")))
         .containsExactly(
-            new Outcome.Refused(ErrorCode.OVERLOADED), new Outcome.Deleted(3, 1, false));
+            new Outcome.Refused(ErrorCode.OVERLOADED, "disk full"),
+            new Outcome.Deleted(3, 1, false));
     fixture.diskFull = false;
     assertThat(fixture.write(put(0, "b", "1"))).containsExactly(new Outcome.Written(4, 4, 1));
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
@@ -14,6 +15,7 @@ import io.quorate.system.harness.http.Response;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,16 +23,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes with full disks of 64 MiB reject writes with a clear error, keep serving reads and deletes,
  * and accept writes again when there is space. The test is skipped without the right to mount file
  * systems.
  */
-@LongTest(seconds = 60)
+@LongTest(seconds = 180)
 @Order(70)
 final class FullDiskIT {
   private static final int VALUE_BYTES = 200_000;
@@ -53,6 +60,11 @@ final class FullDiskIT {
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.text()).contains("\"overloaded\"", "disk full");
         assertThat(refused.header("Retry-After")).isPresent();
+        String inAllGroups =
+            IntStream.range(0, 16)
+                .mapToObj("{\"put\":{\"key\":\"k%s\",\"value\":\"1\"}}"::formatted)
+                .collect(Collectors.joining(",", "{\"success\":[", "]}"));
+        assertThat(kv.postJson("/v1/txn", inAllGroups).text()).contains("disk full");
 
         check(kv, written);
         String given = written.keySet().iterator().next();
@@ -70,6 +82,74 @@ final class FullDiskIT {
       unmountAll();
       cluster.discard();
     }
+  }
+
+  /** The follower n2 is full, under a leader with ample space or with as little. */
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 14})
+  void aDeletionLargerThanTheFreeSpaceEndsTheFullState(int leaderFreeMib) throws Exception {
+    try (DevCluster cluster =
+        DevCluster.start(
+            "full-disk-deletion-" + leaderFreeMib,
+            new DevCluster.Options(1, Map.of()).forBusyMachine(),
+            this::mountAll)) {
+      for (Path mount : mounts) {
+        leaveFree(mount, 2_000);
+      }
+      cluster.admin().makeLeaderOfAllGroups("n1");
+      try (KvApi kv = new KvApi(cluster)) {
+        kv.put("other", "1");
+        byte[] value = new byte[1_000_000];
+        new Random(1).nextBytes(value);
+        for (int i = 0; i < 80; i++) {
+          assertThat(kv.send("PUT", "/v1/kv/old/" + i, value).status()).isEqualTo(201);
+        }
+        cluster.awaitAgreement();
+        leaveFree(mounts.get(0), leaderFreeMib);
+        leaveFree(mounts.get(1), 14);
+        Await.until(
+            "a disk is full",
+            PATIENCE,
+            () -> fullDisk(cluster).isPresent() ? Optional.empty() : Optional.of("none is"));
+        // The leader's view of other disks may be this old.
+        Thread.sleep(3_000);
+
+        assertThat(kv.send("DELETE", "/v1/kv?prefix=old/&confirm=old/", new byte[0]).status())
+            .isEqualTo(200);
+
+        cluster.awaitAgreement();
+        assertThat(kv.scan("")).isEqualTo(Map.of("other", "1"));
+        Cli staff = new Cli(cluster, cluster.signIn("system"));
+        staff.runInProcess("compact", "g1", "--yes").orFail();
+        staff.runInProcess("snapshot", "create", "g1", "--node", "n2").orFail();
+        staff.runInProcess("snapshot", "delete", "g1", "--keep", "1", "--yes").orFail();
+        Await.until("no disk is full", PATIENCE, () -> fullDisk(cluster));
+        Await.until("writes are taken again", PATIENCE, () -> writable(kv));
+        for (String node : cluster.nodeIds()) {
+          assertThat(cluster.data().resolve(node + "/log/process.log"))
+              .content()
+              .doesNotContain("stops serving");
+        }
+      }
+      cluster.stop();
+      unmountAll();
+      cluster.discard();
+    }
+  }
+
+  private static Optional<String> fullDisk(DevCluster cluster) throws IOException {
+    for (String node : cluster.nodeIds()) {
+      if (cluster.admin().node(node).findValuesAsText("code").contains("disk_full")) {
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static void leaveFree(Path mount, long freeMib) throws IOException, InterruptedException {
+    FileStore disk = Files.getFileStore(mount);
+    long size = disk.getTotalSpace() - disk.getUsableSpace() + (freeMib << 20);
+    run("mount", "-o", "remount,size=" + size, mount.toString());
   }
 
   /** Writes until a write is refused, and returns that answer. */

@@ -5,6 +5,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeySink;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.util.function.BooleanSupplier;
 
 /**
  * The rows that a store passes to a snapshot, checked against the state's checksum. A snapshot with
@@ -45,7 +46,7 @@ final class SavedRows {
   }
 
   /** A view that throws {@link StoreFailedException} after its last row if its keys are wrong. */
-  static PinnedView whole(PinnedView view) {
+  static PinnedView whole(PinnedView view, BooleanSupplier isDiskExhausted) {
     return new PinnedView() {
       @Override
       public Position position() {
@@ -54,7 +55,7 @@ final class SavedRows {
 
       @Override
       public void forEach(KeySink sink) {
-        RowSum.verify(view, sink);
+        RowSum.verify(view, new SpaceCheck(sink, isDiskExhausted));
       }
 
       @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +71,7 @@ public final class StateSaver {
 
   private volatile boolean isClosed;
   private volatile boolean needsFull;
+  private volatile BooleanSupplier isDiskExhausted = () -> false;
 
   public StateSaver(String groupId, StoreOwner owner, SnapshotFiles files, Executor background) {
     this.groupId = groupId;
@@ -77,6 +79,11 @@ public final class StateSaver {
     this.files = files;
     this.increments = files.increments();
     this.background = background;
+  }
+
+  /** Makes large files fail while a check of the disk, which may block, returns true. */
+  public void failWhile(BooleanSupplier isDiskExhausted) {
+    this.isDiskExhausted = isDiskExhausted;
   }
 
   public UnsavedLog unsaved() {
@@ -142,7 +149,7 @@ public final class StateSaver {
           ErasureState.of(handle.store().latest(ErasureState.storeKey()))
               .map(ErasureState::finishedIndex)
               .orElse(0L);
-      snapshot = new PendingSnapshot(handle, handle.store().pin(), unsaved.mark(), erasedIndex);
+      snapshot = new PendingSnapshot(handle, handle.pin(), unsaved.mark(), erasedIndex);
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
       handle.release();
@@ -203,14 +210,14 @@ public final class StateSaver {
             && tryIncrements(
                 () -> {
                   if (increments.isAtLimit()) {
-                    increments.merge(this::isCancelled);
+                    mergeIncrements();
                   }
                   append(store, position);
                 });
     if (isIncremental) {
       writeIncremental(directory);
     } else {
-      files.write(SavedRows.whole(snapshot.view()), directory);
+      files.write(SavedRows.whole(snapshot.view(), isDiskExhausted), directory);
       needsFull = false;
     }
   }
@@ -228,7 +235,9 @@ public final class StateSaver {
     Position saved = increments.position();
     if (position.appliedIndex() > saved.appliedIndex()) {
       increments.append(
-          position, sink -> SavedRows.changes(store, saved, position, sink), this::isCancelled);
+          position,
+          sink -> SavedRows.changes(store, saved, position, new SpaceCheck(sink, isDiskExhausted)),
+          this::isCancelled);
     }
   }
 
@@ -308,6 +317,14 @@ public final class StateSaver {
     owner.handle().store().keepChangesAfter(Long.MAX_VALUE);
   }
 
+  private void mergeIncrements() {
+    increments.merge(
+        () -> {
+          SpaceCheck.require(isDiskExhausted);
+          return isCancelled();
+        });
+  }
+
   private void mergeIfDue() {
     if (increments.isMergeDue() && isMergeQueued.compareAndSet(false, true)) {
       try {
@@ -322,7 +339,7 @@ public final class StateSaver {
     lock.lock();
     try {
       if (!isCancelled() && !needsFull && increments.isMergeDue()) {
-        tryIncrements(() -> increments.merge(this::isCancelled));
+        tryIncrements(this::mergeIncrements);
       }
     } catch (CancellationException e) {
       LOG.debug("group {}: a merge of increments was cancelled", groupId, e);

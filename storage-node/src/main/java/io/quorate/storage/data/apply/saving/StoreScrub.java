@@ -1,8 +1,9 @@
 package io.quorate.storage.data.apply.saving;
 
-import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.StoreFailedException;
+import java.util.concurrent.CancellationException;
 import java.util.function.IntConsumer;
 
 /**
@@ -17,12 +18,16 @@ final class StoreScrub {
    * @param pace is called with the bytes that were read, and may throw to end the scrub
    * @throws StoreFailedException if the store is damaged
    */
-  static void run(MvccStore store, IntConsumer pace) {
-    store.verifyFiles(pace);
-    try (PinnedView view = store.pin()) {
+  static void run(StoreHandle handle, IntConsumer pace) {
+    handle.store().verifyFiles(pace);
+    long discards = handle.deleted().totals().discards();
+    try (PinnedView view = handle.pin()) {
       RowSum.verify(
           view,
           (key, versions) -> {
+            if (handle.deleted().totals().discards() > discards) {
+              throw new CancellationException("it holds history for which a disk has no space");
+            }
             pace.accept(key.length + versions.get(0).value().length);
             return true;
           });

@@ -52,7 +52,7 @@ public record StoreUpkeep(String groupId, StoreOwner owner, Executor background)
     useStore(
         handle ->
             StoreScrub.run(
-                handle.store(),
+                handle,
                 bytes -> {
                   if (owner.isClosed() || owner.handle() != handle) {
                     throw new CancellationException("the store was closed");

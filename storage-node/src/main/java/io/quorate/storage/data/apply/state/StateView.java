@@ -32,7 +32,9 @@ public record StateView(
     implements AutoCloseable {
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#get}. */
   public @Nullable Version get(byte[] storeKey, long revision) {
-    return handle.store().get(storeKey, revision);
+    Version found = handle.store().get(storeKey, revision);
+    handle.deleted().requireValue(found, revision, position);
+    return found;
   }
 
   /** The time and the author of a tenant's version or deletion; null if it has no stamp. */
@@ -68,12 +70,23 @@ public record StateView(
 
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#scan}. */
   public List<KeyVersion> scan(byte[] start, byte[] end, long revision, ScanBudget budget) {
-    return handle.store().scan(start, end, revision, budget);
+    List<KeyVersion> rows = handle.store().scan(start, end, revision, budget);
+    if (handle.deleted().affects(revision)) {
+      rows.forEach(row -> handle.deleted().requireValue(row.version(), revision, position));
+    }
+    return rows;
   }
 
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#changes}. */
   public ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget) {
-    return handle.store().changes(ranges, after, budget);
+    ChangePage page = handle.store().changes(ranges, after, budget);
+    if (handle.deleted().affects(after)) {
+      for (MvccStore.Change change : page.changes()) {
+        handle.deleted().requireValue(change.next(), after, position);
+        handle.deleted().requireValue(change.previous(), after, position);
+      }
+    }
+    return page;
   }
 
   /**

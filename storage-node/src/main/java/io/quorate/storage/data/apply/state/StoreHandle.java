@@ -15,6 +15,7 @@ public final class StoreHandle {
   private final Path directory;
   private final UsageCounts usage;
   private final AuthorNames authors;
+  private final DeletedValues deleted = new DeletedValues();
   private volatile boolean mayBeAheadOfLog;
   // One reference for the state machine until it retires the store, one per reader; 0 is final.
   private final AtomicInteger users = new AtomicInteger(1);
@@ -45,6 +46,15 @@ public final class StoreHandle {
 
   public MvccStore store() {
     return store;
+  }
+
+  public DeletedValues deleted() {
+    return deleted;
+  }
+
+  /** As {@link MvccStore#pin}; the view is cancelled if it needs a value that was discarded. */
+  public MvccStore.PinnedView pin() {
+    return deleted.checked(store.pin());
   }
 
   public Path directory() {

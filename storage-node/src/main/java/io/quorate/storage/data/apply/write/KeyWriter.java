@@ -2,6 +2,7 @@ package io.quorate.storage.data.apply.write;
 
 import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.op.WriteContext;
+import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.StateChecksum;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.UsageCounts;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyWriter {
   private final MvccStore store;
   private final UsageCounts usage;
+  private final DeletedValues deleted;
   private final Consumer<byte[]> changed;
   private final StateChecksum hash = new StateChecksum();
   private final ExpirationIndex expirations;
@@ -42,7 +44,9 @@ public final class KeyWriter {
    * @param usage the tenants' storage usage in the store
    * @param changed called for each key of an owned shard that is written or deleted
    */
-  public KeyWriter(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
+  public KeyWriter(
+      MvccStore store, UsageCounts usage, DeletedValues deleted, Consumer<byte[]> changed) {
+    this.deleted = deleted;
     this.store = store;
     this.usage = usage;
     this.changed = changed;
@@ -238,7 +242,7 @@ public final class KeyWriter {
 
   public void delete(byte[] storeKey, Version previous, long revision) {
     Version tombstone = Version.tombstone(revision, stampOf(storeKey, Stamp.NONE, revision));
-    store.put(storeKey, previous, tombstone);
+    store.put(storeKey, deleted.archive(storeKey, previous, revision), tombstone);
     keys -= StoreKeys.isUserKey(storeKey) ? 1 : 0;
     checksum -= hash.ofKey(storeKey, previous);
     if (previous.expires()) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.data.apply.state.StateChecksum;
+import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
@@ -31,10 +33,11 @@ class StoreScrubTest {
       Version written = new Version(1, 1, 1, 0, 0, new byte[] {1});
       store.put(KEY, null, written);
       store.publish(after(written));
-      assertThatCode(() -> StoreScrub.run(store, bytes -> {})).doesNotThrowAnyException();
+      StoreHandle handle = new StoreHandle(store, directory, new UsageCounts());
+      assertThatCode(() -> StoreScrub.run(handle, bytes -> {})).doesNotThrowAnyException();
 
       store.publish(after(new Version(2, 1, 2, 0, 0, new byte[] {2})));
-      assertThatThrownBy(() -> StoreScrub.run(store, bytes -> {}))
+      assertThatThrownBy(() -> StoreScrub.run(handle, bytes -> {}))
           .hasCauseInstanceOf(StoreDamagedException.class);
     }
   }

@@ -6,6 +6,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
+import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.RequestRow;
 import io.quorate.storage.data.apply.state.RequestRow.AppliedRequest;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -35,7 +36,7 @@ class DeduplicationTableTest {
   @BeforeEach
   void open() {
     store = new InMemoryStores().create(Path.of("store"));
-    writer = new KeyWriter(store, new UsageCounts(), key -> {});
+    writer = new KeyWriter(store, new UsageCounts(), new DeletedValues(), key -> {});
     requests = new DeduplicationTable(store, writer, TEN);
   }
 
@@ -66,7 +67,7 @@ class DeduplicationTableTest {
 
   /** As another replica that starts from the same state. */
   private void reload() {
-    writer = new KeyWriter(store, new UsageCounts(), key -> {});
+    writer = new KeyWriter(store, new UsageCounts(), new DeletedValues(), key -> {});
     requests = new DeduplicationTable(store, writer, 1_000 * TEN);
   }
 

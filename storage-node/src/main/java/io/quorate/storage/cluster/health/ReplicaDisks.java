@@ -1,0 +1,130 @@
+package io.quorate.storage.cluster.health;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.storage.data.group.Group;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The space that a group has for the history of deleted keys on the fullest disk of its replicas.
+ * The data groups of a node get equal shares. Followers poll too, so that a new leader knows the
+ * disks. A replica that is down does not count. One thread ticks, and any thread reads.
+ */
+public final class ReplicaDisks {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisks.class);
+
+  /** What a store may grow by between two ticks. */
+  private static final long GROWTH_BYTES = 256L << 20;
+
+  /** A node that is busy for a while keeps its last report. */
+  private static final int MAX_REPORT_AGE_TICKS = 30;
+
+  private final String selfId;
+  private final DiskSpace disk;
+  private final Supplier<Optional<CatalogView>> catalog;
+  private final Function<String, CompletionStage<NodeStatus>> request;
+  private final Map<String, Report> reports = new ConcurrentHashMap<>();
+  private volatile Map<String, Measured> measured = Map.of();
+  private volatile boolean isActive;
+  private long ticks;
+
+  private record Report(long tick, Set<String> groups, long shareBytes) {}
+
+  private record Measured(long storeBytes, long peersShareBytes) {}
+
+  /**
+   * Creates the monitor of a node.
+   *
+   * @param request returns a node's disk and its serving replicas, or times out
+   */
+  public ReplicaDisks(
+      String selfId,
+      DiskSpace disk,
+      Supplier<Optional<CatalogView>> catalog,
+      Function<String, CompletionStage<NodeStatus>> request) {
+    this.selfId = selfId;
+    this.disk = disk;
+    this.catalog = catalog;
+    this.request = request;
+  }
+
+  /** A group's space; Long.MAX_VALUE if all its keys would fit, or the format level is too low. */
+  public long spaceBytes(String groupId) {
+    Map<String, Measured> all = measured;
+    Measured group = all.get(groupId);
+    long own = disk.spaceForDeletions() / Math.max(1, all.size());
+    if (group == null) {
+      return isActive ? own : Long.MAX_VALUE;
+    }
+    long space = Math.min(own, group.peersShareBytes());
+    return space > group.storeBytes() + GROWTH_BYTES ? Long.MAX_VALUE : space;
+  }
+
+  /** Polls the other nodes of this node's groups; to be called every second. */
+  public void tick(List<Group> serving) {
+    Optional<CatalogView> view = catalog.get().filter(FormatLevel.LONG_RUNNING::isActiveIn);
+    if (view.isEmpty()) {
+      return;
+    }
+    isActive = true;
+    ticks++;
+    reports.values().removeIf(report -> ticks - report.tick() > MAX_REPORT_AGE_TICKS);
+    measured =
+        serving.stream()
+            .filter(group -> !group.isMeta())
+            .collect(Collectors.toMap(Group::groupId, this::measure));
+    measured.keySet().stream()
+        .flatMap(groupId -> Memberships.group(view.get(), groupId).stream())
+        .flatMap(group -> group.getReplicasList().stream())
+        .filter(nodeId -> !nodeId.equals(selfId))
+        .distinct()
+        .forEach(nodeId -> poll(nodeId, ticks));
+  }
+
+  private Measured measure(Group group) {
+    return new Measured(
+        group.machine().upkeep().sizeBytes(),
+        reports.values().stream()
+            .filter(report -> report.groups().contains(group.groupId()))
+            .mapToLong(Report::shareBytes)
+            .reduce(Long.MAX_VALUE, Math::min));
+  }
+
+  private void poll(String nodeId, long tick) {
+    var unused =
+        request
+            .apply(nodeId)
+            .whenComplete(
+                (status, error) -> {
+                  if (error != null) {
+                    LOG.debug("free disk space unknown node={}", nodeId, error);
+                  } else if (status.getDiskTotalBytes() > 0) {
+                    reports.put(nodeId, reportOf(status, tick));
+                  }
+                });
+  }
+
+  private static Report reportOf(NodeStatus status, long tick) {
+    Set<String> groups =
+        status.getReplicasList().stream()
+            .map(ReplicaStatus::getGroupId)
+            .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
+            .collect(Collectors.toSet());
+    long space = DiskSpace.spaceForDeletions(status.getDiskFreeBytes(), status.getDiskTotalBytes());
+    return new Report(tick, groups, space / Math.max(1, groups.size()));
+  }
+}
