@@ -184,6 +184,7 @@ public final class Reconciler {
               LOG.info("deleting a replica that left its group group={}", group.getGroupId());
               directory.recordLeaving(epoch);
               replicas.delete(left);
+              assigner.remove(group.getGroupId());
             });
     // A survivor with a new, empty replica would report the recovery of nothing as a success.
     boolean isSurvivor = group.getChange().getWanted().getSurvivor().equals(nodeId);
@@ -208,6 +209,7 @@ public final class Reconciler {
                 backups.archiver().remove(groupId);
                 directory.recordLeaving(view.getEpoch());
                 replicas.delete(removed);
+                assigner.remove(groupId);
               });
     }
   }

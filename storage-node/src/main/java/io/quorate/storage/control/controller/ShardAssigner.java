@@ -85,6 +85,12 @@ public final class ShardAssigner {
     }
   }
 
+  /** Drops the state of a deleted replica, which refers to all routes of an old catalog. */
+  void remove(String groupId) {
+    owned.remove(groupId);
+    inFlight.remove(groupId);
+  }
+
   private void assign(Group group, List<AssignShards> missing) {
     boolean first = group.machine().position().revision() == 0;
     CompletableFuture<?>[] proposals =

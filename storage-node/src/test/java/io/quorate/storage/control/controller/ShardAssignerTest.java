@@ -6,10 +6,12 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MoveDecision;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.storage.background.backup.GroupHarness;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +44,20 @@ final class ShardAssignerTest {
     try (StateView state = group.machine().view()) {
       return state.ownership().owns(TENANT, 0, 9);
     }
+  }
+
+  @Test
+  void aDeletedReplicaKeepsNoRoutesInMemory() {
+    CatalogView.Builder old =
+        CatalogView.newBuilder().addRoutes(ShardRangeRecord.newBuilder().setGroupId("g2"));
+    WeakReference<ShardRangeRecord> route = new WeakReference<>(old.getRoutes(0));
+    assigner.tick(group, GroupRecord.getDefaultInstance(), old.build());
+    old.clear();
+
+    assigner.remove(group.groupId());
+
+    System.gc();
+    assertThat(route.get()).isNull();
   }
 
   @Test
