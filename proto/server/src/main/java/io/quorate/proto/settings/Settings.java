@@ -52,6 +52,9 @@ public final class Settings {
                   + " first encrypts, all decrypt. The same in all processes. To change it, see"
                   + " docs/ACCESS.md. Read again when it changes"),
           Setting.secret("cluster.master_key", "The master key itself, instead of a file"),
+          Setting.secret(
+              "cluster.master_key_command",
+              "Shell command that prints the master keys at start, instead of a file"),
           Setting.flag(
               "plaintext",
               "Whether other machines may be served without TLS, in a trusted network"),
@@ -309,8 +312,20 @@ public final class Settings {
     }
   }
 
+  /** Encryption keys that a shell command prints; blocks for up to a minute. */
+  public MasterKeySource keyCommand(String key) {
+    return CommandKeySource.run(key, required(key));
+  }
+
   /** The master keys that encrypt the secrets in the catalog. */
   public MasterKeySource masterKeys() {
+    // Either one overrides the file, which the packages and the Helm chart always name.
+    if (text("cluster.master_key_command").isPresent()) {
+      if (text("cluster.master_key").isPresent()) {
+        throw new ConfigException("set either cluster.master_key or cluster.master_key_command");
+      }
+      return keyCommand("cluster.master_key_command");
+    }
     if (text("cluster.master_key_file").isPresent() && text("cluster.master_key").isEmpty()) {
       return keyFile("cluster.master_key_file");
     }

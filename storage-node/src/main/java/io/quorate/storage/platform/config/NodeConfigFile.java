@@ -261,7 +261,7 @@ public final class NodeConfigFile {
   private static MasterKeySource backupKeys(Settings settings, MasterKeySource masterKeys) {
     Optional<String> command = settings.text("backup.key_command");
     if (settings.text("backup.key_file").isEmpty()) {
-      return command.map(CommandKeySource::run).orElse(masterKeys);
+      return command.isPresent() ? settings.keyCommand("backup.key_command") : masterKeys;
     }
     if (command.isPresent()) {
       throw new ConfigException("set either backup.key_file or backup.key_command");

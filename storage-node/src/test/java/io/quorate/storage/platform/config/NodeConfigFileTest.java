@@ -248,6 +248,21 @@ class NodeConfigFileTest {
   }
 
   @Test
+  void takesTheMasterKeyFromACommand() throws IOException {
+    String key = MasterKeys.newKey();
+    String command = "QUORATE_CLUSTER_MASTER_KEY_COMMAND";
+    NodeConfig config =
+        read(GOOD, Map.of(command, "echo " + key, "QUORATE_CLUSTER_MASTER_KEY_FILE", "missing"));
+    assertThat(config.cluster().masterKeys().keys().orElseThrow().keyIds())
+        .isEqualTo(MasterKeys.parse(key).keyIds());
+    assertThat(config.settings().toString()).doesNotContain(key);
+    assertThatThrownBy(() -> read(GOOD, Map.of(command, "exit 3")))
+        .hasMessageContaining("cluster.master_key_command failed with exit code 3");
+    assertThatThrownBy(() -> read(GOOD, Map.of(command, "true", "QUORATE_CLUSTER_MASTER_KEY", key)))
+        .hasMessageContaining("set either");
+  }
+
+  @Test
   void takesTheKeyOfBackupsFromACommand() throws IOException {
     String key = MasterKeys.newKey();
     MasterKeySource keys =

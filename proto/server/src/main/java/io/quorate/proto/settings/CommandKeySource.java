@@ -1,4 +1,4 @@
-package io.quorate.storage.platform.config;
+package io.quorate.proto.settings;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.secret.MasterKeySource;
@@ -25,12 +25,12 @@ final class CommandKeySource {
 
   private CommandKeySource() {}
 
-  static MasterKeySource run(String command) {
+  static MasterKeySource run(String setting, String command) {
     try {
       Process process =
           new ProcessBuilder("/bin/sh", "-c", command).redirectError(Redirect.INHERIT).start();
       process.getOutputStream().close();
-      LOG.info("waiting for backup.key_command, for {} seconds at most", MAX_SECONDS);
+      LOG.info("waiting for {}, for {} seconds at most", setting, MAX_SECONDS);
       CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(() -> end(process));
       String keys;
       try (InputStream out = process.getInputStream()) {
@@ -38,16 +38,16 @@ final class CommandKeySource {
       }
       int code = process.waitFor();
       if (code != 0) {
-        throw ConfigException.unavailable("backup.key_command failed with exit code " + code, null);
+        throw ConfigException.unavailable(setting + " failed with exit code " + code, null);
       }
       return MasterKeySource.text(keys);
     } catch (SealedException e) {
-      throw ConfigException.unavailable("backup.key_command gave no key: " + e.getMessage(), e);
+      throw ConfigException.unavailable(setting + " gave no key: " + e.getMessage(), e);
     } catch (IOException e) {
-      throw ConfigException.unavailable("backup.key_command can't be run: " + e.getMessage(), e);
+      throw ConfigException.unavailable(setting + " can't be run: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ConfigException.unavailable("interrupted while backup.key_command ran", e);
+      throw ConfigException.unavailable("interrupted while " + setting + " ran", e);
     }
   }
 
