@@ -136,7 +136,7 @@ public final class Eraser implements AutoCloseable {
     } else if (progress.needsPass()) {
       return passes.obstacle(groupId);
     } else if (!host.hasFormatLevel()) {
-      return "the cluster's upgrade is not finalized";
+      return "the cluster's upgrade is not complete";
     }
     return progress.begunAgeMs() > 0
         ? "a job or the change archive holds the history, or the group has no leader"

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.data.raft.log.GroupLog.Entry;
+import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -364,5 +366,29 @@ class NodeLogTest {
     log.close();
     assertThat(group.append(List.of(new Entry(new byte[10], false)))).isFalse();
     assertThatThrownBy(() -> group.get(1)).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void anErasureLeavesOnlyLiveEntriesInSegmentsAndSpares() throws IOException {
+    byte[] secret = "secret".repeat(10_000).getBytes(StandardCharsets.ISO_8859_1);
+    try (NodeLog log = open(WalFile::open)) {
+      assertThat(openGroup(log, "quiet").append(List.of(new GroupLog.Entry(new byte[] {7}, false))))
+          .isTrue();
+      GroupLog busy = openGroup(log, "busy");
+      for (int i = 0; i < 40; i++) {
+        assertThat(busy.append(List.of(new GroupLog.Entry(secret, false)))).isTrue();
+      }
+      assertThat(busy.truncatePrefix(41)).isTrue();
+
+      log.erase();
+    }
+    for (Path file : DurableFiles.list(directory)) {
+      assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("secret"))
+          .as("%s", file)
+          .isFalse();
+    }
+    try (NodeLog log = open(WalFile::open)) {
+      assertThat(openGroup(log, "quiet").get(1)).containsExactly(7);
+    }
   }
 }

@@ -1,0 +1,132 @@
+package io.quorate.storage.data.mvcc.mapdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.storage.data.mvcc.InMemoryStores;
+import io.quorate.storage.data.mvcc.Mutator;
+import io.quorate.storage.data.mvcc.MvccStore;
+import io.quorate.storage.data.mvcc.MvccStores;
+import io.quorate.storage.platform.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store's files lose what is compacted, and nothing else. */
+final class StoreErasureTest {
+  private static final String SECRET = "a secret that was written by mistake";
+  private final MvccStores stores = new MapDbStores(BackgroundRateLimit.UNLIMITED);
+  private Path directory;
+  private MvccStore store;
+
+  @BeforeEach
+  void create(@TempDir Path temporary) {
+    directory = temporary.resolve("store");
+    store = stores.create(directory);
+  }
+
+  @AfterEach
+  void release() {
+    store.abandon();
+  }
+
+  /** Leaves the secret beside history that is still needed, and returns the last revision. */
+  private long purge() {
+    Mutator write = new Mutator(store);
+    write.next();
+    write.put("key", SECRET);
+    write.publish();
+    // A value of the same size overwrites the record in place, which copies it to the undo log.
+    write.next();
+    write.put("key", "x".repeat(SECRET.length()));
+    write.next();
+    write.put("key", SECRET);
+    long deleted = write.next();
+    write.delete("key");
+    long last = write.next();
+    write.put("other", "value");
+    write.compactTo(deleted).publish();
+    return last;
+  }
+
+  private List<String> filesWithSecret() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (Path file : DurableFiles.list(directory)) {
+      if (Files.readString(file, ISO_8859_1).contains(SECRET)) {
+        names.add(file.getFileName().toString());
+      }
+    }
+    return names;
+  }
+
+  @Test
+  void aCompactedValueLeavesAllFiles() throws IOException {
+    long revision = purge();
+    List<String> content = StoreWorkload.content(store);
+    assertThat(filesWithSecret()).contains("history-0.log", UndoLog.NAME, "current-0.mapdb");
+
+    assertThat(store.erase(revision)).isTrue();
+
+    assertThat(filesWithSecret()).isEmpty();
+    assertThat(StoreWorkload.content(store)).isEqualTo(content);
+  }
+
+  @Test
+  void anOlderPinDelaysTheErasure() throws IOException {
+    MvccStore.PinnedView pin = store.pin();
+    long revision = purge();
+    assertThat(store.erase(revision)).isFalse();
+    pin.close();
+    assertThat(store.erase(revision)).isTrue();
+    assertThat(filesWithSecret()).isEmpty();
+  }
+
+  @Test
+  void aDistrustedStoreGetsNoNewUndoLog() throws IOException {
+    assertThat(store.erase(purge())).isTrue();
+    store.distrust();
+    new Mutator(store).publish();
+    assertThat(stores.rollBack(directory)).isEmpty();
+  }
+
+  @Test
+  void erasuresBesideWritesChangeNothingAndAKillIsRolledBack() throws IOException {
+    StoreWorkload workload = new StoreWorkload(store);
+    workload.runUpTo(100);
+    Mutator compact = new Mutator(store);
+    compact.compactTo(50).publish();
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> write(store));
+    do {
+      assertThat(store.erase(100)).isTrue();
+    } while (!writes.isDone());
+    writes.join();
+    new Mutator(store).publish();
+    var unused = new StoreWorkload(store).step();
+
+    MvccStore model = new InMemoryStores().create(directory);
+    new StoreWorkload(model).runUpTo(100);
+    write(model);
+    MvccStore rolledBack = stores.rollBack(directory).orElseThrow();
+    try {
+      assertThat(StoreWorkload.content(rolledBack)).isEqualTo(StoreWorkload.content(model));
+    } finally {
+      rolledBack.abandon();
+    }
+  }
+
+  private static void write(MvccStore target) {
+    Mutator write = new Mutator(target);
+    for (int i = 0; i < 3_000; i++) {
+      write.next();
+      write.put("key" + i % 200, "value" + i);
+      write.compactTo(50 + i / 100).publish();
+    }
+  }
+}
