@@ -22,7 +22,11 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.testreport.SlowTest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +71,9 @@ class ErasureTest {
     cluster.startAndAwaitReady();
     // Lets the first round of meta pass, which would also erase the tenant's records.
     Await.until(() -> state("meta").filter(state -> state.finishedIndex() > 0).isPresent(), 60);
+    for (String nodeId : cluster.runningNodes()) {
+      Await.until(() -> gauge(nodeId, "quorate_erasure_pending_seconds") == 0, 60);
+    }
     int neighbour = createTenant("neighbour", "other");
     long earlier = put(neighbour, "key", "earlier");
     put(neighbour, "key", "later");
@@ -114,6 +121,7 @@ class ErasureTest {
     cluster.startAndAwaitReady();
     Await.until(() -> overdue().contains("group g1"), 3);
     assertThat(filesWith("n1", List.of(secret))).isNotEmpty();
+    assertThat(gauge("n1", "quorate_erasure_overdue_seconds")).isPositive();
     changeHolds(StoredHolds.release(9));
     awaitErased("n1", PATIENCE_MS);
     Await.until(() -> overdue().isEmpty(), 60);
@@ -191,6 +199,21 @@ class ErasureTest {
           }
           return found;
         });
+  }
+
+  private double gauge(String nodeId, String name) {
+    URI metrics = URI.create("http://127.0.0.1:" + cluster.metricsPortOf(nodeId) + "/metrics");
+    try (InputStream in = metrics.toURL().openStream()) {
+      String line =
+          new String(in.readAllBytes(), ISO_8859_1)
+              .lines()
+              .filter(one -> one.startsWith(name))
+              .findFirst()
+              .orElseThrow();
+      return Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private String overdue() {
