@@ -53,7 +53,10 @@ public enum FormatLevel {
   /** The time and the author of each change, and versions that outlast the history window. */
   AUTHORS(13),
 
-  /** Backup schedules of groups, and restores of a group's backup that follow its shards. */
+  /**
+   * Backup schedules of groups, restores of a group's backup that follow its shards, limits on
+   * deletions, and the erasure of purged data.
+   */
   LONG_RUNNING(14);
 
   /** The highest level that this version understands. */

@@ -321,6 +321,8 @@ final class CurrentTree {
 
   /** Iterates over the newest version of every key, each as of some moment during the iteration. */
   Iterator<Row> rows() {
+    // Writes may have merged the empty leaves. If not, this scan finds them again.
+    isWorn = false;
     return Stream.iterate(
             chunkFrom(new byte[0]),
             chunk -> !chunk.rows().isEmpty() || chunk.last() != null,

@@ -99,19 +99,20 @@ final class MapDbStore implements MvccStore {
     this.maintenance = new HistoryMaintenance(history, merges, directory.toFile()::getUsableSpace);
 
     this.pace = rebuilds.pace();
-    this.compact = storedCompactRevisions(current).withGroup(position.compactRevision());
+    this.compact = storedCompactRevisions(current, position);
     this.nextCompact = compact;
     this.savepoints = new Savepoints(directory, history);
     this.closer = new StoreCloser(directory, this.current, history, savepoints);
     savepoints.take(position, current);
   }
 
-  private static CompactRevisions storedCompactRevisions(CurrentTree tree) {
+  private static CompactRevisions storedCompactRevisions(CurrentTree tree, Position position) {
     KeyRange range = CompactRevisions.records();
     CurrentTree.Chunk records =
         tree.ascending(
             range.start(), range.end(), Integer.MAX_VALUE, Long.MAX_VALUE, CurrentTree.Values.ALL);
-    CompactRevisions stored = CompactRevisions.NONE;
+    // The group's revision comes first, so that the many records below it cost no copy.
+    CompactRevisions stored = CompactRevisions.NONE.withGroup(position.compactRevision());
     for (KeyVersion record : records.rows()) {
       stored = stored.after(record.key(), record.version());
     }

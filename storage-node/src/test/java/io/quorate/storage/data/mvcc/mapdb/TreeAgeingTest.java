@@ -170,6 +170,8 @@ final class TreeAgeingTest {
       put(key("job", i), 8);
       delete(key("job", i - 100));
     }
+    tree.rows().forEachRemaining(row -> {});
+    assertThat(tree.isWasteful()).as("after an aborted rebuild").isFalse();
     assertThat(jobs(1).leaves()).isLessThanOrEqualTo(3);
   }
 
