@@ -13,6 +13,7 @@ import picocli.CommandLine;
     subcommands = {
       EtcdBench.class,
       LargeBench.class,
+      AgeBench.class,
       CommitBench.class,
       IdleBench.class,
       ScalingBench.class,

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -15,7 +14,7 @@ import java.util.regex.Pattern;
  * @param heapBytes of objects that a collection has left
  */
 public record JvmMemory(long residentBytes, long heapBytes) {
-  private static final Duration COMMAND = Duration.ofSeconds(30);
+  private static final Duration COMMAND = Duration.ofMinutes(2);
   private static final Pattern USED = Pattern.compile("generation\\s.*used (\\d+)K");
 
   /** Only every fourth full collection of the serial collector leaves no dead objects behind. */
@@ -23,24 +22,21 @@ public record JvmMemory(long residentBytes, long heapBytes) {
 
   /** Right after a full collection. */
   public static JvmMemory of(long pid) throws IOException, InterruptedException {
+    // One start of jcmd, which takes longer than a collection, runs all the commands.
+    String output = jcmd(pid, "GC.run\nGC.heap_info\n".repeat(COLLECTIONS).strip());
+    long[] used =
+        USED.matcher(output)
+            .results()
+            .mapToLong(match -> Long.parseLong(match.group(1)) << 10)
+            .toArray();
+    if (used.length != 2 * COLLECTIONS) {
+      throw new IOException("the heap of " + pid + " does not have two generations: " + output);
+    }
     long heapBytes = Long.MAX_VALUE;
-    for (int i = 0; i < COLLECTIONS; i++) {
-      var unused = jcmd(pid, "GC.run");
-      heapBytes = Math.min(heapBytes, usedBytes(pid));
+    for (int i = 0; i < used.length; i += 2) {
+      heapBytes = Math.min(heapBytes, used[i] + used[i + 1]);
     }
     return new JvmMemory(ProcessUsage.residentBytes(pid), heapBytes);
-  }
-
-  private static long usedBytes(long pid) throws IOException, InterruptedException {
-    Matcher used = USED.matcher(jcmd(pid, "GC.heap_info"));
-    long heapBytes = 0;
-    while (used.find()) {
-      heapBytes += Long.parseLong(used.group(1)) << 10;
-    }
-    if (heapBytes == 0) {
-      throw new IOException("no generations in the heap of " + pid);
-    }
-    return heapBytes;
   }
 
   private static String jcmd(long pid, String command) throws IOException, InterruptedException {

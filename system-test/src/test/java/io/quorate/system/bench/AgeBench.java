@@ -1,0 +1,77 @@
+package io.quorate.system.bench;
+
+import io.quorate.system.bench.age.AgeResults;
+import io.quorate.system.bench.age.AgeRuns;
+import io.quorate.system.bench.age.Scale;
+import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.ResultPage;
+import io.quorate.system.harness.ResultTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.EnumSet;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows whether costs and sizes depend on what a store once contained. */
+@CommandLine.Command(
+    name = "age",
+    description = {
+      "Measure costs and sizes during 5 million changes, beside the first etcd on the PATH (10 minutes).",
+      "Fails if a load's CPU time rises above 1.2 times that of the first tenth, or a size keeps growing."
+    })
+final class AgeBench extends BenchmarkCommand {
+  enum Part {
+    MIXED,
+    LARGE
+  }
+
+  @Mixin final ResultPage page = new ResultPage(Benchmark.PAGE);
+  @Spec CommandSpec command;
+
+  @Option(
+      names = "--parts",
+      split = ",",
+      paramLabel = "PART",
+      description = "Run only mixed (all loads) or large (the queue beside 3 million other keys).")
+  Set<Part> parts = EnumSet.allOf(Part.class);
+
+  @Option(names = "--quick", description = "Try the loads briefly. Only a wrong response fails.")
+  boolean isQuick;
+
+  @Override
+  boolean passes() throws Exception {
+    AgeRuns runs = new AgeRuns(isQuick ? Scale.QUICK : Scale.FULL);
+    boolean isLevel = true;
+    if (parts.contains(Part.MIXED)) {
+      String note = "The other system is " + EtcdSide.version() + ".";
+      isLevel &= publish("age", runs.mixed(), note);
+    }
+    if (parts.contains(Part.LARGE)) {
+      int keys = isQuick ? 30_000 : 3_000_000;
+      isLevel &=
+          publish(
+              "age-large",
+              runs.queueBeside(keys),
+              ResultTable.cell("The tenant has %,d other keys.", keys));
+    }
+    return isLevel || isQuick;
+  }
+
+  /** Publishes the results whatever they are, and returns whether they are level. */
+  private boolean publish(String mark, AgeResults results, String note) throws IOException {
+    ResultTable table = results.table();
+    table.note(note);
+    String text = table.text(page.caption());
+    if (command.findOption("--write").<Boolean>getValue()) {
+      String image = "images/" + mark + ".svg";
+      Files.writeString(Distribution.find().root().resolve("docs").resolve(image), results.svg());
+      text = "![A chart of each figure in the following table](" + image + ")\n\n" + text;
+    }
+    page.publish(mark, text);
+    return results.judge();
+  }
+}
