@@ -230,7 +230,7 @@ final class ReplicaWiring implements ReplicaFactory {
         new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
     group.admitBy(tenantRules);
     if (!group.isMeta()) {
-      group.limitDeletionsTo(() -> replicaDisks.spaceBytes(groupId));
+      group.limitDeletionsTo(() -> replicaDisks.spaceOf(groupId));
     }
     machine.saver().failWhile(disk::isExhausted);
     group.observeWith(slowWrites);

@@ -1,5 +1,6 @@
 package io.quorate.storage.cluster.health;
 
+import io.quorate.storage.data.group.DeletionSpace;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -64,13 +65,19 @@ public final class DiskSpace implements BooleanSupplier {
     }
   }
 
-  /** What the history of deleted keys may take of a disk: all but half of the reserve. */
-  static long spaceForDeletions(long freeBytes, long totalBytes) {
-    return Math.max(0, freeBytes - reserveBytes(totalBytes) / 2);
+  /**
+   * A group's part of the free space without half of the reserve. Above the reserve, it may exceed
+   * its share up to a quarter of that space, because groups rarely need their shares at once.
+   */
+  static DeletionSpace spaceForDeletions(long freeBytes, long totalBytes, int groups) {
+    long space = Math.max(0, freeBytes - reserveBytes(totalBytes) / 2);
+    long share = space / Math.max(1, groups);
+    boolean isFull = freeBytes < reserveBytes(totalBytes);
+    return new DeletionSpace(share, isFull ? share : Math.max(share, space / 4), isFull);
   }
 
-  long spaceForDeletions() {
-    return spaceForDeletions(freeBytes, totalBytes);
+  DeletionSpace spaceForDeletions(int groups) {
+    return spaceForDeletions(freeBytes, totalBytes, groups);
   }
 
   /** Measures whether only the last quarter of the reserve is left, which no snapshot may take. */

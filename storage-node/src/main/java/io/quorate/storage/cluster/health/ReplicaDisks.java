@@ -6,6 +6,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.storage.data.group.DeletionSpace;
 import io.quorate.storage.data.group.Group;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +43,9 @@ public final class ReplicaDisks {
   private volatile boolean isActive;
   private long ticks;
 
-  private record Report(long tick, Set<String> groups, long shareBytes) {}
+  private record Report(long tick, Set<String> groups, DeletionSpace space) {}
 
-  private record Measured(long storeBytes, long peersShareBytes) {}
+  private record Measured(long storeBytes, DeletionSpace ofPeers) {}
 
   /**
    * Creates the monitor of a node.
@@ -62,16 +63,19 @@ public final class ReplicaDisks {
     this.request = request;
   }
 
-  /** A group's space; Long.MAX_VALUE if all its keys would fit, or the format level is too low. */
-  public long spaceBytes(String groupId) {
+  /** A group's space; unlimited if all its keys would fit twice, or the format level is too low. */
+  public DeletionSpace spaceOf(String groupId) {
     Map<String, Measured> all = measured;
     Measured group = all.get(groupId);
-    long own = disk.spaceForDeletions() / Math.max(1, all.size());
+    DeletionSpace own = disk.spaceForDeletions(all.size());
     if (group == null) {
-      return isActive ? own : Long.MAX_VALUE;
+      return isActive ? own : DeletionSpace.UNLIMITED;
     }
-    long space = Math.min(own, group.peersShareBytes());
-    return space > group.storeBytes() + GROWTH_BYTES ? Long.MAX_VALUE : space;
+    DeletionSpace space = own.min(group.ofPeers());
+    // Under a version rule, a deleted value is copied to the history and to a kept version.
+    return space.shareBytes() > 2 * group.storeBytes() + GROWTH_BYTES
+        ? DeletionSpace.UNLIMITED
+        : space;
   }
 
   /** Polls the other nodes of this node's groups; to be called every second. */
@@ -100,8 +104,8 @@ public final class ReplicaDisks {
         group.machine().upkeep().sizeBytes(),
         reports.values().stream()
             .filter(report -> report.groups().contains(group.groupId()))
-            .mapToLong(Report::shareBytes)
-            .reduce(Long.MAX_VALUE, Math::min));
+            .map(Report::space)
+            .reduce(DeletionSpace.UNLIMITED, DeletionSpace::min));
   }
 
   private void poll(String nodeId, long tick) {
@@ -124,7 +128,10 @@ public final class ReplicaDisks {
             .map(ReplicaStatus::getGroupId)
             .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
             .collect(Collectors.toSet());
-    long space = DiskSpace.spaceForDeletions(status.getDiskFreeBytes(), status.getDiskTotalBytes());
-    return new Report(tick, groups, space / Math.max(1, groups.size()));
+    return new Report(
+        tick,
+        groups,
+        DiskSpace.spaceForDeletions(
+            status.getDiskFreeBytes(), status.getDiskTotalBytes(), groups.size()));
   }
 }

@@ -50,6 +50,7 @@ import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -218,11 +219,11 @@ final class Applier {
     return results;
   }
 
-  private static long deletionLimit(List<Command> commands) {
+  private static Command.LimitDeletions deletionLimit(List<Command> commands) {
     return !commands.isEmpty()
             && commands.get(commands.size() - 1) instanceof Command.LimitDeletions limit
-        ? limit.bytes()
-        : Long.MAX_VALUE;
+        ? limit
+        : Command.LimitDeletions.NONE;
   }
 
   /** The steps of a two-phase commit have the contexts of their parts. */
@@ -356,17 +357,35 @@ final class Applier {
     if (previous == null) {
       return new Outcome.Deleted(revision, 0, false);
     }
-    if (!deletedValues.fits(storeKey, previous) && isByHolder()) {
-      return new Outcome.Refused(ErrorCode.OVERLOADED);
+    if (!hasSpaceToDelete(storeKey, previous, isByHolder(delete))) {
+      return deletedValues.refusal();
     }
     writer.delete(storeKey, previous, ++revision);
     return new Outcome.Deleted(revision, 1, false);
   }
 
-  /** A job that holds history waits for disk space, since it can't finish without that history. */
-  private boolean isByHolder() {
-    Author author = context.author();
-    return author != null && holds.byJob().containsKey(author.jobId());
+  /**
+   * Discarding the history makes no room for a kept version, and a job that holds the history can't
+   * finish without it. So these deletions wait for disk space.
+   */
+  private boolean hasSpaceToDelete(byte[] storeKey, Version version, boolean isByHolder) {
+    if (!deletedValues.limit().limits()) {
+      return true;
+    }
+    long kept = KeyWriter.keptBytes(context.rules(), storeKey, version);
+    boolean fits = deletedValues.fits(kept + DeletedValues.bytesOf(storeKey, version));
+    return isByHolder ? fits && !deletedValues.limit().isDiskFull() : fits || kept == 0;
+  }
+
+  private boolean isByHolder(Operation deletion) {
+    if (context.kind() == WriteContext.Kind.CHANGE) {
+      Author author = context.author();
+      return author != null && holds.byJob().containsKey(author.jobId());
+    }
+    // Copies and kept versions name no job. Unlike a purge, a job deletes them one by one.
+    return !(deletion instanceof Operation.DeleteRange range && range.limit() > 1)
+        && holds.byJob().values().stream()
+            .anyMatch(held -> held.tenantId() == 0 || held.tenantId() == deletion.tenantId());
   }
 
   private Outcome deleteRange(Operation.DeleteRange range) {
@@ -377,16 +396,26 @@ final class Applier {
     }
     // Fetch one key more than the limit, to detect whether any remain.
     List<byte[]> keys = store.latestKeys(start, end, range.limit() + 1);
-    int count = Math.min(keys.size(), range.limit());
+    boolean isByHolder = isByHolder(range);
+    int count = 0;
+    for (byte[] storeKey : keys.subList(0, Math.min(keys.size(), range.limit()))) {
+      Version previous = Objects.requireNonNull(writer.present(storeKey));
+      if (deletedValues.mustPause() || !hasSpaceToDelete(storeKey, previous, isByHolder)) {
+        break;
+      }
+      writer.delete(storeKey, previous, revision + 1);
+      count++;
+    }
     if (count > 0) {
       revision++;
-      keys.subList(0, count).forEach(storeKey -> writer.delete(storeKey, revision));
+    } else if (!keys.isEmpty()) {
+      return deletedValues.refusal();
     }
     return new Outcome.Deleted(revision, count, keys.size() > count);
   }
 
   private Outcome transact(Operation.OfTxn operation, boolean isIdempotent) {
-    Outcome outcome = transactions.transact(operation, isIdempotent, revision);
+    Outcome outcome = transactions.transact(operation, context.rules(), isIdempotent, revision);
     revision = transactions.revision();
     return outcome;
   }

@@ -200,11 +200,21 @@ public sealed interface Command {
    * Limits what the deletions of its entry may copy to the history. An entry that exceeds the limit
    * compacts the whole group, regardless of holds. It is the entry's last command, and needs the
    * format level {@code LONG_RUNNING}.
+   *
+   * @param pacedBytes after this much, the deletions that can wait are rejected or end early
+   * @param isDiskFull whether a replica's disk is below its reserve, so that waiting is of no use
    */
-  record LimitDeletions(long bytes) implements Command {
+  record LimitDeletions(long bytes, long pacedBytes, boolean isDiskFull) implements Command {
+    public static final LimitDeletions NONE =
+        new LimitDeletions(Long.MAX_VALUE, Long.MAX_VALUE, false);
+
+    public boolean limits() {
+      return bytes != Long.MAX_VALUE;
+    }
+
     public LimitDeletions {
-      if (bytes < 0) {
-        throw new IllegalArgumentException("a limit of " + bytes + " bytes");
+      if (bytes < 0 || pacedBytes < 0) {
+        throw new IllegalArgumentException("limits of " + bytes + " and " + pacedBytes + " bytes");
       }
     }
 

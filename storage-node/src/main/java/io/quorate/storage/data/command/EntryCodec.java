@@ -31,7 +31,7 @@ import java.util.List;
  * move      (10) = the protobuf message MoveCommand
  * commit    (11) = the protobuf message CommitCommand
  * erase     (12) = step:u8
- * limit     (13) = bytes:varint
+ * limit     (13) = bytes:varint pacedBytes:varint isDiskFull:u8
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -83,7 +83,12 @@ public final class EntryCodec {
           case MOVE -> out.raw(((Command.Move) command).step().toByteArray());
           case COMMIT_STEP -> out.raw(((Command.CommitStep) command).step().toByteArray());
           case ERASE -> out.u8(((Command.Erase) command).step().code);
-          case LIMIT_DELETIONS -> out.varint(((Command.LimitDeletions) command).bytes());
+          case LIMIT_DELETIONS -> {
+            Command.LimitDeletions limit = (Command.LimitDeletions) command;
+            yield out.varint(limit.bytes())
+                .varint(limit.pacedBytes())
+                .u8(limit.isDiskFull() ? 1 : 0);
+          }
           case COMPACT -> out.varint(((Command.Compact) command).revision());
           case COMPACT_KEYSPACE -> {
             Command.CompactKeyspace compact = (Command.CompactKeyspace) command;
@@ -121,7 +126,7 @@ public final class EntryCodec {
             case MOVE -> new Command.Move(MoveCommand.parseFrom(in.rest()));
             case COMMIT_STEP -> Command.CommitStep.of(CommitCommand.parseFrom(in.rest()));
             case ERASE -> new Command.Erase(Command.Erase.Step.ofCode(in.u8()));
-            case LIMIT_DELETIONS -> new Command.LimitDeletions(in.varint());
+            case LIMIT_DELETIONS -> new Command.LimitDeletions(in.varint(), in.varint(), in.flag());
             case COMPACT -> new Command.Compact(in.varint());
             case COMPACT_KEYSPACE -> new Command.CompactKeyspace(in.varint(), in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());

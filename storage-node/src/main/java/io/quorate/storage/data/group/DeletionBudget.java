@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.storage.data.apply.state.DeletedValues.Totals;
+import io.quorate.storage.data.command.Command.LimitDeletions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -20,7 +21,7 @@ final class DeletionBudget {
 
   private final Supplier<Totals> totals;
   private final LongSupplier nanoTime;
-  private volatile LongSupplier spaceBytes = () -> Long.MAX_VALUE;
+  private volatile Supplier<DeletionSpace> disks = () -> DeletionSpace.UNLIMITED;
 
   private long periodStartNanos;
 
@@ -39,22 +40,23 @@ final class DeletionBudget {
     this.periodStartNanos = nanoTime.getAsLong() - 2 * PERIOD_NANOS;
   }
 
-  void measureBy(LongSupplier spaceBytes) {
-    this.spaceBytes = spaceBytes;
+  void measureBy(Supplier<DeletionSpace> disks) {
+    this.disks = disks;
   }
 
-  /** The limit for an entry; Long.MAX_VALUE if it needs none. */
-  long limitOf(List<QueuedCommands> batch) {
-    long space = spaceBytes.getAsLong();
-    if (space == Long.MAX_VALUE) {
+  /** The limit for an entry. Deletions that can wait leave half of the share to the others. */
+  LimitDeletions limitOf(List<QueuedCommands> batch) {
+    DeletionSpace space = disks.get();
+    if (space.shareBytes() == Long.MAX_VALUE) {
       isShort = false;
-      return Long.MAX_VALUE;
+      return LimitDeletions.NONE;
     }
     if (batch.stream().noneMatch(QueuedCommands::mayDelete)) {
-      return Long.MAX_VALUE;
+      return LimitDeletions.NONE;
     }
     Totals now = totals.get();
-    long left = space - recentBytes(now.deletedBytes());
+    long recent = recentBytes(now.deletedBytes());
+    long left = space.maxBytes() - recent;
     // The totals begin again when a snapshot replaces the store.
     if (!isShort
         || now.discards() != atShortage.discards()
@@ -62,9 +64,10 @@ final class DeletionBudget {
       atShortage = now;
     }
     isShort = left < MIN_BYTES;
-    return isShort
-        ? Math.max(0, MIN_BYTES - (now.deletedBytes() - atShortage.deletedBytes()))
-        : left;
+    long bytes =
+        isShort ? Math.max(0, MIN_BYTES - (now.deletedBytes() - atShortage.deletedBytes())) : left;
+    return new LimitDeletions(
+        bytes, Math.max(0, space.shareBytes() / 2 - recent), space.isDiskFull());
   }
 
   private long recentBytes(long deletedBytes) {

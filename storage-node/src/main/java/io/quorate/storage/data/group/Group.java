@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -380,11 +380,10 @@ public final class Group implements AutoCloseable {
   /**
    * Sets the disk space that every replica has for the history of deleted keys.
    *
-   * @param spaceBytes must not block; Long.MAX_VALUE for no limit, which is required below the
-   *     format level {@code LONG_RUNNING}
+   * @param space must not block, and must be unlimited below the format level {@code LONG_RUNNING}
    */
-  public void limitDeletionsTo(LongSupplier spaceBytes) {
-    deletions.measureBy(spaceBytes);
+  public void limitDeletionsTo(Supplier<DeletionSpace> space) {
+    deletions.measureBy(space);
   }
 
   public boolean isDiskFull() {

@@ -1,7 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.command.Command.LimitDeletions;
 import io.quorate.storage.data.command.EntryBuilder;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.platform.memory.MemoryAccount;
@@ -51,8 +51,8 @@ final class Proposer {
    */
   private boolean isLimited;
 
-  private record Batch(List<QueuedCommands> requests, long deletionLimitBytes) {
-    static final Batch NONE = new Batch(List.of(), Long.MAX_VALUE);
+  private record Batch(List<QueuedCommands> requests, LimitDeletions limit) {
+    static final Batch NONE = new Batch(List.of(), LimitDeletions.NONE);
   }
 
   /**
@@ -148,9 +148,9 @@ final class Proposer {
     }
     entries++;
     List<QueuedCommands> batch = queue.take();
-    long limitBytes = deletions.limitOf(batch);
-    isLimited = limitBytes != Long.MAX_VALUE;
-    return new Batch(batch, limitBytes);
+    LimitDeletions limit = deletions.limitOf(batch);
+    isLimited = limit.limits();
+    return new Batch(batch, limit);
   }
 
   private boolean mayPropose() {
@@ -194,8 +194,8 @@ final class Proposer {
     for (QueuedCommands pending : batch.requests()) {
       pending.addTo(builder);
     }
-    if (batch.deletionLimitBytes() != Long.MAX_VALUE) {
-      builder.add(new Command.LimitDeletions(batch.deletionLimitBytes()));
+    if (batch.limit().limits()) {
+      builder.add(batch.limit());
     }
     return builder.build(stampMs, writesWallTime.getAsBoolean() ? clock.wallMs() : 0);
   }

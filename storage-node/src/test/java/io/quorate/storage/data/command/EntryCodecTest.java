@@ -84,7 +84,7 @@ class EntryCodecTest {
     samples.put("remove-tenant", List.of(new Command.RemoveTenant(7, 1_000)));
     samples.put(
         "compact-keyspace", List.of(new Command.CompactKeyspace(Keyspaces.ofTenant(7), 300)));
-    samples.put("limit-deletions", List.of(new Command.LimitDeletions(300)));
+    samples.put("limit-deletions", List.of(new Command.LimitDeletions(300, 100, true)));
     samples.put("raise-revision", List.of(new Command.RaiseRevision(1L << 50, 300)));
     ShardMove move = ShardMove.newBuilder().setMoveId(9).setTenantId(7).setLastShard(3).build();
     samples.put(

@@ -29,23 +29,30 @@ final class DeletionBudgetTest {
 
   @Test
   void withoutSpaceTheHistoryIsDiscardedAfterEachMebibyte() {
-    fixture.group.limitDeletionsTo(() -> 0);
+    fixture.group.limitDeletionsTo(() -> new DeletionSpace(0, 0, true));
 
     assertThat(discardsAfterEach(6, 0)).containsExactly(0L, 0L, 1L, 1L, 1L, 2L);
   }
 
   @Test
   void deletionsCountUntilTheDisksAreMeasuredAgain() {
-    fixture.group.limitDeletionsTo(() -> 2_000_000);
+    fixture.group.limitDeletionsTo(() -> new DeletionSpace(2_000_000, 2_000_000, true));
 
     assertThat(discardsAfterEach(6, 0)).containsExactly(0L, 0L, 0L, 0L, 0L, 1L);
   }
 
   @Test
   void slowDeletionsKeepTheHistoryWhileThereIsSpace() {
-    fixture.group.limitDeletionsTo(() -> 2_000_000);
+    fixture.group.limitDeletionsTo(() -> new DeletionSpace(2_000_000, 2_000_000, true));
 
     assertThat(discardsAfterEach(12, 4_000)).containsOnly(0L);
+  }
+
+  @Test
+  void aGroupExceedsItsShareOfAHealthyDiskWithoutADiscard() {
+    fixture.group.limitDeletionsTo(() -> new DeletionSpace(2_000_000, 25_000_000, false));
+
+    assertThat(discardsAfterEach(12, 0)).containsOnly(0L);
   }
 
   private List<Long> discardsAfterEach(int deletions, long pauseMs) {

@@ -339,6 +339,9 @@ public final class MoveRun {
     for (MvccStore.KeyRange range : dropped) {
       List<byte[]> keys = store.latestKeys(range.start(), range.end(), left);
       for (byte[] storeKey : keys) {
+        if (writer.deleted().mustPause()) {
+          return;
+        }
         writer.delete(storeKey, revision);
         if (state.digest().bytes() - moves.of(state.tenantId()).digest().bytes()
             >= Limits.MAX_REQUEST_BYTES) {

@@ -1,5 +1,8 @@
 package io.quorate.storage.data.apply.state;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.command.Command.LimitDeletions;
 import io.quorate.storage.data.mvcc.MvccStore.KeySink;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.Position;
@@ -27,6 +30,9 @@ public final class DeletedValues {
    */
   private static final long SLACK_BYTES = 1 << 20;
 
+  /** What a deletion that can be rejected leaves of the limit, for those that can't. */
+  private static final long MARGIN_BYTES = 1 << 20;
+
   /** About what a history record and its index take besides the key and the value. */
   private static final int RECORD_BYTES = 96;
 
@@ -36,6 +42,7 @@ public final class DeletedValues {
   private long leftBytes = Long.MAX_VALUE;
 
   private long entryBytes;
+  private LimitDeletions limit = LimitDeletions.NONE;
 
   private volatile Totals totals = new Totals(0, 0);
 
@@ -53,17 +60,43 @@ public final class DeletedValues {
     return totals;
   }
 
-  public void beginEntry(long limitBytes) {
-    leftBytes = limitBytes;
+  public void beginEntry(LimitDeletions entryLimit) {
+    limit = entryLimit;
+    leftBytes = entryLimit.bytes();
     entryBytes = 0;
   }
 
-  /** Whether a key can be deleted within the entry's limit. */
-  public boolean fits(byte[] storeKey, Version version) {
-    return bytesOf(storeKey, version) <= leftBytes;
+  public LimitDeletions limit() {
+    return limit;
   }
 
-  private static long bytesOf(byte[] storeKey, Version version) {
+  /** Whether a deletion that must not discard the history may copy this much. */
+  public boolean fits(long bytes) {
+    return entryBytes < limit.pacedBytes() && bytes <= leftBytes - MARGIN_BYTES;
+  }
+
+  /** Whether a deletion in steps must continue later. On a full disk it goes on, to free space. */
+  public boolean mustPause() {
+    return entryBytes >= limit.pacedBytes() && !limit.isDiskFull();
+  }
+
+  /** The outcome of a deletion that doesn't fit or must pause. */
+  public Outcome refusal() {
+    return new Outcome.Refused(
+        ErrorCode.OVERLOADED,
+        limit.isDiskFull()
+            ? "disk full: no space to keep the deleted values; add space, or delete their version rule"
+            : "too much was deleted at once for the free disk space; retry in a few seconds");
+  }
+
+  /** Counts the copy that a version rule keeps of a deleted value. */
+  public void countKept(long bytes) {
+    entryBytes += bytes;
+    leftBytes -= bytes;
+  }
+
+  /** The size of one copy of a version. */
+  public static long bytesOf(byte[] storeKey, Version version) {
     return (long) RECORD_BYTES + storeKey.length + version.value().length;
   }
 

@@ -20,6 +20,7 @@ final class Ballot {
   private final TxnApplier applier;
   private final GroupPart part;
   private final NavigableSet<Long> leases = new TreeSet<>();
+  private boolean hasSpace = true;
 
   Ballot(TxnApplier applier, GroupPart part) {
     this.applier = applier;
@@ -65,6 +66,7 @@ final class Ballot {
       }
       return branch.setError(refused.code().id()).setFailedStep(refused.step());
     }
+    hasSpace &= run.overlay().hasSpaceToKeep(part.context().rules());
     TxnCost cost = run.budget().cost();
     return branch
         .setWriters(run.overlay().isEmpty() ? 0 : 1)
@@ -82,6 +84,11 @@ final class Ballot {
     if (version.leaseId() != 0) {
       leases.add(version.leaseId());
     }
+  }
+
+  /** Whether the kept versions of either branch fit. A committed part can't be rejected. */
+  boolean hasSpace() {
+    return hasSpace;
   }
 
   /** The leases that the part names, and those of the keys that it has read. */

@@ -50,6 +50,9 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
       }
       return Outcomes.reply(outcome);
     }
+    if (!run.overlay().hasSpaceToKeep(part.context().rules())) {
+      return Outcomes.reply(applier.writer().deleted().refusal());
+    }
     applier.advanceTo(number);
     boolean writes = !run.overlay().isEmpty();
     int writers =

@@ -53,6 +53,9 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
       return Outcomes.reply(new Outcome.StepRefused(true, 0, e.code()));
     }
     if (known == null) {
+      if (!ballot.hasSpace()) {
+        return Outcomes.reply(applier.writer().deleted().refusal());
+      }
       if (ballot.hasOverdueKeys(locks)) {
         // Otherwise one intent after another could keep the key of a dead lock holder alive.
         return Outcomes.refusal(ErrorCode.KEY_LOCKED);

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
@@ -70,7 +71,8 @@ public final class TxnApplier {
   }
 
   /** Applies a transaction whose shards this group owns, and whose keys are not locked. */
-  public Outcome transact(Operation.OfTxn operation, boolean isIdempotent, long groupRevision) {
+  public Outcome transact(
+      Operation.OfTxn operation, VersionRules rules, boolean isIdempotent, long groupRevision) {
     revision = groupRevision;
     int[] shards =
         operation instanceof Operation.TransactShards several
@@ -82,6 +84,9 @@ public final class TxnApplier {
             TxnVote.getDefaultInstance(), tenants.of(operation.tenantId()).current(revision));
     charge(run, outcome);
     if (outcome instanceof Outcome.Committed committed) {
+      if (!run.overlay().hasSpaceToKeep(rules)) {
+        return writer.deleted().refusal();
+      }
       run.write();
       if (committed.revision() > revision) {
         revision = committed.revision();

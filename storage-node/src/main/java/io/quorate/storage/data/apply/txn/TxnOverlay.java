@@ -5,6 +5,8 @@ import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.write.KeyWriter;
 import io.quorate.storage.data.mvcc.MvccStore;
@@ -168,6 +170,23 @@ final class TxnOverlay {
   /** Sets a key's pending version; null deletes the key. */
   void change(byte[] storeKey, @Nullable Version after) {
     changes.put(storeKey, Optional.ofNullable(after));
+  }
+
+  /** Whether the disks have space for the deleted values that the rules keep. */
+  boolean hasSpaceToKeep(VersionRules rules) {
+    if (rules.rules().isEmpty() || !writer.deleted().limit().limits()) {
+      return true;
+    }
+    long kept = 0;
+    long archived = 0;
+    for (var change : changes.entrySet()) {
+      Version deleted = change.getValue().isEmpty() ? writer.present(change.getKey()) : null;
+      if (deleted != null) {
+        kept += KeyWriter.keptBytes(rules, change.getKey(), deleted);
+        archived += DeletedValues.bytesOf(change.getKey(), deleted);
+      }
+    }
+    return kept == 0 || writer.deleted().fits(kept + archived);
   }
 
   void write(long revision) {

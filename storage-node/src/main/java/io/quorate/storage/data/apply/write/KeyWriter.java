@@ -85,14 +85,25 @@ public final class KeyWriter {
     return authors.stored(StoreKeys.tenantOf(storeKey), chosen, revision);
   }
 
-  private int versionsOf(byte[] storeKey) {
+  public DeletedValues deleted() {
+    return deleted;
+  }
+
+  /** What the rules keep of a version that is deleted; 0 if they keep nothing. */
+  public static long keptBytes(VersionRules rules, byte[] storeKey, Version version) {
+    return version.expires() || versionsOf(rules, storeKey) == 0
+        ? 0
+        : DeletedValues.bytesOf(storeKey, version);
+  }
+
+  private static int versionsOf(VersionRules rules, byte[] storeKey) {
     return rules.rules().isEmpty() || !StoreKeys.isUserKey(storeKey)
         ? 0
         : rules.versionsOf(storeKey, StoreKeys.PREFIX_BYTES);
   }
 
   private void keep(byte[] storeKey, @Nullable Version previous, Version next) {
-    int versions = versionsOf(storeKey);
+    int versions = versionsOf(rules, storeKey);
     if (versions > 0) {
       keeper.changed(storeKey, previous, next, versions);
     }
@@ -171,7 +182,7 @@ public final class KeyWriter {
       List<byte[]> storeKeys, List<Stamp> brought, long revision, MvccStore.NextVersion versions) {
     // Kept versions and authors are in the store too, which can't be used during its own pass.
     if (!rules.rules().isEmpty()
-        && storeKeys.stream().anyMatch(storeKey -> versionsOf(storeKey) > 0)) {
+        && storeKeys.stream().anyMatch(storeKey -> versionsOf(rules, storeKey) > 0)) {
       for (int i = 0; i < storeKeys.size(); i++) {
         Version previous = present(storeKeys.get(i));
         Version next = versions.of(storeKeys.get(i), previous);
@@ -249,6 +260,7 @@ public final class KeyWriter {
       expirations.changed(storeKey, previous, null, revision);
     }
     notifyListener(storeKey, previous, null);
+    deleted.countKept(keptBytes(rules, storeKey, previous));
     keep(storeKey, previous, tombstone);
   }
 

@@ -26,7 +26,7 @@ public record TenantRemoval(
       var unusedCount = deleteAll(StoreKeys.removalKey(tenantId), Shards.MAX_SHARDS, revision);
     }
     // Keys first: deleting them also deletes their index rows, which leaves the leases empty.
-    int left = limit - deleteAll(StoreKeys.of(tenantId), limit, revision);
+    int left = deleteKeys(StoreKeys.of(tenantId), limit, revision);
     left -= deleteAll(AuthorNames.rowsOf(tenantId), left, revision);
     left -= leases.endAll(tenantId, left, revision);
     left -= requests.removeTenant(tenantId, left, revision);
@@ -35,6 +35,18 @@ public record TenantRemoval(
     boolean isDone = left > 0 && !requests.has(tenantId) && !requests.has(imported);
     writer.put(StoreKeys.removalKey(tenantId), OwnershipRecords.removalValue(isDone), revision);
     return ownership.without(tenantId, isDone);
+  }
+
+  /** Returns what is left of the limit, which is nothing if the step must pause. */
+  private int deleteKeys(byte[] prefix, int limit, long revision) {
+    List<byte[]> keys = store.latestKeys(prefix, KeyPrefix.end(prefix), limit);
+    for (byte[] storeKey : keys) {
+      if (writer.deleted().mustPause()) {
+        return 0;
+      }
+      writer.delete(storeKey, revision);
+    }
+    return limit - keys.size();
   }
 
   private int deleteAll(byte[] prefix, int limit, long revision) {

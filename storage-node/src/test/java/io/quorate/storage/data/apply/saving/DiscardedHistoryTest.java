@@ -46,7 +46,13 @@ final class DiscardedHistoryTest {
   private static final byte[] LAST = StoreKeys.of(1, 0, new byte[] {KEYS - 1});
   private static final Command DELETE_ALL =
       new Command.Data(new Operation.DeleteRange(1, 0, 1, START, END, KEYS));
-  private static final Command NO_SPACE = new Command.LimitDeletions(0);
+  private static final Command NO_SPACE = new Command.LimitDeletions(0, 0, true);
+  private static final Command TWO_VALUES =
+      new Command.LimitDeletions(8L * VALUE_BYTES, 2L * VALUE_BYTES, false);
+  private static final byte[] LASTING = {'z'};
+  private static final byte[] NO_END = {};
+  private static final WriteContext VERSIONED =
+      WriteContext.change(null, new VersionRules(List.of(new VersionRules.Rule(LASTING, 3))));
 
   private SavedReplica replica;
 
@@ -101,7 +107,7 @@ final class DiscardedHistoryTest {
   @Test
   void aDeletionWithinItsLimitKeepsTheHistory() {
     try (StateView before = replica.machine.view()) {
-      replica.apply(DELETE_ALL, new Command.LimitDeletions(2L * KEYS * VALUE_BYTES));
+      replica.apply(DELETE_ALL, new Command.LimitDeletions(2L * KEYS * VALUE_BYTES, 0, true));
 
       assertThat(requireNonNull(before.get(LAST, before.position().revision())).value())
           .hasSize(VALUE_BYTES);
@@ -183,9 +189,7 @@ final class DiscardedHistoryTest {
   @Test
   void aRevertWaitsInsteadOfDiscardingTheHistoryThatItHolds() {
     long jobId = 7;
-    replica.apply(
-        new Command.CatalogUpdate(
-            List.of(), List.of(StoredHolds.hold(jobId, new StoredHolds.HeldRevision(1, 1, 1)))));
+    hold(jobId);
 
     replica.apply(
         new Command.Data(
@@ -194,6 +198,85 @@ final class DiscardedHistoryTest {
         NO_SPACE);
 
     assertThat(replica.machine.position().keys()).isEqualTo(KEYS + 1);
+    assertThat(replica.machine.position().compactRevision()).isZero();
+  }
+
+  static Stream<Operation> versionedDeletions() {
+    Txn txn = new Txn(List.of(), List.of(new TxnStep.Delete(LASTING)), List.of());
+    return Stream.of(
+        new Operation.Delete(1, 0, 1, Condition.ALWAYS, LASTING),
+        new Operation.DeleteRange(1, 0, 1, LASTING, NO_END, KEYS),
+        new Operation.Transact(1, 0, 1, txn));
+  }
+
+  @ParameterizedTest
+  @MethodSource("versionedDeletions")
+  void aDeletionWaitsUntilItsKeptVersionFits(Operation deletion) {
+    replica.put("z", new byte[VALUE_BYTES]);
+
+    replica.apply(new Command.Data(deletion, VERSIONED), NO_SPACE);
+    assertKeysWithHistory(KEYS + 1);
+
+    replica.apply(new Command.Data(deletion, VERSIONED), TWO_VALUES);
+    assertKeysWithHistory(KEYS);
+    assertThat(replica.machine.deletions().deletedBytes()).isGreaterThan(2L * VALUE_BYTES);
+  }
+
+  @Test
+  void aRevertLeavesAMarginForOtherDeletions() {
+    hold(7);
+
+    replica.apply(
+        new Command.Data(
+            new Operation.Delete(1, 0, 1, Condition.ALWAYS, START),
+            WriteContext.change(new Author("ada", "", 7), VersionRules.NONE)),
+        new Command.Data(
+            new Operation.Delete(1, 0, 1, Condition.ALWAYS, new byte[] {1}), VERSIONED),
+        new Command.LimitDeletions(2L * VALUE_BYTES, VALUE_BYTES, false));
+
+    assertKeysWithHistory(KEYS);
+  }
+
+  @Test
+  void aRestoreWaitsToDeleteKeptVersionsButAPurgeDoesNot() {
+    replica.apply(
+        new Command.Data(new Operation.Delete(1, 0, 1, Condition.ALWAYS, LASTING), VERSIONED));
+    hold(7);
+
+    replica.apply(deleteKept(1), NO_SPACE);
+    assertKeysWithHistory(KEYS);
+
+    replica.apply(deleteKept(KEYS), NO_SPACE);
+    assertThat(replica.machine.deletions().discards()).isEqualTo(1);
+  }
+
+  static Stream<Command> steps() {
+    return Stream.of(DELETE_ALL, new Command.RemoveTenant(1, 200));
+  }
+
+  @ParameterizedTest
+  @MethodSource("steps")
+  void aStepEndsEarlyOnAHealthyDisk(Command step) {
+    replica.apply(step, step, TWO_VALUES);
+    assertKeysWithHistory(KEYS - 1);
+
+    replica.apply(step, TWO_VALUES);
+    assertKeysWithHistory(KEYS - 3);
+  }
+
+  private static Command deleteKept(int limit) {
+    return new Command.Data(
+        new Operation.DeleteRange(1, 0, 1, START, NO_END, limit), WriteContext.KEPT);
+  }
+
+  private void hold(long jobId) {
+    replica.apply(
+        new Command.CatalogUpdate(
+            List.of(), List.of(StoredHolds.hold(jobId, new StoredHolds.HeldRevision(1, 1, 1)))));
+  }
+
+  private void assertKeysWithHistory(int keys) {
+    assertThat(replica.machine.position().keys()).isEqualTo(keys);
     assertThat(replica.machine.position().compactRevision()).isZero();
   }
 
