@@ -317,3 +317,15 @@ tests:
             exp_annotations:
               summary: 'Changes of the last 16m 40s can''t be restored'
               runbook: docs/BACKUP.md#findings
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_erasure_overdue_seconds{instance="n1"}', values: '1000x20'}
+      - {series: 'quorate_erasure_overdue_seconds{instance="n2"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateErasureOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'Purged data should have left n1 16m 40s ago'
+              runbook: SECURITY.md#erasure-of-purged-data

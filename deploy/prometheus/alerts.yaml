@@ -163,3 +163,10 @@ groups:
         annotations:
           summary: 'Changes of the last {{ $value | humanizeDuration }} can''t be restored'
           runbook: docs/BACKUP.md#findings
+      - alert: QuorateErasureOverdue
+        expr: 'quorate_erasure_overdue_seconds > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Purged data should have left {{ $labels.instance }} {{ $value | humanizeDuration }} ago'
+          runbook: SECURITY.md#erasure-of-purged-data

@@ -51,4 +51,9 @@ record ErasureWiring(ProcessWiring process, ReplicaWiring local, Archiver archiv
   public void rewriteLog() {
     local.log.eraseDroppedEntries();
   }
+
+  @Override
+  public void appendEntry(Group group) {
+    local.peerScrubs.appendEntry(group);
+  }
 }

@@ -98,7 +98,7 @@ final class ReplicaWiring implements ReplicaFactory {
   private final Consumer<Group> onOpened;
   private final MvccStores stores;
   private final HistoryBudget historyBudget;
-  private final PeerScrubs peerScrubs;
+  final PeerScrubs peerScrubs;
   private final ReplicaDisks replicaDisks;
   private final TxnCalls txnCalls;
   private final TenantRules tenantRules = new TenantRules(usage);

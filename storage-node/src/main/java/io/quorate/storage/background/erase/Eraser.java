@@ -43,6 +43,9 @@ public final class Eraser implements AutoCloseable {
 
     /** Removes the dropped entries of all groups from the shared log's files; blocks. */
     void rewriteLog();
+
+    /** Asks the group's leader for an entry that changes no key; does not wait. */
+    void appendEntry(Group group);
   }
 
   private final Replicas replicas;
@@ -102,7 +105,10 @@ public final class Eraser implements AutoCloseable {
     ledger.save();
   }
 
-  /** The age of the oldest purge whose data may still be in this node's files. */
+  /**
+   * The age of the oldest purge whose data may still be in this node's files. A replica that has
+   * stopped or is cut off learns of no further purge.
+   */
   public double pendingSeconds() {
     return ledger.all().values().stream().mapToLong(ErasureProgress::ageMs).max().orElse(0) / 1e3;
   }

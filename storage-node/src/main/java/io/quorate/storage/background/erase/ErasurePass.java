@@ -1,8 +1,8 @@
 package io.quorate.storage.background.erase;
 
+import io.quorate.storage.data.apply.saving.SnapshotErasure;
 import io.quorate.storage.data.apply.state.ErasureState;
 import io.quorate.storage.data.group.Group;
-import io.quorate.storage.data.snapshot.SnapshotArchive;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,15 +15,23 @@ import org.jspecify.annotations.Nullable;
 final class ErasurePass {
   private final Group group;
   private final ErasureState round;
-  private final SnapshotArchive archive;
+  private final Eraser.Host host;
   private @Nullable CompletableFuture<Void> snapshot;
-  private boolean isSnapshotVerified;
+
+  /**
+   * The index of a verified full snapshot since the round, or 0. Earlier ones may be incremental.
+   */
+  private long baseIndex;
+
+  private boolean hasFailed;
+  private boolean isLogDropped;
+  private boolean isLogRewritten;
   private boolean isDone;
 
-  ErasurePass(Group group, ErasureState round, SnapshotArchive archive) {
+  ErasurePass(Group group, ErasureState round, Eraser.Host host) {
     this.group = group;
     this.round = round;
-    this.archive = archive;
+    this.host = host;
   }
 
   long round() {
@@ -35,44 +43,87 @@ final class ErasurePass {
     return snapshot == null || snapshot.isDone() ? 0 : group.machine().upkeep().sizeBytes();
   }
 
+  /** Whether a pass of a later round should take over. One that awaits its snapshot goes on. */
+  boolean isReplaceable() {
+    return snapshot == null && (hasFailed || isLogDropped);
+  }
+
+  boolean awaitsLogRewrite() {
+    return isLogDropped && !isLogRewritten;
+  }
+
+  void logRewritten() {
+    isLogRewritten = isLogDropped;
+  }
+
+  boolean isComplete() {
+    return isDone && isLogRewritten;
+  }
+
   /** Continues as far as possible, and blocks. Returns why it must wait; empty once it is done. */
   Optional<String> proceed(long freeBytes) throws IOException {
+    hasFailed = true;
+    Optional<String> wait = runSteps(freeBytes);
+    hasFailed = false;
+    return wait;
+  }
+
+  private Optional<String> runSteps(long freeBytes) throws IOException {
     if (isDone) {
       return Optional.empty();
     }
-    if (!hasSnapshot(freeBytes)) {
-      return Optional.of("a full snapshot is being written");
+    if (baseIndex == 0) {
+      if (isWritingSnapshot()) {
+        return Optional.of("a full snapshot is being written");
+      }
+      long newestBase = newestBaseIndex();
+      if (newestBase < round()) {
+        return Optional.of(requestSnapshot(freeBytes));
+      }
+      // The older snapshots and the log are all that could replace it.
+      if (!group.replica().isSnapshotIntact()) {
+        throw new IOException("the newest snapshot is damaged");
+      }
+      baseIndex = newestBase;
     }
-    // The older snapshots and the log are all that could replace it.
-    if (!isSnapshotVerified && !group.replica().isSnapshotIntact()) {
-      throw new IOException("the newest snapshot is damaged");
-    }
-    isSnapshotVerified = true;
-    archive.deleteBefore(round());
-    if (!group.replica().dropUpTo(round())) {
+    host.archiveOf(group.groupId()).deleteBefore(baseIndex);
+    if (!group.replica().dropUpTo(baseIndex)) {
       return Optional.of("an older snapshot or log is still needed, such as by a lagging follower");
     }
+    isLogDropped = true;
     isDone = group.machine().upkeep().erase(round.finishedRevision());
     return isDone ? Optional.empty() : Optional.of("other background work uses the store's files");
   }
 
-  private boolean hasSnapshot(long freeBytes) throws IOException {
+  private boolean isWritingSnapshot() {
     CompletableFuture<Void> requested = snapshot;
     if (requested != null) {
       if (!requested.isDone()) {
-        return false;
+        return true;
       }
       snapshot = null;
       requested.join();
     }
-    if (group.replica().status().snapshotIndex() >= round()) {
-      return true;
-    }
-    long neededBytes = 2 * group.machine().upkeep().sizeBytes();
+    return false;
+  }
+
+  private long newestBaseIndex() {
+    return group.replica().status().snapshotIndex() < round()
+        ? 0
+        : group.machine().saver().erasure().baseIndex(group.replica().snapshotDirectory());
+  }
+
+  /** Returns what the pass now waits for. */
+  private String requestSnapshot(long freeBytes) throws IOException {
+    long neededBytes = SnapshotErasure.neededBytes(group.machine().upkeep().sizeBytes());
     if (freeBytes < neededBytes) {
       throw new IOException("a full snapshot needs " + neededBytes + " free bytes on the disk");
     }
+    if (group.replica().status().snapshotIndex() >= group.machine().appliedIndex()) {
+      host.appendEntry(group); // Raft takes no second snapshot at the same index.
+      return "a full snapshot needs a new log entry from the group's leader";
+    }
     snapshot = group.replica().snapshot().toCompletableFuture();
-    return false;
+    return "a full snapshot is being written";
   }
 }

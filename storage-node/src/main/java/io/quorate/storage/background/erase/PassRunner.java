@@ -6,7 +6,6 @@ import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,34 +46,45 @@ final class PassRunner {
   }
 
   void tick() {
+    replicas.serving().forEach(this::restartIfUndone);
     List<Group> due =
         replicas.serving().filter(group -> ledger.of(group.groupId()).needsPass()).toList();
     passes.keySet().retainAll(due);
     obstacles.keySet().retainAll(ledger.all().keySet());
-    List<Group> done = new ArrayList<>();
     for (Group group : due) {
-      if (attempt(group.groupId(), () -> proceed(group))) {
-        done.add(group);
-      }
+      attempt(group.groupId(), () -> proceed(group));
     }
     ErasureProgress former = ledger.of(ErasureLedger.FORMER_REPLICAS);
-    boolean isLogDue = !done.isEmpty() || former.passAgeMs() >= times.coalesceMs();
+    boolean isLogDue =
+        passes.values().stream().anyMatch(ErasurePass::awaitsLogRewrite)
+            || former.passAgeMs() >= times.coalesceMs();
     if (isLogDue && attempt(ErasureLedger.FORMER_REPLICAS, this::rewriteLog)) {
       ledger.update(ErasureLedger.FORMER_REPLICAS, known -> known.erased(former.round()));
-      done.forEach(this::finish);
+      passes.values().forEach(ErasurePass::logRewritten);
+      ledger.save();
+    }
+    due.forEach(this::finishIfComplete);
+  }
+
+  /** A snapshot from a leader that has not made its own pass brings the purged data back. */
+  private void restartIfUndone(Group group) {
+    if (group.machine().saver().erasure().pollLoadedPurgedData()) {
+      passes.remove(group);
+      ledger.update(group.groupId(), known -> known.erased(0));
       ledger.save();
     }
   }
 
   private Optional<String> proceed(Group group) throws IOException {
+    long lastRound = ledger.of(group.groupId()).round();
+    passes.computeIfPresent(
+        group, (same, old) -> old.round() < lastRound && old.isReplaceable() ? null : old);
     ErasurePass pass =
         passes.computeIfAbsent(
             group,
             first ->
                 new ErasurePass(
-                    group,
-                    RoundProposer.stateOf(group).orElse(ErasureState.INITIAL),
-                    host.archiveOf(group.groupId())));
+                    group, RoundProposer.stateOf(group).orElse(ErasureState.INITIAL), host));
     // The snapshots that other passes have requested will need their space too.
     long reservedBytes = passes.values().stream().mapToLong(ErasurePass::pendingBytes).sum();
     return pass.proceed(host.freeBytes() - reservedBytes);
@@ -85,10 +95,17 @@ final class PassRunner {
     return Optional.empty();
   }
 
-  private void finish(Group group) {
-    long round = Objects.requireNonNull(passes.remove(group)).round();
+  private void finishIfComplete(Group group) {
+    restartIfUndone(group);
+    ErasurePass pass = passes.get(group);
+    if (pass == null || !pass.isComplete()) {
+      return;
+    }
+    passes.remove(group);
+    long round = pass.round();
     if (replicas.serving(group.groupId()).equals(Optional.of(group))) {
       ledger.update(group.groupId(), known -> known.erased(round));
+      ledger.save();
       LOG.info("purged data erased group={} index={}", group.groupId(), round);
     }
   }

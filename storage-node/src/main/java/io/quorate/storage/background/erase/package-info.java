@@ -7,7 +7,7 @@
  *       The round drops stored responses, and compacts the purged history once nothing holds it.
  *   <li>Each replica that has a finished round in its state makes a <i>pass</i>: it takes a full
  *       snapshot, drops the earlier snapshots and log, and rebuilds its store.
- *   <li>The node rewrites its shared log, once for all passes that have ended.
+ *   <li>The node rewrites its shared log, once for all passes that have dropped their entries.
  * </ol>
  *
  * <p>Every step can be repeated. Waits are measured by the monotonic clock and saved in the {@link

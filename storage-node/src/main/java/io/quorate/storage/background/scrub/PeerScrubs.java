@@ -18,7 +18,7 @@ public record PeerScrubs(String selfId, PeerCalls calls, CatalogFeed feed) {
   private static final long TIMEOUT_MS = 5_000;
 
   /** Makes the group's leader append an entry that changes no key. */
-  void appendEntry(Group group) {
+  public void appendEntry(Group group) {
     String leader = group.replica().leaderId();
     if (leader != null) {
       call(leader, ScrubRequest.newBuilder().setGroupId(group.groupId()).setAppendEntry(true));

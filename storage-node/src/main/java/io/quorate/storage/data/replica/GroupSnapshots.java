@@ -117,6 +117,15 @@ public final class GroupSnapshots implements SnapshotFiles {
   }
 
   @Override
+  public long baseIndex(Path directory) {
+    try (SnapshotParts parts = SnapshotParts.open(directory)) {
+      return parts.baseIndex();
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  @Override
   public Contents open(Path directory) {
     SnapshotParts parts = read(() -> SnapshotParts.open(directory));
     Contents contents = new OpenParts(parts, cancelled);

@@ -96,6 +96,11 @@ public final class SnapshotParts implements Closeable {
     return isFull;
   }
 
+  /** The log index of the oldest part if that is a full snapshot, else 0. */
+  public long baseIndex() {
+    return beginsWithIncrement() ? 0 : manifest.first(1).position().appliedIndex();
+  }
+
   boolean beginsWithIncrement() {
     return readers.get(0).isIncrement();
   }

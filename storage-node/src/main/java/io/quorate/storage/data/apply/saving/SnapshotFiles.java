@@ -30,6 +30,11 @@ public interface SnapshotFiles {
    */
   Position position(Path directory);
 
+  /** The log index of the full snapshot with which a snapshot begins; 0 if there is none. */
+  default long baseIndex(Path directory) {
+    return position(directory).appliedIndex();
+  }
+
   /**
    * Verifies the snapshot in a directory at full speed, and opens it.
    *

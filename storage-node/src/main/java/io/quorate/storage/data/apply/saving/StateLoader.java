@@ -83,6 +83,7 @@ public record StateLoader(
           if (snapshotIndex > saver.increments().position().appliedIndex()) {
             adopt(directory);
           }
+          saver.erasure().loaded(directory, owner.handle().store());
         });
   }
 

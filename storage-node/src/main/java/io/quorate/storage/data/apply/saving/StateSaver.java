@@ -3,7 +3,6 @@ package io.quorate.storage.data.apply.saving;
 import io.quorate.storage.data.apply.saving.SavedRows.IncompleteChangesException;
 import io.quorate.storage.data.apply.saving.SnapshotFiles.Increments;
 import io.quorate.storage.data.apply.saving.UnsavedLog.LogBytes;
-import io.quorate.storage.data.apply.state.ErasureState;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
@@ -51,6 +50,7 @@ public final class StateSaver {
   private final StoreOwner owner;
   private final SnapshotFiles files;
   private final Increments increments;
+  private final SnapshotErasure erasure;
   private final Executor background;
   private final UnsavedLog unsaved = new UnsavedLog();
 
@@ -77,6 +77,7 @@ public final class StateSaver {
     this.groupId = groupId;
     this.owner = owner;
     this.files = files;
+    this.erasure = new SnapshotErasure(files);
     this.increments = files.increments();
     this.background = background;
   }
@@ -84,6 +85,10 @@ public final class StateSaver {
   /** Makes large files fail while a check of the disk, which may block, returns true. */
   public void failWhile(BooleanSupplier isDiskExhausted) {
     this.isDiskExhausted = isDiskExhausted;
+  }
+
+  public SnapshotErasure erasure() {
+    return erasure;
   }
 
   public UnsavedLog unsaved() {
@@ -145,10 +150,7 @@ public final class StateSaver {
     PendingSnapshot snapshot;
     try {
       handle.store().keepChangesAfter(increments.position().revision());
-      long erasedIndex =
-          ErasureState.of(handle.store().latest(ErasureState.storeKey()))
-              .map(ErasureState::finishedIndex)
-              .orElse(0L);
+      long erasedIndex = SnapshotErasure.lastRound(handle.store());
       snapshot = new PendingSnapshot(handle, handle.pin(), unsaved.mark(), erasedIndex);
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
@@ -203,10 +205,7 @@ public final class StateSaver {
         !needsFull
             && increments.position().appliedIndex() <= position.appliedIndex()
             && increments.suitsSnapshot(store.sizeBytes())
-            // No snapshot after an erasure has the purged data, so a follower never installs it
-            // again.
-            && (snapshot.erasedIndex() == 0
-                || increments.hasFullSnapshotSince(snapshot.erasedIndex()))
+            && !erasure.isFullSnapshotDue(snapshot.erasedIndex(), store.sizeBytes(), directory)
             && tryIncrements(
                 () -> {
                   if (increments.isAtLimit()) {

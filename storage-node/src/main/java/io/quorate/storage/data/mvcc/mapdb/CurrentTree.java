@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
@@ -319,14 +321,18 @@ final class CurrentTree {
     return isWorn || (total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2);
   }
 
-  /** Iterates over the newest version of every key, each as of some moment during the iteration. */
-  Iterator<Row> rows() {
+  /**
+   * Iterates over the newest version of every key, each as of some moment during the iteration.
+   *
+   * @param reader runs the read of each chunk
+   */
+  Iterator<Row> rows(Function<Supplier<Chunk>, Chunk> reader) {
     // Writes may have merged the empty leaves. If not, this scan finds them again.
     isWorn = false;
     return Stream.iterate(
-            chunkFrom(new byte[0]),
+            reader.apply(() -> chunkFrom(new byte[0])),
             chunk -> !chunk.rows().isEmpty() || chunk.last() != null,
-            this::chunkAfter)
+            chunk -> reader.apply(() -> chunkAfter(chunk)))
         .flatMap(chunk -> chunk.rows().stream())
         .map(row -> new Row(row.key(), List.of(row.version())))
         .iterator();

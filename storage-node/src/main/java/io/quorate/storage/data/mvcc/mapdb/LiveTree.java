@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ final class LiveTree {
   /** Guarded by the write lock; notified of every written key. */
   private @Nullable TreeRebuild rebuild;
 
+  /** The rebuilds that have begun since the last one that succeeded. */
+  private final AtomicInteger attempts = new AtomicInteger();
+
   private volatile long notBeforeNanos = System.nanoTime();
 
   /**
@@ -76,7 +80,7 @@ final class LiveTree {
     try {
       tree.put(key, previous, next);
       if (rebuild != null) {
-        rebuild.changed(key);
+        rebuild.changed(key, previous == null, next.isDeleted());
       }
     } finally {
       writing.unlock();
@@ -89,7 +93,9 @@ final class LiveTree {
     try {
       tree.putSorted(keys, versions);
       if (rebuild != null) {
-        keys.forEach(rebuild::changed);
+        for (byte[] key : keys) {
+          rebuild.changed(key, false, false);
+        }
       }
     } finally {
       writing.unlock();
@@ -124,6 +130,11 @@ final class LiveTree {
         : Optional.empty();
   }
 
+  /** Whether repeated failures make even an erasure wait for the end of the pause. */
+  boolean isBackingOff() {
+    return attempts.get() > 1 && System.nanoTime() - notBeforeNanos < 0;
+  }
+
   private boolean isWorthIt(CurrentTree now) {
     try {
       // Require twice the space of the copy: writes have priority on the disk.
@@ -153,14 +164,16 @@ final class LiveTree {
       @Nullable CurrentTree old = tryRetain();
       if (old != null) {
         try {
+          attempts.incrementAndGet();
           rebuild(old);
+          attempts.set(0);
         } finally {
           old.release();
         }
       }
       return old != null;
     } finally {
-      notBeforeNanos = System.nanoTime() + policy.pauseNanos();
+      notBeforeNanos = System.nanoTime() + policy.pauseNanosAfter(attempts.get());
       isPlanned.set(false);
       rebuilding.release();
     }

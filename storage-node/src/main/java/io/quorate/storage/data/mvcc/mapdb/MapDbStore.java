@@ -402,6 +402,9 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public boolean erase(long revision) throws IOException {
+    if (current.isBackingOff()) {
+      throw new IOException("the store's last rebuilds failed, for example under too many writes");
+    }
     if (isNeededBefore(revision) || isMergePlanned.getAndSet(true)) {
       return false;
     }

@@ -3,22 +3,22 @@ package io.quorate.storage.data.mvcc.mapdb;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Iterator;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a tree into a new, smaller file while writes continue.
  *
- * <p>The first pass copies each key as it was at some moment. Keys written since the start are
- * tracked and copied again, in catch-up rounds that get shorter, since each takes less time than
- * the one before. The last few are copied under the write lock: then both trees are equal, and the
- * new one takes over before the next write. Otherwise, a write costs only one insertion into a set.
+ * <p>The first pass copies each key as it was at some moment. The {@link StaleKeys} are then copied
+ * again, in catch-up rounds that get shorter, since each takes less time than the one before. The
+ * last few are copied under the write lock: then both trees are equal, and the new one takes over
+ * before the next write. Otherwise, a write costs only one insertion into a set.
  *
  * <p>One thread runs it; the writer calls {@link #changed} under the write lock.
  */
@@ -27,7 +27,7 @@ final class TreeRebuild {
   /**
    * The bounds of one rebuild.
    *
-   * @param changedKeys the rebuild is aborted when more keys change during one round
+   * @param changedKeys the rebuild is aborted when more keys are stale
    * @param changedBytes the same limit for the total size of these keys
    * @param lastKeys the maximum number of keys copied while writes are blocked
    * @param rounds the rebuild is aborted after this many catch-up rounds, since writes outpace it
@@ -42,11 +42,7 @@ final class TreeRebuild {
   private final Limits limits;
   private final BackgroundRateLimit pace;
   private final BooleanSupplier cancelled;
-
-  // Guarded by the write lock.
-  private TreeSet<byte[]> changed = new TreeSet<>(Arrays::compareUnsigned);
-  private long changedBytes;
-  private boolean isTooMuch;
+  private final StaleKeys stale;
 
   /**
    * @param old the caller holds a reference to it
@@ -64,19 +60,14 @@ final class TreeRebuild {
     this.file = file;
     this.writing = writing;
     this.limits = limits;
+    this.stale = new StaleKeys(limits);
     this.pace = pace;
     this.cancelled = cancelled;
   }
 
   /** Records that a key was written; under the write lock. */
-  void changed(byte[] key) {
-    if (!isTooMuch && changed.add(key)) {
-      changedBytes += key.length;
-      if (changed.size() > limits.changedKeys() || changedBytes > limits.changedBytes()) {
-        isTooMuch = true;
-        changed.clear();
-      }
-    }
+  void changed(byte[] key, boolean isCreated, boolean isDeleted) {
+    stale.changed(key, isCreated, isDeleted);
   }
 
   /**
@@ -86,7 +77,7 @@ final class TreeRebuild {
    *     then deleted, as after any other failure
    */
   void run(Consumer<CurrentTree> takeOver) {
-    CurrentTree fresh = TreeFiles.load(file, paced(old.rows()), row -> {});
+    CurrentTree fresh = TreeFiles.load(file, paced(old.rows(this::readChunk)), row -> {});
     boolean isTaken = false;
     try {
       for (int round = 0; round < limits.rounds() && !isTaken; round++) {
@@ -102,26 +93,38 @@ final class TreeRebuild {
     }
   }
 
+  private CurrentTree.Chunk readChunk(Supplier<CurrentTree.Chunk> read) {
+    betweenWrites(stale::beginChunk);
+    CurrentTree.Chunk chunk = read.get();
+    betweenWrites(() -> stale.endChunk(chunk.last()));
+    return chunk;
+  }
+
+  private void betweenWrites(Runnable action) {
+    writing.lock();
+    try {
+      action.run();
+    } finally {
+      writing.unlock();
+    }
+  }
+
   private boolean catchUp(CurrentTree fresh, Consumer<CurrentTree> takeOver) {
-    TreeSet<byte[]> round;
+    Set<byte[]> round;
     pace.pass(0, cancelled); // before taking the lock, since it may block for long
     writing.lock();
     try {
-      if (isTooMuch) {
-        throw new CancellationException("too much of it is written");
-      }
-      round = changed;
+      round = stale.nextRound();
       if (round.size() <= limits.lastKeys()) {
         round.forEach(key -> copy(key, fresh));
         takeOver.accept(fresh);
         return true;
       }
-      changed = new TreeSet<>(Arrays::compareUnsigned);
-      changedBytes = 0;
     } finally {
       writing.unlock();
     }
     for (byte[] key : round) {
+      stale.requireWithinLimits();
       pace.pass(copy(key, fresh), cancelled);
     }
     return false;
@@ -152,6 +155,7 @@ final class TreeRebuild {
 
       @Override
       public Row next() {
+        stale.requireWithinLimits();
         Row row = rows.next();
         pace.pass(row.key().length + row.versions().get(0).value().length, cancelled);
         return row;

@@ -46,7 +46,7 @@ public final class LogReplay {
         if (start.mismatch(ByteBuffer.allocate(start.remaining())) < 0) {
           unused.add(file);
         } else {
-          Path aside = file.resolveSibling(file.getFileName() + ".damaged");
+          Path aside = file.resolveSibling(file.getFileName() + SharedLog.DAMAGED);
           LOG.error("the header of {} is damaged; it is kept as {}", file, aside);
           Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
         }

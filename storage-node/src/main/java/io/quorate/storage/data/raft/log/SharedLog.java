@@ -1,5 +1,7 @@
 package io.quorate.storage.data.raft.log;
 
+import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,13 +31,18 @@ public final class SharedLog implements AutoCloseable {
   /** The directory of an earlier release's log. */
   public static final String OLD_LOG = "rocksdb";
 
+  /** The suffix of a damaged file or directory that is kept until the next erasure. */
+  public static final String DAMAGED = ".damaged";
+
   private static final Logger LOG = LoggerFactory.getLogger(SharedLog.class);
 
+  private final Path directory;
   private final NodeLog log;
   private final Watermarks watermarks;
   private final Map<String, LogDamage> damages = new TreeMap<>();
 
-  private SharedLog(NodeLog log, Watermarks watermarks) {
+  private SharedLog(Path directory, NodeLog log, Watermarks watermarks) {
+    this.directory = directory;
     this.log = log;
     this.watermarks = watermarks;
   }
@@ -54,7 +61,8 @@ public final class SharedLog implements AutoCloseable {
     try {
       Files.createDirectories(directory);
       Watermarks watermarks = Watermarks.open(directory.resolve("watermarks"));
-      SharedLog shared = new SharedLog(NodeLog.open(directory.resolve(SEGMENTS)), watermarks);
+      SharedLog shared =
+          new SharedLog(directory, NodeLog.open(directory.resolve(SEGMENTS)), watermarks);
       shared.compareGroups();
       return shared;
     } catch (IOException e) {
@@ -196,9 +204,21 @@ public final class SharedLog implements AutoCloseable {
     return log.scrub(pace);
   }
 
-  /** See {@link NodeLog#erase}. */
+  /** As {@link NodeLog#erase}, and deletes the damaged logs that were set aside. */
   public void eraseDroppedEntries() {
     log.erase();
+    UncheckedIo.run("damaged logs were not deleted", this::deleteDamaged);
+  }
+
+  private void deleteDamaged() throws IOException {
+    for (Path parent : List.of(directory, directory.resolve(SEGMENTS))) {
+      for (Path file : DurableFiles.list(parent)) {
+        if (file.toString().endsWith(DAMAGED)) {
+          DurableFiles.deleteTree(file);
+        }
+      }
+      DurableFiles.syncDirectory(parent);
+    }
   }
 
   /** Rewrites the damaged parts of the watermark file, and returns whether there were any. */

@@ -8,6 +8,8 @@ import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.SimulatedDisk;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,5 +85,29 @@ final class FullDiskSavingTest {
 
     assertThat(replica.machine.failure()).isNull();
     assertThat(replica.machine.appliedIndex()).isZero();
+  }
+
+  @Test
+  void anErasureGetsItsFullSnapshotOnlyWhenThereIsSpace() throws IOException {
+    replica.put("a", new byte[100_000]);
+    replica.saveSnapshot();
+    long round = replica.finishErasureRound();
+    SnapshotErasure erasure = replica.machine.saver().erasure();
+    replica.reportFreeBytes(70_000);
+    Path incremental = replica.saveSnapshot();
+    assertThat(erasure.baseIndex(incremental)).isEqualTo(1);
+
+    SavedReplica follower =
+        new SavedReplica(
+            Files.createDirectory(disk.root().resolve("follower")), new InMemoryStores(), 1, 0);
+    assertThat(follower.machine.loadSnapshot(incremental)).isTrue();
+    assertThat(follower.machine.saver().erasure().pollLoadedPurgedData()).isTrue();
+
+    replica.reportFreeBytes(1_000_000);
+    replica.put("b", new byte[1]);
+    Path full = replica.saveSnapshot();
+    assertThat(erasure.baseIndex(full)).isGreaterThan(round);
+    assertThat(follower.machine.loadSnapshot(full)).isTrue();
+    assertThat(follower.machine.saver().erasure().pollLoadedPurgedData()).isFalse();
   }
 }

@@ -110,6 +110,20 @@ public final class SavedReplica implements AutoCloseable {
         new Command.Data(new Operation.Put(1, 0, 1, Condition.ALWAYS, name, value)));
   }
 
+  /** Purges the tenant's history, and returns the index that finishes the round of erasure. */
+  public long finishErasureRound() {
+    apply(new Command.Erase(Command.Erase.Step.ENABLE));
+    put("purged", new byte[1]);
+    apply(new Command.Data(new Operation.Revise(1, 0, 1, Operation.Revise.Action.COMPACT, 0)));
+    apply(new Command.Erase(Command.Erase.Step.BEGIN));
+    apply(new Command.Erase(Command.Erase.Step.FINISH));
+    return machine.appliedIndex();
+  }
+
+  public void reportFreeBytes(long bytes) {
+    machine.saver().erasure().measureSpaceBy(directory -> bytes);
+  }
+
   public Path saveSnapshot() throws IOException {
     Path directory = Files.createDirectory(home.resolve("snapshot-" + ++snapshots));
     writeSnapshot(directory);

@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static io.quorate.storage.data.mvcc.Mutator.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.Mutator;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -296,5 +299,67 @@ final class RebuildTest {
     planned.run();
     meanwhile = () -> {};
     assertThat(store.reclaim()).isPresent();
+  }
+
+  private void writeBoth(Consumer<Mutator> change) {
+    for (Mutator target : List.of(write, writeTwin)) {
+      target.next();
+      change.accept(target);
+      target.publish();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "z"})
+  void itEndsBesideABusyQueue(String queue) throws IOException {
+    fill(new Limits(20, 1 << 20, 10, 20), new Random(19));
+    IntStream.range(0, 600).forEach(i -> writeBoth(to -> to.put("more" + i, "value")));
+    int[] jobs = {0};
+    meanwhile =
+        () -> {
+          int job = jobs[0]++;
+          writeBoth(to -> to.put(queue + (job + 3), "job"));
+          writeBoth(to -> to.delete(queue + job));
+        };
+    rebuild();
+    assertThat(trees(home())).containsExactly("current-1.mapdb");
+    assertEqualToTwin();
+  }
+
+  @Test
+  void aHopelessCopyEndsEarlyAndIsNotRepeatedAtOnce() {
+    int[] rows = {0};
+    BackgroundRateLimit pace =
+        (bytes, cancelled) -> {
+          write.next();
+          write.put("a" + rows[0]++, "value");
+          write.publish();
+        };
+    RebuildPolicy policy =
+        new RebuildPolicy(pace, tree -> true, SECONDS.toNanos(300), new Limits(20, 1 << 20, 3, 20));
+    store = new MapDbStores(policy, MergePolicy.DEFAULT).create(home());
+    write = new Mutator(store);
+    write.next();
+    IntStream.range(0, KEYS).forEach(i -> write.put("key" + i, "value"));
+    write.publish();
+    rebuild();
+    assertThat(rows[0]).isEqualTo(21);
+    assertThatThrownBy(() -> store.erase(0)).hasMessageContaining("too much");
+    assertThatThrownBy(() -> store.erase(0)).hasMessageContaining("last rebuilds failed");
+  }
+
+  @Test
+  void aKeyThatAChunkOrARoundMayHaveCopiedStaysStale() {
+    StaleKeys stale = new StaleKeys(FEW);
+    stale.beginChunk();
+    stale.changed(bytes("a"), true, false);
+    stale.changed(bytes("y"), true, false);
+    stale.endChunk(bytes("m"));
+    stale.changed(bytes("a"), false, true);
+    stale.changed(bytes("z"), true, false);
+    assertThat(stale.nextRound()).map(Mutator::text).containsExactly("a");
+    stale.changed(bytes("a"), true, false);
+    stale.changed(bytes("a"), false, true);
+    assertThat(stale.nextRound()).map(Mutator::text).containsExactly("a");
   }
 }

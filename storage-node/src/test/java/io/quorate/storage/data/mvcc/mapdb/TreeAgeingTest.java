@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,7 +171,7 @@ final class TreeAgeingTest {
       put(key("job", i), 8);
       delete(key("job", i - 100));
     }
-    tree.rows().forEachRemaining(row -> {});
+    tree.rows(Supplier::get).forEachRemaining(row -> {});
     assertThat(tree.isWasteful()).as("after an aborted rebuild").isFalse();
     assertThat(jobs(1).leaves()).isLessThanOrEqualTo(3);
   }

@@ -391,4 +391,19 @@ class NodeLogTest {
       assertThat(openGroup(log, "quiet").get(1)).containsExactly(7);
     }
   }
+
+  @Test
+  void anErasureDeletesDamagedLogs() throws Exception {
+    Path old = Files.createDirectory(directory.resolve("rocksdb.damaged"));
+    Files.writeString(old.resolve("1.sst"), "secret");
+    Path segments = Files.createDirectory(directory.resolve(SharedLog.SEGMENTS));
+    Path segment = Files.writeString(segments.resolve("000000000001" + WalPool.IN_USE), "secret");
+    Path aside = segments.resolve(segment.getFileName() + ".damaged");
+    try (SharedLog log = SharedLog.open(directory)) {
+      assertThat(aside).exists();
+      log.eraseDroppedEntries();
+    }
+    assertThat(aside).doesNotExist();
+    assertThat(old).doesNotExist();
+  }
 }

@@ -84,9 +84,10 @@ public record RocksDbImport(RocksDB db, NodeLog log) {
         if (!isDamage(e)) {
           throw new IOException("RocksDB: " + e.getMessage(), e);
         }
-        Path aside = old.resolveSibling("rocksdb.damaged");
+        Path aside = old.resolveSibling(SharedLog.OLD_LOG + SharedLog.DAMAGED);
         LOG.error("the log in {} does not open, and is kept as {}", old, aside, e);
         DurableFiles.deleteTree(aside);
+        DurableFiles.deleteTree(copy);
         Files.move(old, aside);
         return;
       }
