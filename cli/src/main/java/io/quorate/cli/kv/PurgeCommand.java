@@ -75,6 +75,7 @@ final class PurgeCommand extends ResultCommand {
             "deleted "
                 + Units.count(done.purged(), "kept version")
                 + ", and compacted the history window");
+    shell.say("The old values leave the nodes' files within a day, and stay in backups.");
     if (exists) {
       shell.say(
           "The key's current value stays. If that is the secret, overwrite or delete it, and purge again.");
