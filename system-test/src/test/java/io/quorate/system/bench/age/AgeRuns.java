@@ -37,7 +37,7 @@ public record AgeRuns(Scale scale) {
   private static final int JOBS = 44_000;
 
   private static final int ETCD_JOBS = 4_000;
-  private static final int LARGE_STORE_JOBS = 10_000;
+  private static final int LARGE_STORE_JOBS = 40_000;
 
   /** All loads, beside one member of etcd. */
   public AgeResults mixed() throws Exception {
@@ -109,10 +109,9 @@ public record AgeRuns(Scale scale) {
       CpuMeter.awaitIncrements(QuorateSide.pids(cluster));
       ApplicationLoads application = new ApplicationLoads(store, scale);
       List<AgeLoad> loads = List.of(application.queue(LARGE_STORE_JOBS), application.firstJob());
-      // These rounds are short, so the compilers need more of them.
       AgeResults results =
           run(
-              2 * scale.warmUpRounds(),
+              scale.warmUpRounds(),
               List.of(
                   new AgeingSystem(
                       "Quorate", Footprint.of(cluster), loads, application::checkLiveData)));
