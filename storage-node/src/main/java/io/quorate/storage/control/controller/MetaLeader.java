@@ -18,6 +18,8 @@ import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.control.catalog.StoredCatalog;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobRunner;
+import io.quorate.storage.control.job.TaskBackoff;
+import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
 import io.quorate.storage.control.job.backup.ScheduledBackups;
 import io.quorate.storage.control.job.membership.AutomaticRepair;
 import io.quorate.storage.control.job.membership.MemberAdoption;
@@ -46,6 +48,7 @@ public final class MetaLeader {
   private static final Logger LOG = LoggerFactory.getLogger(MetaLeader.class);
 
   private static final long TENANT_CHECK_MS = 1_000;
+  private static final String RECORD_NODES = "record the nodes";
 
   private final NodeConfig config;
   private final PeerIdentities peers;
@@ -55,6 +58,7 @@ public final class MetaLeader {
   private final ClusterObserver observer;
   private final MoveDrivers moves;
   private final JobRunner jobs;
+  private final TaskBackoff tasks;
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
   private final PendingStep step = new PendingStep();
@@ -83,6 +87,7 @@ public final class MetaLeader {
     this.observer = observer;
     this.moves = moves;
     this.jobs = jobs;
+    this.tasks = jobs.tasks();
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
@@ -113,9 +118,13 @@ public final class MetaLeader {
       step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
     } else {
       states.forgetLost(catalog.view());
-      NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
-          .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
-      hasNewObservation |= observer.tick(catalog.view(), meta.replica().status().term());
+      recordNodes(meta, catalog);
+      hasNewObservation |=
+          tasks
+              .call(
+                  "observe the cluster",
+                  () -> observer.tick(catalog.view(), meta.replica().status().term()))
+              .orElse(false);
       JobContext context = jobContext(catalog.view(), nowMs);
       jobs.observe(context);
       if (step.isDone()) {
@@ -124,8 +133,21 @@ public final class MetaLeader {
       if (tenantStep.isDone()) {
         jobs.next(context, true).ifPresent(change -> submit(meta, change, tenantStep));
       }
-      signingKeys.tick(meta, catalog, nowMs);
-      moves.tick(meta);
+      tasks.run("rotate the signing keys", () -> signingKeys.tick(meta, catalog, nowMs));
+      tasks.run("drive the moves", () -> moves.tick(meta));
+    }
+  }
+
+  private void recordNodes(Group meta, CatalogContent catalog) {
+    if (!tasks.isPaused(RECORD_NODES)) {
+      tasks.run(
+          "plan the records of nodes",
+          () ->
+              NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
+                  .ifPresent(
+                      change ->
+                          step.begin(
+                              tasks.track(RECORD_NODES, meta.propose(change)), "recording nodes")));
     }
   }
 
@@ -141,28 +163,50 @@ public final class MetaLeader {
         MonotonicClock.nowMs());
   }
 
-  private Optional<CatalogChange.Builder> nextChange(CatalogContent catalog, JobContext context) {
+  private Optional<PlannedChange> nextChange(CatalogContent catalog, JobContext context) {
     CatalogView view = catalog.view();
-    return FormatLevels.next(view, states.nodes())
+    return tasks
+        .plan("raise the format level", () -> FormatLevels.next(view, states.nodes()))
         .or(() -> jobs.next(context, false))
-        .or(() -> MemberAdoption.next(view, states, context.monotonicMs()))
-        .or(new AutomaticRepair(view, states, context.observed(), context.monotonicMs())::next)
+        .or(
+            () ->
+                tasks.plan(
+                    "adopt the members of a group",
+                    () -> MemberAdoption.next(view, states, context.monotonicMs())))
+        .or(
+            () ->
+                tasks.plan(
+                    "begin a repair",
+                    new AutomaticRepair(view, states, context.observed(), context.monotonicMs())
+                        ::next))
         .or(() -> nextOfAutopilot(view))
         .or(() -> nextOfTenants(catalog, context));
   }
 
-  private void submit(Group meta, CatalogChange.Builder change, PendingStep lane) {
+  private void submit(Group meta, PlannedChange planned, PendingStep lane) {
+    CatalogChange.Builder change = planned.change();
     lane.begin(
-        catalogService.change(meta, change),
+        tasks.track(planned.task(), catalogService.change(meta, change)),
         change.getChangeCase().name().toLowerCase(Locale.ROOT));
   }
 
   /** Decides once for each observation. Outages are saved even while the autopilot is off. */
-  private Optional<CatalogChange.Builder> nextOfAutopilot(CatalogView view) {
+  private Optional<PlannedChange> nextOfAutopilot(CatalogView view) {
     if (!hasNewObservation) {
       return Optional.empty();
     }
     hasNewObservation = false;
+    return tasks
+        .plan("run the autopilot", () -> autopilotChange(view))
+        .or(
+            () ->
+                tasks.plan(
+                    "save the outages of nodes",
+                    () ->
+                        observer.unsaved(view).map(CatalogChange.newBuilder()::setSaveAutopilot)));
+  }
+
+  private Optional<CatalogChange.Builder> autopilotChange(CatalogView view) {
     Optional<Autopilot.Verdict> verdict =
         observer
             .current()
@@ -170,27 +214,25 @@ public final class MetaLeader {
             .map(observed -> Autopilot.of(observed).next(view, observed))
             .filter(next -> next.change().isPresent());
     verdict.ifPresent(next -> LOG.info("autopilot acts reason=\"{}\"", next.reason()));
-    return verdict
-        .flatMap(Autopilot.Verdict::change)
-        .map(CatalogChange::toBuilder)
-        .or(() -> observer.unsaved(view).map(CatalogChange.newBuilder()::setSaveAutopilot));
+    return verdict.flatMap(Autopilot.Verdict::change).map(CatalogChange::toBuilder);
   }
 
   /**
    * The next purge or scheduled backup. This visits all tenants, so it pauses when nothing is due.
    */
-  private Optional<CatalogChange.Builder> nextOfTenants(
-      CatalogContent catalog, JobContext context) {
+  private Optional<PlannedChange> nextOfTenants(CatalogContent catalog, JobContext context) {
     long monotonicMs = context.monotonicMs();
     if (monotonicMs < nextTenantCheckMs && catalog.view().getJobsCount() == checkedJobs) {
       return Optional.empty();
     }
-    Optional<CatalogChange.Builder> next =
-        TenantPurger.next(catalog.view(), states, context.nowMs())
+    Optional<PlannedChange> next =
+        tasks
+            .plan(
+                "purge a tenant", () -> TenantPurger.next(catalog.view(), states, context.nowMs()))
             .or(
                 () ->
                     ScheduledBackups.next(
-                        catalog.tenants(), context, config.controller().parallelBackups()));
+                        catalog.tenants(), context, config.controller().parallelBackups(), tasks));
     checkedJobs = catalog.view().getJobsCount();
     nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
     return next;

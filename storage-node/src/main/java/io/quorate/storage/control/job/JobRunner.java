@@ -6,12 +6,15 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.finding.Findings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Advances the jobs of all kinds at the leader of {@code meta}, and enforces their deadlines. The
@@ -22,7 +25,13 @@ public final class JobRunner {
   private static final long STALLED_MS = TimeUnit.MINUTES.toMillis(30);
   private static final int MAX_FINDINGS = 5;
 
+  // Each job has three tasks, so that an event that fails does not suspend the deadline.
+  private static final String OBSERVE = "observe";
+  private static final String ADVANCE = "advance";
+  private static final String EXPIRE = "enforce the deadline of";
+
   private final long deadlineMs;
+  private final TaskBackoff tasks;
   private volatile Map<Long, Progress> progress = Map.of();
 
   /** The last progress of a job, and the time since then. */
@@ -32,7 +41,17 @@ public final class JobRunner {
    * @param deadlineMs how long a job may make no progress
    */
   public JobRunner(long deadlineMs) {
+    this(deadlineMs, new TaskBackoff(MonotonicClock::nowMs));
+  }
+
+  JobRunner(long deadlineMs, TaskBackoff tasks) {
     this.deadlineMs = deadlineMs;
+    this.tasks = tasks;
+  }
+
+  /** The backoff of the jobs, which the controller shares for its other tasks. */
+  public TaskBackoff tasks() {
+    return tasks;
   }
 
   /** Notes which jobs have made progress: their record has changed, or nodes work for them. */
@@ -40,7 +59,8 @@ public final class JobRunner {
     Map<Long, Progress> next = new TreeMap<>();
     long nowMs = context.monotonicMs();
     for (JobRecord job : context.view().getJobsList()) {
-      long workDone = Jobs.kindOf(job).workDone(job, context);
+      long workDone =
+          tasks.call(task(OBSERVE, job), () -> Jobs.kindOf(job).workDone(job, context)).orElse(0L);
       Progress last = progress.get(job.getJobId());
       // A node that falls silent and then reports the same again has made no progress.
       if (last != null
@@ -52,23 +72,41 @@ public final class JobRunner {
         next.put(job.getJobId(), new Progress(job, workDone, nowMs, 0));
       }
     }
+    for (Progress last : progress.values()) {
+      Progress now = next.get(last.job().getJobId());
+      if (now == null || !now.job().equals(last.job())) {
+        // The clean-up of a cancelled job must not wait for the pause of the step that failed.
+        Stream.of(OBSERVE, ADVANCE, EXPIRE).forEach(verb -> tasks.clear(task(verb, last.job())));
+      }
+    }
     progress = next;
+  }
+
+  private static String task(String verb, JobRecord job) {
+    return verb + " job " + job.getJobId();
   }
 
   /** Discards the progress, when this node does not lead {@code meta}. */
   public void reset() {
+    tasks.reset();
     progress = Map.of();
   }
 
   /**
-   * The next event of a job, or the end of one that has missed its deadline.
+   * The end of a job that has missed its deadline, or else its next event. The caller reports the
+   * outcome to {@link TaskBackoff#track}.
    *
    * @param ofTenants chooses between the kinds that {@link JobKind#isStartedByTenants} and the rest
    */
-  public Optional<CatalogChange.Builder> next(JobContext context, boolean ofTenants) {
+  public Optional<PlannedChange> next(JobContext context, boolean ofTenants) {
     return context.view().getJobsList().stream()
-        .filter(job -> Jobs.kindOf(job).isStartedByTenants() == ofTenants)
-        .flatMap(job -> event(job, context).or(() -> expiry(job, context)).stream())
+        .filter(job -> Jobs.isStartedByTenants(job) == ofTenants)
+        .flatMap(
+            job ->
+                tasks
+                    .plan(task(EXPIRE, job), () -> expiry(job, context))
+                    .or(() -> tasks.plan(task(ADVANCE, job), () -> event(job, context)))
+                    .stream())
         .findFirst();
   }
 
@@ -102,6 +140,10 @@ public final class JobRunner {
   }
 
   public List<Finding> findings() {
+    return Stream.concat(stalled().stream(), tasks.findings().stream()).toList();
+  }
+
+  private List<Finding> stalled() {
     long warningMs = Math.min(STALLED_MS, deadlineMs / 2);
     return progress.values().stream()
         .filter(last -> last.stalledMs() > warningMs)

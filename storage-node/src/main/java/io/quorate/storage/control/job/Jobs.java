@@ -207,4 +207,9 @@ public final class Jobs {
   public static void catalogWentBack(CatalogTransaction catalog) {
     KINDS.forEach(kind -> kind.catalogWentBack(catalog));
   }
+
+  /** Unlike {@link #kindOf}, it does not fail for a job of an unknown kind. */
+  static boolean isStartedByTenants(JobRecord job) {
+    return KINDS.stream().anyMatch(kind -> kind.isStartedByTenants() && kind.owns(job));
+  }
 }

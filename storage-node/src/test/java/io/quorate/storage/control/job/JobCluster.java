@@ -20,6 +20,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Use;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -82,7 +84,11 @@ final class JobCluster {
   }
 
   final MoveCatalog catalog = new MoveCatalog();
-  final JobRunner runner = new JobRunner(DEADLINE_MS);
+  final JobRunner runner = new JobRunner(DEADLINE_MS, new TaskBackoff(() -> catalog.nowMs));
+
+  /** The jobs whose events the catalog rejects. */
+  final Set<Long> rejected = new HashSet<>();
+
   final Set<Long> stuck = new HashSet<>();
 
   /** By job, what the node reports of its work. */
@@ -141,11 +147,22 @@ final class JobCluster {
   boolean step() {
     JobContext context = context(catalog.view());
     runner.observe(context);
-    Optional<CatalogChange.Builder> change =
+    Optional<TaskBackoff.PlannedChange> change =
         runner.next(context, false).or(() -> runner.next(context, true));
-    change.ifPresent(catalog::change);
+    change.ifPresent(this::submit);
     return change.isPresent()
         || working(context.view()).anyMatch(job -> driveMove(job, context.view()));
+  }
+
+  private void submit(TaskBackoff.PlannedChange planned) {
+    var unused =
+        runner
+            .tasks()
+            .track(
+                planned.task(),
+                rejected.contains(planned.change().getAdvanceJob().getJobId())
+                    ? CompletableFuture.failedStage(ErrorCode.CONFLICT.error("planted"))
+                    : CompletableFuture.completedStage(catalog.change(planned.change())));
   }
 
   private Stream<JobRecord> working(CatalogView view) {

@@ -87,6 +87,50 @@ final class JobRunnerTest {
   }
 
   @Test
+  void aJobWhoseEventsAreRejectedIsReportedAndStopsNoOther() {
+    long failing = cluster.begin(Start.BACKUP);
+    cluster.rejected.add(failing);
+    long other = cluster.begin(Start.RESTORE);
+
+    cluster.run(1_000, 20);
+
+    assertThat(cluster.job(other).getResult()).isEqualTo("ok");
+    assertThat(cluster.runner.findings())
+        .singleElement()
+        .satisfies(
+            finding ->
+                assertThat(finding.getMessage()).endsWith("advance job " + failing + ": planted"));
+    cluster.rejected.clear();
+    cluster.run(30_000, 1);
+    assertThat(cluster.job(failing).getResult()).isEqualTo("ok");
+    assertThat(cluster.runner.findings()).isEmpty();
+  }
+
+  @Test
+  void aJobWhoseEventsAreRejectedStillHasItsDeadline() {
+    long jobId = cluster.begin(Start.BACKUP);
+    cluster.rejected.add(jobId);
+
+    cluster.run(HOUR_MS, 25);
+
+    assertThat(cluster.job(jobId).getError()).isEqualTo("the job has made no progress for 1 day");
+  }
+
+  @Test
+  void aJobThatThrowsStopsNoOther() {
+    long other = cluster.begin(Start.BACKUP);
+    JobRecord.Builder ofUnknownKind = JobRecord.newBuilder().setJobId(0).setKind("tenant.reindex");
+    ofUnknownKind.getSummaryBuilder().setProgress("waiting");
+    cluster.catalog.records.put(CatalogKeys.runningJob(0), ofUnknownKind.build());
+
+    cluster.run(10_000, 1);
+
+    assertThat(cluster.job(other).getResult()).isEqualTo("ok");
+    assertThat(cluster.runner.findings())
+        .anyMatch(finding -> finding.getMessage().contains("advance job 0"));
+  }
+
+  @Test
   void aNodeThatComesAndGoesIsNoProgress() {
     long jobId = beginStuck(Start.BACKUP);
     for (int hour = 0; hour < 13; hour++) {

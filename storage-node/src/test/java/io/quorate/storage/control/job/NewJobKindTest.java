@@ -60,7 +60,7 @@ final class NewJobKindTest {
     cluster.runner.observe(withoutLeadersAt(0));
     cluster.runner.observe(late);
     assertThat(cluster.runner.findings()).hasSize(1);
-    cluster.catalog.change(cluster.runner.next(late, false).orElseThrow());
+    cluster.catalog.change(cluster.runner.next(late, false).orElseThrow().change());
     assertThat(Job.of(cluster.job(jobId)).info().error()).startsWith("deadline_exceeded");
   }
 

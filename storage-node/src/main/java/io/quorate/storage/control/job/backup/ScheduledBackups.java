@@ -24,14 +24,37 @@ import io.quorate.storage.control.admin.tenant.BackupSchedules;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
+import io.quorate.storage.control.job.TaskBackoff;
+import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Starts the backups of schedules and their test restores, and records their outcomes. Pure. */
+/** Starts the backups of schedules and their test restores, and records their outcomes. */
 public final class ScheduledBackups {
   private ScheduledBackups() {}
+
+  /** The next change of the schedules. One whose backup can't begin backs off alone. */
+  public static Optional<PlannedChange> next(
+      TenantDirectory tenants, JobContext context, int parallel, TaskBackoff tasks) {
+    Predicate<ScheduledSubject> mayBegin =
+        due -> !tasks.isPaused(task(due.tenant().getName(), due.group()));
+    return tasks
+        .plan("run the backup schedules", () -> next(tenants, context, parallel, mayBegin))
+        .map(
+            planned -> {
+              CreateBackupRequest backup = planned.change().getCreateBackup();
+              return planned.change().hasCreateBackup()
+                  ? new PlannedChange(task(backup.getTenant(), backup.getGroup()), planned.change())
+                  : planned;
+            });
+  }
+
+  private static String task(String tenant, String group) {
+    return "begin the scheduled backup of " + (group.isEmpty() ? tenant : "group " + group);
+  }
 
   /**
    * The next scheduled backup that is due, by the wall clock, while fewer than {@code parallel}
@@ -39,8 +62,11 @@ public final class ScheduledBackups {
    * after the gap need a new backup. The gap is recorded first, because only the leader that found
    * it reports it.
    */
-  public static Optional<CatalogChange.Builder> next(
-      TenantDirectory tenants, JobContext context, int parallel) {
+  static Optional<CatalogChange.Builder> next(
+      TenantDirectory tenants,
+      JobContext context,
+      int parallel,
+      Predicate<ScheduledSubject> mayBegin) {
     NodeStates states = context.states();
     CatalogView view = tenants.view();
     long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
@@ -56,6 +82,7 @@ public final class ScheduledBackups {
     }
     return ScheduledSubject.active(view)
         .filter(due -> isDue(due.schedule(), gapAtMs, context.nowMs()))
+        .filter(mayBegin)
         .filter(due -> !isDamaged(due, tenants))
         .filter(
             due ->

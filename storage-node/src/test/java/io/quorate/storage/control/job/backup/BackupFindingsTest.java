@@ -9,13 +9,19 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.Archiver;
 import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobContexts;
+import io.quorate.storage.control.job.TaskBackoff;
+import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** What health says about backups, and the backup that a gap causes. */
@@ -105,10 +111,30 @@ class BackupFindingsTest {
         .isEqualTo("acme");
   }
 
+  @Test
+  void aBackupThatCannotBeginDoesNotBlockTheBackupsOfOthers() {
+    schedule("stuck", 3, "g1").setLastAtMs(1);
+    schedule("acme", 4, "g1").setLastAtMs(2);
+    TaskBackoff tasks = new TaskBackoff(() -> 0);
+    JobContext context = JobContexts.of(view.build(), leading("g1", 0), Set.of(), NOW, 0);
+    Supplier<PlannedChange> next =
+        () ->
+            ScheduledBackups.next(TenantDirectory.of(view.build()), context, 1, tasks)
+                .orElseThrow();
+
+    var unused =
+        tasks.track(
+            next.get().task(),
+            CompletableFuture.failedStage(ErrorCode.UNAVAILABLE.error("no cut")));
+
+    assertThat(next.get().change().getCreateBackup().getTenant()).isEqualTo("acme");
+  }
+
   private Optional<CatalogChange.Builder> nextBackup(NodeStates states) {
     return ScheduledBackups.next(
         TenantDirectory.of(view.build()),
         JobContexts.of(view.build(), states, Set.of(), NOW, 0),
-        1);
+        1,
+        due -> true);
   }
 }

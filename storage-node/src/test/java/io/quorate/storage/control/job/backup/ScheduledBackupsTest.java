@@ -35,7 +35,8 @@ final class ScheduledBackupsTest {
     return ScheduledBackups.next(
             TenantDirectory.of(view.build()),
             JobContexts.of(view.build(), new NodeStates(), handingOver, 1_000, 0),
-            parallel)
+            parallel,
+            due -> true)
         .map(change -> change.getCreateBackup().getTenant());
   }
 
