@@ -6,6 +6,7 @@ import io.quorate.internal.v1.TxnParticipant;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * Takes one attempt at a transaction up to its commit point, at the leader of the home group. Until
  * it proposes the decide, nothing can commit the attempt, so any failure before that is a certain
  * abort. Its steps run one after the other, on changing threads.
+ *
+ * <p>An attempt never retries a failed group while it has locks in another. It aborts, and a new
+ * attempt follows when the group responds. That needs a new id, because an abort can arrive late.
  */
 final class TxnAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(TxnAttempt.class);
@@ -45,6 +50,7 @@ final class TxnAttempt {
 
   private final Group group;
   private final TxnPeers peers;
+  private final SuspectGroups suspects;
   private final TxnPlan plan;
   private final long id;
   private final long term;
@@ -57,9 +63,20 @@ final class TxnAttempt {
   private TxnVote votes = TxnVote.getDefaultInstance();
   private boolean mayBeCommitted;
 
-  TxnAttempt(Group group, TxnPeers peers, TxnPlan plan, long id, long term, int waitMs) {
+  /** The suspect group because of which this attempt was aborted. */
+  private @Nullable String obstacle;
+
+  TxnAttempt(
+      Group group,
+      TxnPeers peers,
+      SuspectGroups suspects,
+      TxnPlan plan,
+      long id,
+      long term,
+      int waitMs) {
     this.group = group;
     this.peers = peers;
+    this.suspects = suspects;
     this.plan = plan;
     this.id = id;
     this.term = term;
@@ -81,6 +98,41 @@ final class TxnAttempt {
                 group
                     .txnResults()
                     .count(error == null ? resultOf(reply) : resultOf(Failures.of(error).code())));
+  }
+
+  /**
+   * Repeats the transaction if a suspect group has aborted this attempt, and responds in time.
+   *
+   * @param outcome of this attempt, which has ended
+   * @param next starts another attempt with the remaining milliseconds
+   */
+  CompletionStage<Outcome> orRepeated(Outcome outcome, IntFunction<CompletionStage<Outcome>> next) {
+    String groupId = obstacle;
+    if (groupId == null || !mayRetry()) {
+      return CompletableFuture.completedStage(outcome);
+    }
+    return suspects
+        .awaitResponse(groupId, plan.operation().tenantId(), leftMs())
+        .thenCompose(
+            hasResponded -> {
+              if (!hasResponded || !mayRetry()) {
+                return CompletableFuture.completedStage(suspects.refusal(groupId));
+              }
+              if (asked.contains(groupId)) {
+                // The first abort was probably lost, and an intent would block the next attempt.
+                abort(groupId);
+              }
+              return next.apply((int) Math.max(1, leftMs()));
+            });
+  }
+
+  private boolean mayRetry() {
+    return leftMs() > RETRY_MS && group.leaderTerm() == term;
+  }
+
+  private CompletionStage<TxnReply> abortFor(String groupId) {
+    obstacle = groupId;
+    return CompletableFuture.completedStage(Outcomes.reply(suspects.refusal(groupId)));
   }
 
   private static TxnResultCounts.Result resultOf(TxnReply reply) {
@@ -109,6 +161,12 @@ final class TxnAttempt {
     List<String> participants = plan.participants();
     if (prepared.size() == participants.size()) {
       return decide();
+    }
+    // The first participant is called without locks elsewhere, so it may be suspect.
+    for (String later : participants.subList(Math.max(1, prepared.size()), participants.size())) {
+      if (suspects.contains(later)) {
+        return abortFor(later);
+      }
     }
     String groupId = participants.get(prepared.size());
     asked.add(groupId);
@@ -139,7 +197,9 @@ final class TxnAttempt {
             });
   }
 
-  /** Repeats a prepare until the deadline, while its group has no leader or its keys are locked. */
+  /**
+   * Repeats a prepare until the deadline, while its keys are locked or the first participant fails.
+   */
   private CompletionStage<TxnReply> prepare(String groupId, CommitCommand command) {
     // A paused leader must not use up the whole time, so a long wait for locks takes several calls.
     int waitMs = (int) Math.max(1, Math.min(CALL_MS, leftMs()));
@@ -147,18 +207,22 @@ final class TxnAttempt {
         TxnCall.newBuilder().setGroupId(groupId).setWaitMs(waitMs).setCommand(command).build();
     return peers
         .call(call, waitMs + CALL_MS)
-        .exceptionally(
-            error ->
-                Outcomes.refusal(
-                    Failures.of(error).code() == ErrorCode.INTERNAL
-                        ? ErrorCode.INTERNAL
-                        : ErrorCode.UNAVAILABLE))
+        .whenComplete(
+            (reply, error) -> {
+              if (error == null) {
+                suspects.responded(groupId);
+              }
+            })
+        .exceptionally(error -> failed(groupId, Failures.of(error)))
         .thenCompose(
             reply -> {
               ErrorCode refused = refusalIn(reply);
+              if (refused == ErrorCode.UNAVAILABLE && !prepared.isEmpty()) {
+                return abortFor(groupId);
+              }
               boolean isTransient =
                   refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
-              if (isTransient && leftMs() > RETRY_MS && group.leaderTerm() == term) {
+              if (isTransient && mayRetry()) {
                 return group
                     .clock()
                     .timer()
@@ -167,6 +231,14 @@ final class TxnAttempt {
               }
               return CompletableFuture.completedStage(reply);
             });
+  }
+
+  private TxnReply failed(String groupId, QuorateException error) {
+    if (error.code() == ErrorCode.INTERNAL) {
+      return Outcomes.refusal(ErrorCode.INTERNAL);
+    }
+    suspects.failed(groupId, error);
+    return Outcomes.reply(suspects.refusal(groupId));
   }
 
   private CompletionStage<TxnReply> decide() {

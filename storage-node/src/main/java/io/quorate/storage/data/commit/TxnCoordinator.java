@@ -47,6 +47,7 @@ public final class TxnCoordinator implements Coordinator {
   private final TxnPeers peers;
   private final CommitResolver resolver;
   private final OrphanedIntents orphans;
+  private final SuspectGroups suspects;
 
   /** The attempts that may still propose their decide, or wait for its result. */
   private final Set<Long> undecided = ConcurrentHashMap.newKeySet();
@@ -59,6 +60,7 @@ public final class TxnCoordinator implements Coordinator {
     this.peers = peers;
     this.resolver = new CommitResolver(group, peers);
     this.orphans = new OrphanedIntents(group, peers);
+    this.suspects = new SuspectGroups(group.clock(), peers);
   }
 
   /** Gives a group its coordinator, which works whenever the replica leads. */
@@ -119,7 +121,8 @@ public final class TxnCoordinator implements Coordinator {
     long id = peers.randomId();
     undecided.add(id);
     CompletableFuture<Collection<Outcome>> resolved = resolver.expect(id);
-    return new TxnAttempt(group, peers, plan, id, term, waitMs)
+    TxnAttempt attempt = new TxnAttempt(group, peers, suspects, plan, id, term, waitMs);
+    return attempt
         .run()
         .whenComplete((reply, error) -> undecided.remove(id))
         .thenCompose(
@@ -137,7 +140,8 @@ public final class TxnCoordinator implements Coordinator {
                   .whenComplete((outcomes, error) -> cancel.run())
                   .thenApply(outcomes -> TxnResults.merge(reply.getRecord(), outcome, outcomes));
             })
-        .whenComplete((outcome, error) -> resolver.forget(id));
+        .whenComplete((outcome, error) -> resolver.forget(id))
+        .thenCompose(outcome -> attempt.orRepeated(outcome, leftMs -> attempt(plan, leftMs)));
   }
 
   /** Passes a transaction on to its home group, and repeats that while it was certainly not run. */
@@ -165,7 +169,8 @@ public final class TxnCoordinator implements Coordinator {
                 throw error;
               } else if (leftMs <= 0) {
                 throw ErrorCode.UNAVAILABLE.error(
-                    "group " + plan.home() + " has no leader; retry later");
+                    "the transaction did not reach a leader of its home group %s (%s); retry later"
+                        .formatted(plan.home(), error.detail()));
               }
               return group
                   .clock()

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks, lost messages, retries and changes of leader. */
 class TwoPhaseCommitTest {
@@ -137,8 +138,34 @@ class TwoPhaseCommitTest {
         await(
             cluster.write("g1", cluster.operation(SPREAD, txn(add(IN_G2, -1), add(IN_G3, 1))), 50));
 
-    assertThat(outcome).isEqualTo(new Outcome.Refused(ErrorCode.UNAVAILABLE));
+    assertUnavailable(outcome, "group g3 (the call was lost)");
     assertThat(cluster.value(IN_G2)).isEqualTo("absent");
+  }
+
+  private static void assertUnavailable(Outcome outcome, String cause) {
+    assertThat(((Outcome.Refused) outcome).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(((Outcome.Refused) outcome).detail()).contains(cause);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void transactionsWaitForAFailedGroupWithoutLocksAndThenCommitOnce(boolean callsArrive) {
+    cluster.loses = call -> !callsArrive && call.getGroupId().equals("g3");
+    cluster.losesReply = call -> call.getGroupId().equals("g3");
+    Operation transfer = cluster.operation(SPREAD, txn(add(IN_G2, -1), add(IN_G3, 1)));
+    CompletableFuture<Outcome> first = cluster.write("g1", transfer, WAIT_MS);
+    Await.until(() -> cluster.calls.stream().filter(cluster.losesReply).count() > 3);
+    assertThat(await(cluster.get(IN_G2, 0, false, 5_000))).isEqualTo("absent");
+    cluster.calls.clear();
+
+    CompletableFuture<Outcome> second = cluster.write("g1", transfer, WAIT_MS);
+    assertUnavailable(await(cluster.write("g1", transfer, 50)), "group g3");
+
+    assertThat(cluster.calls).noneMatch(call -> call.getCommand().hasPrepare());
+    assertThat(await(cluster.run(TRANSFER))).isInstanceOf(Outcome.Committed.class);
+    cluster.heal();
+    assertThat(List.of(await(first), await(second))).hasOnlyElementsOfType(Outcome.Committed.class);
+    assertThat(List.of(cluster.value(IN_G2), cluster.value(IN_G3))).containsExactly("-1", "2");
   }
 
   @Test
@@ -146,8 +173,9 @@ class TwoPhaseCommitTest {
     cluster.losesReply = call -> call.getCommand().hasPrepare();
     cluster.loses = call -> call.getCommand().hasResolve();
 
-    assertThat(await(cluster.write(cluster.operation(SPREAD, TRANSFER), 1)))
-        .isEqualTo(new Outcome.Refused(ErrorCode.UNAVAILABLE));
+    assertUnavailable(
+        await(cluster.write(cluster.operation(SPREAD, TRANSFER), 1)),
+        "group g2 (the reply was lost)");
 
     cluster.awaitIdle();
     assertThat(cluster.calls).anyMatch(call -> call.getCommand().hasInquire());
