@@ -14,6 +14,7 @@ import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.handover.LeaseHandover;
 import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.state.DeletedValues;
+import io.quorate.storage.data.apply.state.DroppedParts;
 import io.quorate.storage.data.apply.state.HistoryHold;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.MoveState;
@@ -99,7 +100,7 @@ final class Applier {
    *
    * @param changed called for each key of a tenant that is written or deleted
    */
-  Applier(StoreHandle handle, Consumer<byte[]> changed) {
+  Applier(StoreHandle handle, DroppedParts droppedParts, Consumer<byte[]> changed) {
     this.store = handle.store();
     this.usage = handle.usage();
     this.deletedValues = handle.deleted();
@@ -112,7 +113,7 @@ final class Applier {
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.purges = new PurgeTable(store, writer);
     this.marks = new TimeMarkWriter(writer);
-    this.transactions = new TxnApplier(store, writer, leases, requests, tenants);
+    this.transactions = new TxnApplier(store, writer, leases, requests, tenants, droppedParts);
     this.holds = StoredHolds.read(store);
     this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
     Position position = store.position();

@@ -15,6 +15,7 @@ import io.quorate.storage.data.apply.saving.StoreOwner;
 import io.quorate.storage.data.apply.saving.StoreUpkeep;
 import io.quorate.storage.data.apply.saving.UsageFile;
 import io.quorate.storage.data.apply.state.DeletedValues;
+import io.quorate.storage.data.apply.state.DroppedParts;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StateView;
@@ -64,6 +65,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private final StateSaver saver;
   private final StateLoader loader;
   private final StoreUpkeep upkeep;
+  private final DroppedParts droppedParts;
   private volatile StateListener listener = new StateListener() {};
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
@@ -93,7 +95,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     this.saver = new StateSaver(groupId, owner, files, background);
     this.loader = new StateLoader(groupId, owner, opener, files, saver);
     this.upkeep = new StoreUpkeep(groupId, owner, background);
-    this.applier = new Applier(handle, this::changed);
+    this.droppedParts = new DroppedParts(groupId);
+    this.applier = new Applier(handle, droppedParts, this::changed);
     this.published = PublishedState.of(handle, applier);
   }
 
@@ -193,6 +196,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** The unfinished transactions over several groups, as of the last applied entry. */
   public OpenTransactions transactions() {
     return published.transactions();
+  }
+
+  public DroppedParts droppedParts() {
+    return droppedParts;
   }
 
   public DeletedValues.Totals deletions() {
@@ -404,7 +411,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     @Override
     public void replaceBy(StoreHandle loaded) {
       StoreHandle old = published.handle();
-      applier = new Applier(loaded, GroupStateMachine.this::changed);
+      applier = new Applier(loaded, droppedParts, GroupStateMachine.this::changed);
       published = PublishedState.of(loaded, applier);
       old.retire(() -> opener.discard(old));
       listener.published(published.position());

@@ -156,10 +156,18 @@ final class CommitResolver {
             .exceptionallyCompose(
                 error ->
                     peers.isRemoved(channel.groupId(), records.get(0).getEpoch())
-                        ? CompletableFuture.completedStage(
-                            Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN))
+                        ? CompletableFuture.completedStage(giveUp(channel, records.get(0)))
                         : CompletableFuture.failedStage(error))
             .thenAccept(reply -> acknowledge(channel.groupId(), records, reply)));
+  }
+
+  private static TxnReply giveUp(Channel channel, TxnRecord record) {
+    LOG.warn(
+        "part of a committed transaction given up, its group is gone group={} tenant_id={} transaction_id={}",
+        channel.groupId(),
+        channel.tenantId(),
+        record.getNumber());
+    return Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN);
   }
 
   private synchronized void acknowledge(String groupId, List<TxnRecord> records, TxnReply reply) {

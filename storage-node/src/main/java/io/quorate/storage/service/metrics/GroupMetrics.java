@@ -63,6 +63,10 @@ public final class GroupMetrics implements AutoCloseable {
   }
 
   private void addTransactions() {
+    counter(
+        "quorate_group_txn_dropped_parts",
+        "Parts of committed transactions that this replica could not apply",
+        g -> g.machine().droppedParts().count());
     gauge(
         "quorate_group_txn_intents",
         "Prepared parts of transactions over several groups, which lock their keys",

@@ -75,6 +75,8 @@ public record StatusService(
         report.addAllAbsentShards(moves.absentShards(serving.group()));
         report.addAllFindings(
             StuckLocks.of(serving.group(), serving.group().nowMs(), findings.feed().tenants()));
+        DroppedPartFinding.of(serving.group(), serving.group().nowMs(), findings.feed().tenants())
+            .ifPresent(report::addFindings);
       }
       probes.finding(replica.groupId()).ifPresent(report::addFindings);
       status.addReplicas(report);

@@ -48,7 +48,7 @@ final class StuckLocks {
         .distinct();
   }
 
-  private static String name(int tenantId, TenantDirectory tenants) {
+  static String name(int tenantId, TenantDirectory tenants) {
     return tenants.find(tenantId).map(TenantRecord::getName).orElse("#" + tenantId);
   }
 

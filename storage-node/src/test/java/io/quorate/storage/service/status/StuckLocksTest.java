@@ -11,9 +11,12 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.ObservedTenant;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.Await;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.commit.TxnCluster;
+import io.quorate.storage.data.group.Group;
 import io.quorate.storage.service.metrics.GroupMetrics;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +60,28 @@ final class StuckLocksTest {
     var unused = await(transfer);
     assertThat(findings(stampMs + 60_000)).isEmpty();
     assertThat(cluster.open("g2").oldestIntentMs(stampMs + 60_000)).isZero();
+  }
+
+  @Test
+  void aDroppedPartIsCountedAndReportedForAWhile() {
+    Group group = cluster.group("g2");
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    GroupMetrics metrics = new GroupMetrics(registry, group);
+    CompletableFuture<Outcome> transfer =
+        cluster.commitWithoutResolve(txn(add(KEYS.get(0), -1), add(KEYS.get(1), 1)));
+    await(group.propose(new Command.AssignShards(TxnCluster.SPREAD, 1, 1, 2, false)));
+
+    cluster.heal();
+
+    assertThat(await(transfer)).isEqualTo(new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));
+    assertThat(registry.get("quorate_group_txn_dropped_parts").functionCounter().count()).isOne();
+    TenantDirectory tenants = TenantDirectory.of(cluster.view());
+    assertThat(DroppedPartFinding.of(group, group.nowMs(), tenants).orElseThrow().getMessage())
+        .contains("g2", "tenant t1", "no longer has its shards");
+    assertThat(
+            DroppedPartFinding.of(group, group.nowMs() + DroppedPartFinding.REPORTED_MS, tenants))
+        .isEmpty();
+    metrics.close();
   }
 
   private List<Finding> findings(long nowMs) {

@@ -10,7 +10,9 @@ import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RequestId;
+import io.quorate.storage.data.apply.state.DroppedParts;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.LastCommit;
 import io.quorate.storage.data.apply.state.OpenTransactions.Intent;
@@ -154,13 +156,13 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
   private Outcome write(CommitCommand.Resolve.Commit commit, GroupPart part) {
     long revision = applier.revision();
     if (!ownership.hasAll(tenantId, part.shards())) {
-      return new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
+      return drop(commit, "the group no longer has its shards");
     }
     TxnRun run = applier.run(part, Limits.MAX_ENTRY_READ_BYTES, revision);
     Outcome outcome = run.evaluate(commit.getSucceeded(), TxnCost.getDefaultInstance(), revision);
     applier.charge(run, outcome);
     if (!(outcome instanceof Outcome.Committed)) {
-      return new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
+      return drop(commit, "a step failed with " + Refusals.of(outcome).code().code());
     }
     if (!run.overlay().isEmpty()) {
       applier.write(run, part);
@@ -169,5 +171,12 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
           .committed(tenantId, new LastCommit(commit.getNumber(), commit.getWriters(), revision));
     }
     return outcome;
+  }
+
+  private Outcome drop(CommitCommand.Resolve.Commit commit, String reason) {
+    applier
+        .droppedParts()
+        .add(new DroppedParts.DroppedPart(tenantId, commit.getNumber(), reason, applier.stampMs()));
+    return new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
   }
 }

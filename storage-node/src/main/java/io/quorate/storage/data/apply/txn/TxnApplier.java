@@ -7,6 +7,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.VersionRules;
+import io.quorate.storage.data.apply.state.DroppedParts;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
@@ -30,6 +31,7 @@ public final class TxnApplier {
   private final DeduplicationTable requests;
   private final TenantRevisions tenants;
   private final TxnTable table;
+  private final DroppedParts droppedParts;
 
   private long term;
   private long stampMs;
@@ -45,7 +47,9 @@ public final class TxnApplier {
       KeyWriter writer,
       LeaseTable leases,
       DeduplicationTable requests,
-      TenantRevisions tenants) {
+      TenantRevisions tenants,
+      DroppedParts droppedParts) {
+    this.droppedParts = droppedParts;
     this.store = store;
     this.writer = writer;
     this.leases = leases;
@@ -173,6 +177,10 @@ public final class TxnApplier {
 
   long stampMs() {
     return stampMs;
+  }
+
+  DroppedParts droppedParts() {
+    return droppedParts;
   }
 
   TxnTable table() {
