@@ -8,6 +8,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.cut.CutRecorder;
+import io.quorate.storage.background.cut.CutRecords;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
@@ -159,7 +160,7 @@ final class ArchivedCuts {
 
   private static CutRecord parse(Version version) {
     try {
-      return CutRecord.parseFrom(version.value());
+      return CutRecords.decode(version.value());
     } catch (InvalidProtocolBufferException e) {
       throw ErrorCode.BACKUP_DAMAGED.error("the archive can't be used: a cut is malformed", e);
     }

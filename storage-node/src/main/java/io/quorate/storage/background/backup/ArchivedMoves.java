@@ -54,8 +54,9 @@ final class ArchivedMoves {
 
   /**
    * A recorded cut with only the groups that have the keys, and with the moves that lead there. It
-   * is empty if it lacks such a group, or is older than the backup. In the restore of a cluster,
-   * new tenants can be in any group, so the cut keeps all groups, and gets the catalog's point.
+   * is empty if it lacks such a group, excludes a restored tenant, or is older than the backup. In
+   * the restore of a cluster, new tenants can be in any group, so the cut keeps all groups, and
+   * gets the catalog's point.
    */
   Optional<Cut> narrow(CutRecord record, Segment segment) throws IOException {
     Cut all = record.getCut();
@@ -97,7 +98,19 @@ final class ArchivedMoves {
       }
       cut.putGroups(owner.getKey(), point);
     }
-    return Optional.of(cut.build());
+    return Optional.of(cut.build())
+        .filter(narrowed -> !mayTear(all.getExcludedTenantsList(), narrowed));
+  }
+
+  /** The keys of one group have whole parts of transactions, unless some have since moved away. */
+  private boolean mayTear(List<Integer> excluded, Cut cut) {
+    if (tenantId != 0) {
+      return excluded.contains(tenantId);
+    }
+    return backup.group() == null
+        ? !excluded.isEmpty()
+        : cut.getMovesList().stream()
+            .anyMatch(moved -> excluded.contains(moved.getMove().getTenantId()));
   }
 
   /** A move can be committed between a cut's instant and its record. */

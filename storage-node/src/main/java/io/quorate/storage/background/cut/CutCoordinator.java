@@ -6,6 +6,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -14,6 +15,7 @@ import io.quorate.storage.cluster.client.GroupLeaders;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +71,8 @@ public final class CutCoordinator implements Cuts {
   }
 
   /**
-   * Takes a cut of all keys, without the groups that have no leader or do not reply promptly.
+   * Takes a cut of all keys, without the groups that have no leader or do not reply promptly. It
+   * excludes the tenants whose commits are stuck.
    *
    * @param expected where the groups probably still are. If it has all groups, it replaces the
    *     first round one, so it must come from an earlier cut.
@@ -94,16 +97,23 @@ public final class CutCoordinator implements Cuts {
     private final Set<String> groupIds;
     private final int tenantId;
     private final Patience patience;
+    private final boolean mayExclude;
     private final long startNanos = System.nanoTime();
     private int number;
     private int holdMs;
     private long holdId;
     private boolean pausesCommits;
 
+    /** Whether the cut needs a stuck commit to end. Holding writes meanwhile would not help. */
+    private boolean awaitsCommit;
+
     Attempts(Collection<String> groupIds, int tenantId, Patience patience) {
       this.groupIds = new TreeSet<>(groupIds);
       this.tenantId = tenantId;
       this.patience = patience;
+      this.mayExclude =
+          patience.leavesOut()
+              && feed.current().filter(FormatLevel.LONG_RUNNING::isActiveIn).isPresent();
     }
 
     CompletionStage<Cut> next(Map<String, HistoryPoint> expected) {
@@ -137,14 +147,18 @@ public final class CutCoordinator implements Cuts {
 
     /** Its failures are ignored, because round one meets them too. */
     private CompletionStage<RoundReply> paused(Map<String, List<String>> byNode) {
-      return pausesCommits && holdMs > 0
+      return pausesCommits && holdMs > 0 && !awaitsCommit
           ? round(byNode, patience.callMs(), (node, led) -> observe(node, led, true))
           : CompletableFuture.completedStage(RoundReply.getDefaultInstance());
     }
 
     private CompletionStage<RoundReply> observe(String nodeId, List<String> led, boolean isPause) {
       ObserveRequest.Builder request = ObserveRequest.newBuilder().addAllGroups(led);
-      request.setTenantId(tenantId).setHoldMs(holdMs).setHoldId(holdId).setPause(isPause);
+      request
+          .setTenantId(tenantId)
+          .setHoldMs(awaitsCommit ? 0 : holdMs)
+          .setHoldId(holdId)
+          .setPause(isPause);
       request.addAllCutGroups(isPause ? groupIds : Set.of());
       return rounds.observe(nodeId, request.build(), patience.callMs() + holdMs);
     }
@@ -154,6 +168,7 @@ public final class CutCoordinator implements Cuts {
       ConfirmRequest.Builder request =
           ConfirmRequest.newBuilder().setTenantId(tenantId).setHoldId(holdId);
       request.addAllCutGroups(observed.getPointsMap().keySet());
+      request.setMayExclude(mayExclude);
       led.forEach(id -> request.putRevisions(id, observed.getPointsOrThrow(id).getRevision()));
       return rounds.confirm(nodeId, request.build(), patience.callMs());
     }
@@ -170,12 +185,21 @@ public final class CutCoordinator implements Cuts {
           System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(patience.totalMs());
       if (result.getPointsCount() == groupIds.size() || (isLate && patience.leavesOut())) {
         return CompletableFuture.completedStage(
-            Cut.newBuilder().setAtMs(atMs).putAllGroups(result.getPointsMap()).build());
-      } else if (isLate) {
+            Cut.newBuilder()
+                .setAtMs(atMs)
+                .putAllGroups(result.getPointsMap())
+                .addAllExcludedTenants(
+                    mayExclude ? new TreeSet<>(result.getStuckTenantsMap().keySet()) : Set.of())
+                .build());
+      }
+      awaitsCommit = !patience.leavesOut() && result.getStuckTenantsCount() > 0;
+      if (isLate
+          || (awaitsCommit
+              && Collections.max(result.getStuckTenantsMap().values()) > patience.totalMs())) {
         return CompletableFuture.failedStage(failure(result));
       }
       pausesCommits |= result.getHasTransactions();
-      boolean isStalled = result.getFailedCount() > 0 || result.getHoldRefused();
+      boolean isStalled = awaitsCommit || result.getFailedCount() > 0 || result.getHoldRefused();
       if (result.getFailedCount() > 0 && !patience.leavesOut()) {
         // No group is held while another one elects a leader.
         holdMs = 0;
@@ -196,6 +220,13 @@ public final class CutCoordinator implements Cuts {
                   .formatted(
                       groupId, result.getFailedOrDefault(groupId, "it is not in the catalog")));
         }
+      }
+      if (awaitsCommit) {
+        int stuck = Collections.min(result.getStuckTenantsMap().keySet());
+        return ErrorCode.UNAVAILABLE.error(
+            "can't take a consistent cut: a committed transaction of tenant %s has not reached all its groups; see quorate cluster health, and retry later"
+                .formatted(
+                    feed.tenants().find(stuck).map(TenantRecord::getName).orElse("#" + stuck)));
       }
       return ErrorCode.OVERLOADED.error(
           "can't take a consistent cut: keys of group %s changed in every attempt%s; retry later"

@@ -4,8 +4,10 @@ import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
+import io.quorate.internal.v1.TxnRecord;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
+import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +44,7 @@ public final class CutParticipant {
   static final int PAUSE_DRAIN_MS = 250;
 
   private final Groups groups;
+  private final StuckCommits stuck = new StuckCommits();
   private final HoldLimiter limiter = new HoldLimiter(System.nanoTime());
 
   /** Completing a value ends its hold. The rate limit bounds their number. */
@@ -102,8 +106,13 @@ public final class CutParticipant {
   /** A hold would stop the participants too, so the pause has a round of its own before it. */
   private CompletionStage<RoundReply> pause(Group group, ObserveRequest request) {
     HeldGroup key = new HeldGroup(request.getHoldId(), group.groupId());
-    LockQueue.Ticket pause =
-        group.locks().enter(LockWait.pause(request.getTenantId(), request.getCutGroupsList()));
+    int tenantId = request.getTenantId();
+    List<String> cutGroups = request.getCutGroupsList();
+    Set<Integer> stuckTenants =
+        stuck
+            .among(group.machine().transactions().oldestRecordsWithin(tenantId, cutGroups))
+            .keySet();
+    LockQueue.Ticket pause = group.locks().enter(LockWait.pause(tenantId, cutGroups, stuckTenants));
     pauses.put(key, pause);
     TaskTimer timer = group.clock().timer();
     timer.after(
@@ -114,7 +123,15 @@ public final class CutParticipant {
         });
     return pause
         .turn()
-        .applyToEither(timer.delay(PAUSE_DRAIN_MS), isDrained -> observed(group).build());
+        .applyToEither(
+            timer.delay(PAUSE_DRAIN_MS).thenApply(due -> false),
+            isDrained -> {
+              if (!isDrained) {
+                OpenTransactions open = group.machine().transactions();
+                stuck.mark(group.groupId(), open, open.oldestRecordsWithin(tenantId, cutGroups));
+              }
+              return observed(group).build();
+            });
   }
 
   private static RoundReply.Builder observed(Group group) {
@@ -152,15 +169,22 @@ public final class CutParticipant {
         .completeOnTimeout(late, CONFIRM_TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
-  private static RoundReply confirmed(
+  private RoundReply confirmed(
       String groupId, StateView view, long revision, ConfirmRequest request) {
     int tenantId = request.getTenantId();
     boolean hasChanged =
         tenantId == 0
             ? view.position().revision() != revision
             : view.mayHaveChanged(List.of(StoreKeys.rangeOf(tenantId)), revision);
-    RoundReply changed = RoundReply.newBuilder().addChanged(groupId).build();
-    if (mayBeTorn(view, revision, request)) {
+    // A transaction can be applied in only some groups while its home group has the record.
+    Map<Integer, TxnRecord> records =
+        view.transactions().oldestRecordsWithin(tenantId, request.getCutGroupsList());
+    Map<Integer, Long> stuckMs = stuck.among(records);
+    Set<Integer> excluded = request.getMayExclude() ? stuckMs.keySet() : Set.of();
+    RoundReply changed =
+        RoundReply.newBuilder().addChanged(groupId).putAllStuckTenants(stuckMs).build();
+    if (!excluded.containsAll(records.keySet())
+        || mayHaveChangedRecords(view, revision, tenantId)) {
       return changed.toBuilder().setHasTransactions(true).build();
     } else if (hasChanged) {
       return changed;
@@ -169,6 +193,7 @@ public final class CutParticipant {
       long historyId = TimeMark.historyIdAt(view, revision);
       HistoryPoint.Builder point = HistoryPoint.newBuilder().setRevision(revision);
       return RoundReply.newBuilder()
+          .putAllStuckTenants(stuckMs)
           .putPoints(groupId, point.setHistoryId(historyId).build())
           .build();
     } catch (RevisionException compactedMeanwhile) {
@@ -176,16 +201,13 @@ public final class CutParticipant {
     }
   }
 
-  /** A transaction can be applied in only some groups while its home group has the record. */
-  private static boolean mayBeTorn(StateView view, long revision, ConfirmRequest request) {
-    int tenantId = request.getTenantId();
+  private static boolean mayHaveChangedRecords(StateView view, long revision, int tenantId) {
     byte[] prefix =
         tenantId == 0
             ? StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.COMMIT_RECORDS, new byte[0])
             : StoreKeys.ownOfTenant(StoreKeys.COMMIT_RECORDS, tenantId);
-    return view.transactions().hasRecordWithin(tenantId, request.getCutGroupsList())
-        || view.mayHaveChanged(
-            List.of(new MvccStore.KeyRange(prefix, KeyPrefix.end(prefix))), revision);
+    return view.mayHaveChanged(
+        List.of(new MvccStore.KeyRange(prefix, KeyPrefix.end(prefix))), revision);
   }
 
   private void release(long holdId, String groupId) {

@@ -65,6 +65,7 @@ public final class CutRecorder {
 
     boolean hasStateOf(CutRecord.Builder next) {
       return record.getIsPartial() == next.getIsPartial()
+          && cut().getExcludedTenantsList().equals(next.getCut().getExcludedTenantsList())
           && cut().getGroupsMap().equals(next.getCut().getGroupsMap());
     }
   }
@@ -170,7 +171,7 @@ public final class CutRecorder {
             new Command.CatalogUpdate(
                 List.of(
                     new Command.Guard(CUT_KEY, modRevision), new Command.Guard(MOVE_KEY, lastMove)),
-                List.of(new Command.Mutation(CUT_KEY, false, record.toByteArray()))))
+                List.of(new Command.Mutation(CUT_KEY, false, CutRecords.encode(record)))))
         .thenApply(
             result -> {
               if (result instanceof CommandResult.Committed committed) {

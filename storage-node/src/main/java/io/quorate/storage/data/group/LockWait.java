@@ -3,6 +3,7 @@ package io.quorate.storage.data.group;
 import io.quorate.storage.data.apply.state.KeyLocks;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a request in the {@link LockQueue} waits for.
@@ -10,10 +11,17 @@ import java.util.List;
  * @param tenantId 0, in a pause, for all tenants
  * @param bytes what the request holds on the heap meanwhile
  * @param groups of a pause, those of its cut; else empty
+ * @param stuckTenants of a pause, those whose transactions it does not wait for
  */
-public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes, List<String> groups) {
+public record LockWait(
+    Kind kind,
+    int tenantId,
+    KeyLocks locks,
+    long bytes,
+    List<String> groups,
+    Set<Integer> stuckTenants) {
   public LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes) {
-    this(kind, tenantId, locks, bytes, List.of());
+    this(kind, tenantId, locks, bytes, List.of(), Set.of());
   }
 
   /** The kinds of request. */
@@ -41,8 +49,8 @@ public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes, List
     COORDINATE
   }
 
-  public static LockWait pause(int tenantId, List<String> groups) {
-    return new LockWait(Kind.PAUSE, tenantId, KeyLocks.NONE, 0, groups);
+  public static LockWait pause(int tenantId, List<String> groups, Set<Integer> stuckTenants) {
+    return new LockWait(Kind.PAUSE, tenantId, KeyLocks.NONE, 0, groups, stuckTenants);
   }
 
   public static LockWait drain(int tenantId) {
@@ -53,7 +61,8 @@ public record LockWait(Kind kind, int tenantId, KeyLocks locks, long bytes, List
   boolean waitsForEnd(OpenTransactions open) {
     return kind == Kind.DRAIN
         ? open.has(tenantId)
-        : kind == Kind.PAUSE && open.hasRecordWithin(tenantId, groups);
+        : kind == Kind.PAUSE
+            && !stuckTenants.containsAll(open.oldestRecordsWithin(tenantId, groups).keySet());
   }
 
   /** Whether it waits for an earlier request of the same tenant, or of all tenants. */

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
+import io.quorate.storage.background.cut.CutRecords;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
@@ -32,6 +33,10 @@ final class ArchivedCluster implements AutoCloseable {
   private static final String META = CatalogKeys.GROUP;
 
   long nowMs;
+
+  /** The tenants that the next cuts exclude. */
+  List<Integer> excluded = List.of();
+
   private final BackupStore store;
   private final Map<String, Group> groups = new TreeMap<>();
   private final Map<String, ArchiveWriter> writers = new TreeMap<>();
@@ -115,12 +120,12 @@ final class ArchivedCluster implements AutoCloseable {
   private void recordCut() {
     lastCut = cut();
     byte[] record =
-        CutRecord.newBuilder()
-            .setLastMoveRevision(removalRevision)
-            .setCut(lastCut)
-            .setPreviousUntilMs(lastCutUntilMs)
-            .build()
-            .toByteArray();
+        CutRecords.encode(
+            CutRecord.newBuilder()
+                .setLastMoveRevision(removalRevision)
+                .setCut(lastCut.toBuilder().addAllExcludedTenants(excluded))
+                .setPreviousUntilMs(lastCutUntilMs)
+                .build());
     lastCutUntilMs = nowMs;
     propose(
         META,

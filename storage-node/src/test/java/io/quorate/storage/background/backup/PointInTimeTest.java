@@ -119,6 +119,25 @@ class PointInTimeTest {
   }
 
   @Test
+  void aCutServesAllButItsExcludedTenants() {
+    cluster.put("g1", "a");
+    cluster.excluded = List.of(GroupHarness.TENANT + 1);
+    cluster.put("g1", "b");
+    cluster.excluded = List.of(GroupHarness.TENANT);
+    cluster.put("g1", "half");
+    cluster.archive();
+
+    assertThat(restored(START + 2_500)).isEqualTo("[a, b] at 2000");
+    assertThat(
+            new PointInTime(store, backup, ownHistory, () -> false)
+                .find(START + 2_500, 0, true)
+                .cut()
+                .getAtMs())
+        .as("all tenants")
+        .isEqualTo(START + 1_500);
+  }
+
+  @Test
   void aTimeIsTheLastCutAtOrBeforeIt() {
     cluster.put("g1", "a");
     cluster.archive();

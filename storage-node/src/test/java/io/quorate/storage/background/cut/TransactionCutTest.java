@@ -6,20 +6,27 @@ import static io.quorate.storage.data.commit.TxnCluster.add;
 import static io.quorate.storage.data.commit.TxnCluster.await;
 import static io.quorate.storage.data.commit.TxnCluster.txn;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.op.Txn;
 import io.quorate.storage.Await;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.data.commit.TxnCluster;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,13 +41,16 @@ class TransactionCutTest {
   private TxnCluster cluster;
   private CutParticipant participant;
   private CutCoordinator cuts;
+  private final AtomicInteger holds = new AtomicInteger();
 
   @BeforeEach
   void open(@TempDir Path directory) {
     cluster = new TxnCluster(directory);
     participant = new CutParticipant(cluster);
     CatalogFeed feed = new CatalogFeed();
-    feed.publish(cluster.view());
+    CatalogView.Builder view = cluster.view().toBuilder();
+    view.getClusterBuilder().setFormatLevel(FormatLevel.LONG_RUNNING.number());
+    feed.publish(view.build());
     cuts =
         new CutCoordinator(
             feed,
@@ -48,6 +58,7 @@ class TransactionCutTest {
               @Override
               public CompletionStage<RoundReply> observe(
                   String nodeId, ObserveRequest request, long timeoutMs) {
+                holds.addAndGet(request.getHoldMs() > 0 ? 1 : 0);
                 return participant.observe(request);
               }
 
@@ -92,6 +103,54 @@ class TransactionCutTest {
     assertThat(confirmHome(0, homeRevision(), List.of("g1", "g3")).getPointsMap())
         .as("without the participant")
         .containsKey("g1");
+  }
+
+  private Cut periodicCut() {
+    return await(cuts.takePartial(TxnCluster.GROUPS, Map.of()));
+  }
+
+  @Test
+  void periodicCutsExcludeOnlyAStuckTenantUntilItsCommitIsDelivered() throws Exception {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+
+    Cut cut = periodicCut();
+
+    assertThat(cut.getGroupsMap()).containsOnlyKeys(TxnCluster.GROUPS);
+    assertThat(cut.getExcludedTenantsList()).containsExactly(SPREAD);
+    byte[] stored = CutRecords.encode(CutRecord.newBuilder().setCut(cut).build());
+    assertThat(CutRecord.parseFrom(stored).getCut().getGroupsMap())
+        .as("for an earlier version")
+        .isEmpty();
+    assertThat(confirmHome(0, homeRevision(), TxnCluster.GROUPS).getPointsMap())
+        .as("for a backup")
+        .isEmpty();
+    cluster.heal();
+    cluster.awaitIdle();
+    assertThat(periodicCut().getExcludedTenantsList()).isEmpty();
+  }
+
+  @Test
+  void onlyTheFirstPauseWaitsForAStuckCommit() {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+    periodicCut();
+    holds.set(0);
+
+    periodicCut();
+
+    assertThat(holds).hasValue(0);
+    ObserveRequest.Builder pause = ObserveRequest.newBuilder().setPause(true).addGroups("g1");
+    assertThat(participant.observe(pause.addAllCutGroups(TxnCluster.GROUPS).build())).isCompleted();
+  }
+
+  @Test
+  @SlowTest(seconds = 6)
+  void aCutThatNeedsAStuckTenantNamesItAndHoldsWritesOnlyOnce() {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+
+    assertThatThrownBy(() -> await(cuts.take(TxnCluster.GROUPS, 0)))
+        .hasMessageContaining("transaction of tenant t1");
+
+    assertThat(holds).as("a pause and its round one").hasValue(2);
   }
 
   @Test

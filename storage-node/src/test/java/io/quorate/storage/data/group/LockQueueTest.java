@@ -13,6 +13,7 @@ import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,7 +85,7 @@ class LockQueueTest {
   @Test
   void aPauseOfAllTenantsWaitsForEarlierCommitsAndHoldsBackLaterOnes() {
     LockQueue.Ticket earlier = queue.enter(new LockWait(LockWait.Kind.DECIDE, 2, KeyLocks.NONE, 0));
-    LockQueue.Ticket pause = queue.enter(LockWait.pause(0, List.of()));
+    LockQueue.Ticket pause = queue.enter(LockWait.pause(0, List.of(), Set.of()));
     LockQueue.Ticket later =
         queue.enter(new LockWait(LockWait.Kind.DECIDE, TENANT, KeyLocks.NONE, 0));
     assertThat(turns(earlier, pause, later)).containsExactly(true, false, false);

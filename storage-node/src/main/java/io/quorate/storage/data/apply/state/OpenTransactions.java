@@ -5,8 +5,8 @@ import io.quorate.internal.v1.TxnRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,21 +66,25 @@ public record OpenTransactions(
   }
 
   /**
-   * Whether a committed transaction may be applied in only some groups of a cut. One that has a
-   * group outside the cut does not count, because its tenant can't use the cut anyway.
+   * By tenant, the oldest committed transaction that may be applied in only some groups of a cut.
+   * One that has a group outside the cut does not count, because its tenant can't use the cut
+   * anyway.
    *
-   * @param tenantId 0 for any tenant
+   * @param tenantId 0 for all tenants
    */
-  public boolean hasRecordWithin(int tenantId, List<String> groups) {
-    Stream<TxnRecord> candidates =
-        tenantId == 0
-            ? records.values().stream().flatMap(List::stream)
-            : recordsOf(tenantId).stream();
-    return candidates.anyMatch(
-        record ->
-            record.getParticipantsList().stream()
-                .map(TxnParticipant::getGroupId)
-                .allMatch(groups::contains));
+  public Map<Integer, TxnRecord> oldestRecordsWithin(int tenantId, List<String> groups) {
+    Map<Integer, TxnRecord> oldest = new TreeMap<>();
+    for (int candidate : tenantId == 0 ? records.keySet() : Set.of(tenantId)) {
+      recordsOf(candidate).stream()
+          .filter(
+              record ->
+                  record.getParticipantsList().stream()
+                      .map(TxnParticipant::getGroupId)
+                      .allMatch(groups::contains))
+          .findFirst()
+          .ifPresent(record -> oldest.put(candidate, record));
+    }
+    return oldest;
   }
 
   /** Whether an intent conflicts with some locks. */

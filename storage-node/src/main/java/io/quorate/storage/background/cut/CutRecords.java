@@ -1,0 +1,32 @@
+package io.quorate.storage.background.cut;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
+
+/**
+ * The stored form of periodic cuts. A version that knows no excluded tenants would restore parts of
+ * their transactions, so it must see such a cut as one without groups. Pure.
+ */
+public final class CutRecords {
+  private CutRecords() {}
+
+  public static byte[] encode(CutRecord record) {
+    Cut cut = record.getCut();
+    return cut.getExcludedTenantsCount() == 0
+        ? record.toByteArray()
+        : record.toBuilder()
+            .setIsPartial(true)
+            .setCut(cut.toBuilder().clearGroups().clearExcludedTenants())
+            .setCutWithExclusions(cut)
+            .build()
+            .toByteArray();
+  }
+
+  public static CutRecord decode(byte[] stored) throws InvalidProtocolBufferException {
+    CutRecord record = CutRecord.parseFrom(stored);
+    return record.hasCutWithExclusions()
+        ? record.toBuilder().setCut(record.getCutWithExclusions()).clearCutWithExclusions().build()
+        : record;
+  }
+}
