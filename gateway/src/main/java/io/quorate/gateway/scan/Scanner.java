@@ -250,7 +250,22 @@ public final class Scanner {
     if (hasBegun) {
       return fetchChunk(budget);
     }
-    long deadlineNanos = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
+    return firstChunk(budget, dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos(), 1);
+  }
+
+  private Future<Chunk> firstChunk(Budget budget, long deadlineNanos, int starts) {
+    boolean isOfPresent = token == null && (point == null || point instanceof ReadPoint.Snapshot);
+    return start(budget, deadlineNanos)
+        .recover(
+            failure ->
+                isOfPresent
+                        && MergedScan.startsAgain(failure, starts)
+                        && deadlineNanos - dispatcher.timer().nanoTime() > 0
+                    ? firstChunk(budget, deadlineNanos, starts + 1)
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<Chunk> start(Budget budget, long deadlineNanos) {
     return dispatcher.retryStale(
         deadlineNanos,
         () -> {

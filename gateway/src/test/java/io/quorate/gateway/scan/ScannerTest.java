@@ -111,6 +111,21 @@ final class ScannerTest {
   }
 
   @Test
+  void onlyAScanOfThePresentStartsAgainAfterACompaction() {
+    World world = new World(3, new SplittableRandom(1)).withHistory();
+    world.groups.forEach(group -> group.scanRows = 5);
+
+    world.compactions = 1;
+    assertThat(world.read(world.scanner(null)).result().rows()).hasSize(40);
+    assertThat(world.compactions).isNegative();
+    world.compactions = 1;
+    assertThat(world.read(world.scanner(new ReadPoint.Snapshot())).result().rows()).hasSize(20);
+    world.compactions = 1;
+    assertThat(Problems.codeOf(world.read(world.scanner(PAST)).cause()))
+        .isEqualTo(ErrorCode.REVISION_COMPACTED);
+  }
+
+  @Test
   void aScanOfThePastIsRefusedIfClocksDisagree() {
     World world = new World(3, new SplittableRandom(1)).withHistory();
     for (long skewMs : new long[] {-751, 751}) {
@@ -277,6 +292,9 @@ final class ScannerTest {
     private long leaderClockMs = NOW_MS;
     private int lostCuts;
 
+    /** How many of the next fetches at a given revision find it compacted. */
+    private int compactions;
+
     World(int groupCount, SplittableRandom random) {
       this(groupCount, random, FormatLevel.RECOVERY.number());
     }
@@ -313,6 +331,12 @@ final class ScannerTest {
               new GatewayMetrics(new SimpleMeterRegistry()),
               SlowLog.OFF,
               Traces.OFF);
+    }
+
+    private ReadResult page(FakeGroup group, ReadOperation read) {
+      return read.revision() != 0 && compactions-- > 0
+          ? new ReadResult.Refused(ErrorCode.REVISION_COMPACTED, "")
+          : group.read(read);
     }
 
     private Future<Cut> cut() {
@@ -418,7 +442,7 @@ final class ScannerTest {
                           ? past(frame.groupId(), at)
                           : read instanceof ReadOperation.Commits commits
                               ? commitPoint(frame.groupId(), commits)
-                              : group.read(read))
+                              : page(group, read))
               .toList();
       for (ReadResult result : results) {
         rowsRead += result instanceof ReadResult.Page page ? page.entries().size() : 0;

@@ -1,5 +1,7 @@
 package io.quorate.proto.scan;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.routing.GroupRoute;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public final class MergedScan {
+  private static final int MAX_STARTS = 8;
+
   private final List<GroupCursor> cursors;
   private final boolean reverse;
   private final Folders folders;
@@ -35,6 +39,18 @@ public final class MergedScan {
             .map(group -> new GroupCursor(tenantId, layout.epoch(), group, range))
             .toList();
     this.reverse = range.reverse();
+  }
+
+  /**
+   * Whether a scan of the present that has returned nothing yet starts again after a failure. A
+   * compaction can remove its revisions between two fetches, and its caller has not chosen them.
+   *
+   * @param starts how often it has started
+   */
+  public static boolean startsAgain(Throwable failure, int starts) {
+    return starts < MAX_STARTS
+        && failure instanceof QuorateException error
+        && error.code() == ErrorCode.REVISION_COMPACTED;
   }
 
   public List<GroupRoute> groups() {

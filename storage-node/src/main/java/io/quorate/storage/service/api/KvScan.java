@@ -61,7 +61,11 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
       throw GrpcFailure.needsGateway(
           "storage nodes don't serve scans with 'before' or 'delimiter'");
     }
-    Run started = new Run(request);
+    startRun(request, 1);
+  }
+
+  private void startRun(ScanRequest request, int starts) {
+    Run started = new Run(request, starts);
     run = started;
     if (ScanMessages.isSnapshot(request)) {
       started.takeCut();
@@ -86,6 +90,8 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
 
   /** The state of the scan after its request was accepted. */
   private final class Run {
+    private final ScanRequest request;
+    private final int starts;
     private final ScanRange range;
     private final boolean stale;
     private final MergedScan merge;
@@ -94,7 +100,9 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     private boolean revisionsSent;
     private long asOfMs;
 
-    Run(ScanRequest request) {
+    Run(ScanRequest request, int starts) {
+      this.request = request;
+      this.starts = starts;
       range = range(request);
       stale = request.getStale();
       rowsLeft = ScanMessages.limit(request);
@@ -129,7 +137,10 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
 
     /** Fetches pages and sends chunks, until a read is in flight or the write queue is full. */
     void proceed() {
-      while (!hasEnded() && readsInFlight == 0 && !grpc.response().writeQueueFull()) {
+      while (equals(run)
+          && !hasEnded()
+          && readsInFlight == 0
+          && !grpc.response().writeQueueFull()) {
         List<GroupCursor> drained = merge.drained();
         if (drained.isEmpty()) {
           sendChunk();
@@ -147,11 +158,18 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     }
 
     private void take(GroupCursor cursor, ReadResult result) {
+      if (!equals(run)) {
+        return; // The scan has started again.
+      }
       readsInFlight--;
       Authorizer.requireRead(session.callerNow().get(), range.start(), range.end());
       try {
         cursor.fetched(result);
       } catch (QuorateException e) {
+        if (!revisionsSent && MergedScan.startsAgain(e, starts)) {
+          startRun(request, starts + 1);
+          return;
+        }
         throw session.leaders().failure(cursor.group().groupId(), e);
       }
       proceed();
