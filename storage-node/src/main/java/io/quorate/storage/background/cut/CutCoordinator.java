@@ -223,7 +223,8 @@ public final class CutCoordinator implements Cuts {
       }
       if (awaitsCommit) {
         int stuck = Collections.min(result.getStuckTenantsMap().keySet());
-        return ErrorCode.UNAVAILABLE.error(
+        // A gateway takes UNAVAILABLE for a failure of this node, and would drop the message.
+        return ErrorCode.OVERLOADED.error(
             "can't take a consistent cut: a committed transaction of tenant %s has not reached all its groups; see quorate cluster health, and retry later"
                 .formatted(
                     feed.tenants().find(stuck).map(TenantRecord::getName).orElse("#" + stuck)));

@@ -15,10 +15,12 @@ import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Txn;
 import io.quorate.storage.Await;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.data.commit.TxnCluster;
+import io.quorate.storage.data.group.Failures;
 import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.List;
@@ -148,7 +150,8 @@ class TransactionCutTest {
     var unused = cluster.commitWithoutResolve(TRANSFER);
 
     assertThatThrownBy(() -> await(cuts.take(TxnCluster.GROUPS, 0)))
-        .hasMessageContaining("transaction of tenant t1");
+        .hasMessageContaining("transaction of tenant t1")
+        .satisfies(error -> assertThat(Failures.of(error).code()).isEqualTo(ErrorCode.OVERLOADED));
 
     assertThat(holds).as("a pause and its round one").hasValue(2);
   }
