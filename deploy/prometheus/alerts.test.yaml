@@ -319,6 +319,18 @@ tests:
               runbook: docs/BACKUP.md#findings
   - interval: 1m
     input_series:
+      - {series: 'quorate_broken_links{instance="n1"}', values: '1x5'}
+      - {series: 'quorate_broken_links{instance="n3"}', values: '0x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorateLinkBroken
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'n1 reaches a running node only through another node'
+              runbook: docs/OPERATIONS.md#a-link-is-broken
+  - interval: 1m
+    input_series:
       - {series: 'quorate_erasure_overdue_seconds{instance="n1"}', values: '1000x20'}
       - {series: 'quorate_erasure_overdue_seconds{instance="n2"}', values: '0x20'}
     alert_rule_test:

@@ -46,6 +46,13 @@ groups:
         annotations:
           summary: 'Raft group {{ $labels.group }} serves neither reads nor writes'
           runbook: docs/OPERATIONS.md#a-majority-is-lost
+      - alert: QuorateLinkBroken
+        expr: 'quorate_broken_links > 0'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} reaches a running node only through another node'
+          runbook: docs/OPERATIONS.md#a-link-is-broken
       - alert: QuorateReplicaFailed
         expr: 'quorate_failed_replicas > 0'
         for: 5m

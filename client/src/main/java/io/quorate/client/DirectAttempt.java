@@ -96,8 +96,11 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
     } else if (reply instanceof Refused<R> refused) {
       direct.table().heard(refused.epoch());
       refused(address, refused);
-    } else if (reply instanceof NotSent<R>) {
+    } else if (reply instanceof NotSent<R> notSent) {
       fails(address, now);
+      if (notSent.isSilent()) {
+        direct.rest(address);
+      }
       throughGateway();
     } else if (reply instanceof Lost<R> lost) {
       fails(address, now);

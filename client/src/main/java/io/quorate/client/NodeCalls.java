@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.quorate.client.NodeReply.Answered;
 import io.quorate.client.NodeReply.Lost;
 import io.quorate.client.NodeReply.NotSent;
@@ -10,6 +11,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.NodeConnections;
+import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFiles;
 import io.vertx.core.Context;
@@ -22,6 +24,7 @@ import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
+import io.vertx.grpc.client.impl.GrpcClientImpl;
 import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
 import java.util.Optional;
@@ -60,11 +63,13 @@ final class NodeCalls {
                         .setFileCachingEnabled(false)
                         .setClassPathResolvingEnabled(false)));
     try {
+      // Only this constructor takes both options and an HTTP client.
       client =
-          GrpcClient.builder(vertx)
-              .with(new GrpcClientOptions().setMaxMessageSize(MAX_ANSWER_BYTES))
-              .with(httpOptions(vertx, tls))
-              .build();
+          new GrpcClientImpl(
+              vertx,
+              new GrpcClientOptions().setMaxMessageSize(MAX_ANSWER_BYTES),
+              new ProbedClient(vertx, httpOptions(vertx, tls), NodeConnections.PING_INTERVAL_MS),
+              true) {};
     } catch (RuntimeException | Error e) {
       var unused = vertx.close();
       throw e;
@@ -109,9 +114,10 @@ final class NodeCalls {
                     request.timeout(Math.max(1, timeout.toMillis()), TimeUnit.MILLISECONDS);
                     send(request, message, reply, address);
                   },
-                  notSent -> reply.complete(new NotSent<>()));
+                  notSent ->
+                      reply.complete(new NotSent<>(notSent instanceof ConnectTimeoutException)));
     } catch (RejectedExecutionException | IllegalStateException closed) {
-      reply.complete(new NotSent<>());
+      reply.complete(new NotSent<>(false));
     }
     return reply;
   }

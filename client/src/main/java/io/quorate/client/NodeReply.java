@@ -24,8 +24,12 @@ sealed interface NodeReply<R> {
       long currentRevision)
       implements NodeReply<R> {}
 
-  /** The request was certainly not sent. */
-  record NotSent<R>() implements NodeReply<R> {}
+  /**
+   * The request was certainly not sent.
+   *
+   * @param isSilent whether connecting timed out
+   */
+  record NotSent<R>(boolean isSilent) implements NodeReply<R> {}
 
   /**
    * The request may have been sent, and got no response.

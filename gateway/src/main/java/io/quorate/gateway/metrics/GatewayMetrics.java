@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.proto.access.TokenVerifier;
+import io.quorate.proto.link.Relays;
 import io.quorate.proto.metrics.CumulativeHistogram;
 import io.quorate.proto.metrics.LatencyCounts;
 import io.quorate.proto.metrics.Metric;
@@ -270,5 +271,10 @@ public final class GatewayMetrics {
    */
   public void certificate(String use, LiveCredentials credentials) {
     ProcessMeters.bindCertificate(registry, credentials, "use", use);
+  }
+
+  /** Exports the number of broken links. */
+  public void links(Relays relays) {
+    ProcessMeters.bindLinks(registry, relays);
   }
 }

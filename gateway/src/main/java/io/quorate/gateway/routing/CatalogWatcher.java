@@ -1,6 +1,5 @@
 package io.quorate.gateway.routing;
 
-import io.quorate.gateway.upstream.ConnectionProbe;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
@@ -214,7 +213,6 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       stream = request;
       streaming = true;
       request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
-      ConnectionProbe.start(context.owner(), request.connection(), options.pingIntervalMs());
       return request.send(deltas.request());
     }
 

@@ -9,6 +9,7 @@ import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.link.LinkMonitor;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -19,6 +20,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,7 @@ public final class Gateway {
   private final List<RouteModule> operatorRoutes;
   private final Certificates certificates;
   private final CatalogWatcher catalog;
+  private final LinkMonitor links;
   private final HealthProbes health;
   private final Traces traces;
   private final GatewayVerticle.Shared shared;
@@ -62,7 +65,13 @@ public final class Gateway {
     this.catalog =
         new CatalogWatcher(
             vertx, config.upstream().withTls(certificates.upstream()), config.seeds());
-    this.health = new HealthProbes(catalog, certificates, config.limits().eventLoops());
+    this.links =
+        config
+            .upstream()
+            .withTls(certificates.upstream())
+            .linkMonitor(vertx, () -> catalog.loaded() ? catalog.table().nodes() : Map.of());
+    modules.metrics().links(links);
+    this.health = new HealthProbes(catalog, links, certificates, config.limits().eventLoops());
     GatewayConfig.Telemetry telemetry = config.telemetry();
     this.traces =
         telemetry
@@ -73,6 +82,7 @@ public final class Gateway {
         new GatewayVerticle.Shared(
             config,
             catalog,
+            links,
             health,
             new PortGuard(
                 PortGuard.Bounds.of(
@@ -93,6 +103,7 @@ public final class Gateway {
 
   public Future<Void> start() {
     catalog.start();
+    links.start();
     return new PortGuard(PortGuard.Bounds.OPERATORS)
         .listen(operatorServer, connection -> {}, operatorRouter())
         .recover(e -> PortGuard.notBound("gateway.metrics_listen", config.metricsListen(), e))
@@ -160,6 +171,7 @@ public final class Gateway {
    */
   public Future<Void> shutdown() {
     health.leave();
+    links.stop();
     log.info("shutting down: no longer ready");
     return vertx
         .timer(Math.max(1, config.limits().shutdownWaitMs()), TimeUnit.MILLISECONDS)

@@ -21,6 +21,7 @@ import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.link.Relays;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.vertx.core.Future;
@@ -55,6 +56,7 @@ final class GatewayVerticle extends VerticleBase {
   record Shared(
       GatewayConfig config,
       CatalogWatcher catalog,
+      Relays relays,
       HealthProbes health,
       PortGuard guard,
       Certificates certificates,
@@ -91,7 +93,8 @@ final class GatewayVerticle extends VerticleBase {
     GatewayModules modules = shared.modules();
     Certificates certificates = shared.certificates();
     NodeDirectory directory = nodeId -> catalog.table().addressOf(nodeId);
-    UpstreamOptions upstream = config.upstream().withTls(certificates.upstream());
+    UpstreamOptions upstream =
+        config.upstream().withTls(certificates.upstream()).withRelays(shared.relays());
     GrpcNodeClient client = new GrpcNodeClient(vertx, upstream, directory);
     DataStreams streams = new DataStreams(vertx, upstream, directory, client);
     Dispatcher dispatcher =

@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.routing.CatalogWatcher;
+import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.tls.RejectedServers.Rejection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class HealthProbes {
   private final CatalogWatcher catalog;
+  private final LinkMonitor links;
   private final Certificates certificates;
   private final AtomicInteger loopsWithoutSignIn;
   private volatile boolean catalogReplies;
@@ -28,10 +30,12 @@ final class HealthProbes {
   /**
    * @param eventLoops each has connections of its own, and reports {@link #signInWorks} once
    */
-  HealthProbes(CatalogWatcher catalog, Certificates certificates, int eventLoops) {
+  HealthProbes(
+      CatalogWatcher catalog, LinkMonitor links, Certificates certificates, int eventLoops) {
     this.loopsWithoutSignIn = new AtomicInteger(eventLoops);
     this.certificates = certificates;
     this.catalog = catalog;
+    this.links = links;
   }
 
   /** Fails readiness from now on, so that load balancers stop sending traffic. */
@@ -73,6 +77,11 @@ final class HealthProbes {
       line(text, "catalog_stream", catalog.streaming());
       line(text, "sign_in", loopsWithoutSignIn.get() == 0 && catalogReplies);
       line(text, "serving", !leaving);
+      if (showsAddresses) {
+        links
+            .problems()
+            .forEach(problem -> text.append("[-] links failed: ").append(problem).append('\n'));
+      }
       // Reports rejected replacement files; the certificates in use are unaffected.
       certificates
           .all()

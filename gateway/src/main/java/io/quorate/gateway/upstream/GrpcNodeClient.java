@@ -2,13 +2,13 @@ package io.quorate.gateway.upstream;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.ConnectionProbe;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,8 +27,6 @@ import java.util.concurrent.TimeUnit;
  * <p>One instance per event loop, used on it only.
  */
 public final class GrpcNodeClient implements NodeClient {
-  /** Limit on calls waiting for a connection; more mean that a node is stuck. */
-  private static final int MAX_WAITING_CALLS = 1_024;
 
   private final HttpClient client;
   private final NodeDirectory directory;
@@ -41,14 +39,7 @@ public final class GrpcNodeClient implements NodeClient {
   public GrpcNodeClient(Vertx vertx, UpstreamOptions options, NodeDirectory directory) {
     this.options = options;
     this.directory = directory;
-    this.client =
-        vertx
-            .httpClientBuilder()
-            .with(options.toHttpClientOptions())
-            .with(new PoolOptions().setHttp2MaxSize(1).setMaxWaitQueueSize(MAX_WAITING_CALLS))
-            .withConnectHandler(
-                connection -> ConnectionProbe.start(vertx, connection, options.pingIntervalMs()))
-            .build();
+    this.client = options.httpClient(vertx);
   }
 
   @Override
@@ -71,12 +62,20 @@ public final class GrpcNodeClient implements NodeClient {
               if (stream.failed()) {
                 return Future.failedFuture(
                     ErrorCode.UNAVAILABLE.error(
-                        "no connection to node " + nodeId + ": " + stream.cause().getMessage(),
+                        "this gateway can't reach node "
+                            + nodeId
+                            + ": "
+                            + stream.cause().getMessage(),
                         stream.cause()));
               }
               stream.result().putHeader(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
               return new UnaryCall<>(nodeId, method).send(stream.result(), request, deadlineNanos);
             });
+  }
+
+  @Override
+  public Map<String, String> brokenLinks() {
+    return options.relays().brokenLinks();
   }
 
   public Future<Void> close() {
@@ -91,8 +90,7 @@ public final class GrpcNodeClient implements NodeClient {
             ignored ->
                 new RequestOptions()
                     .setMethod(HttpMethod.POST)
-                    .setHost(address.socketAddress().host())
-                    .setPort(address.port())
+                    .setServer(address.socketAddress())
                     .setURI("/" + method.fullName()));
   }
 }

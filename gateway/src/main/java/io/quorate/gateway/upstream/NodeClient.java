@@ -2,6 +2,7 @@ package io.quorate.gateway.upstream;
 
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Future;
+import java.util.Map;
 
 /**
  * Calls storage nodes from one event loop, over that loop's one HTTP/2 connection per node. Every
@@ -22,5 +23,10 @@ public interface NodeClient {
   default <Q, R> Future<R> callAside(
       String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     return call(nodeId, method, request, timeoutMs);
+  }
+
+  /** By node id, the relay of each node that runs, and that this gateway can't reach directly. */
+  default Map<String, String> brokenLinks() {
+    return Map.of();
   }
 }

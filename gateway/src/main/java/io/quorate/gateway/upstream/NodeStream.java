@@ -6,6 +6,7 @@ import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class NodeStream {
   private static final Logger log = LoggerFactory.getLogger(NodeStream.class);
 
   private static final int FIRST_PAUSE_MS = 50;
-  private static final int MAX_PAUSE_MS = 5_000;
+  private static final int MAX_PAUSE_MS = 1_000;
 
   private final String nodeId;
   private final HostPort address;
@@ -36,6 +37,9 @@ final class NodeStream {
   private final List<UpstreamDataStream> ending = new ArrayList<>();
   private @Nullable UpstreamDataStream stream;
   private int pauseMs = FIRST_PAUSE_MS;
+
+  /** The relay that the stream was opened through; null for a direct one. */
+  private @Nullable SocketAddress relay;
 
   /** For each kind, how many of the next calls bypass the stream. */
   private final Map<DataFrame, Integer> spared = new EnumMap<>(DataFrame.class);
@@ -99,6 +103,7 @@ final class NodeStream {
   }
 
   private void connect() {
+    relay = options.relays().relayTo(address.socketAddress());
     GrpcRequests.inTime(client.request(address.socketAddress(), Methods.DATA_EXCHANGE.client()))
         .onComplete(this::greet, failure -> pause(String.valueOf(failure.getMessage())));
   }
@@ -108,7 +113,6 @@ final class NodeStream {
       request.cancel();
       return;
     }
-    ConnectionProbe.start(context.owner(), request.connection(), options.pingIntervalMs());
     request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
     request.headers().set(DataFrame.TIMES_HEADER, "1");
     request.headers().set(DataFrame.DETAILS_HEADER, "1");
@@ -141,9 +145,13 @@ final class NodeStream {
       open.sweep(nowNanos);
       if (!open.greeted() && nowNanos - openedNanos > 2_000_000L * options.connectTimeoutMs()) {
         open.cancel("the node did not respond to the handshake");
+      } else if (relay != null
+          && !relay.equals(options.relays().relayTo(address.socketAddress()))) {
+        open.drain("its relay is no longer used");
       }
     }
     ending.forEach(over -> over.sweep(nowNanos));
+    ending.stream().filter(UpstreamDataStream::idle).forEach(over -> over.cancel("drained"));
     ending.removeIf(UpstreamDataStream::idle);
   }
 

@@ -102,7 +102,7 @@ final class UpstreamDataStream {
   private void flush() {
     List<byte[]> frames = unsent;
     unsent = new ArrayList<>();
-    if (!closed) {
+    if (!closed && !frames.isEmpty()) {
       request.write(CallFrames.batch(frames));
     }
   }
@@ -148,6 +148,12 @@ final class UpstreamDataStream {
         (id, call) -> nowNanos - call.deadlineNanos() >= 0,
         ErrorCode.OUTCOME_UNKNOWN,
         "node " + nodeId + " did not respond in time");
+  }
+
+  /** Sends the pending calls, and accepts no more. */
+  void drain(String reason) {
+    flush();
+    close(reason);
   }
 
   /** Stops accepting calls; those in flight may still get replies. */

@@ -1,12 +1,21 @@
 package io.quorate.gateway.upstream;
 
+import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.NodeConnections;
+import io.quorate.proto.grpc.ProbedClient;
+import io.quorate.proto.link.LinkMonitor;
+import io.quorate.proto.link.RelayingClient;
+import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
+import io.vertx.grpc.client.impl.GrpcClientImpl;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * How to reach storage nodes.
@@ -16,15 +25,25 @@ import java.util.Optional;
  * @param connectTimeoutMs after which a node that accepts no connection counts as down
  * @param pingIntervalMs how often each connection is probed; a ping without a response for two
  *     intervals closes it and fails its calls in flight
+ * @param relays for the nodes that this gateway can't reach directly
  */
 public record UpstreamOptions(
-    String clusterKey, Optional<LiveCredentials> tls, int connectTimeoutMs, int pingIntervalMs) {
+    String clusterKey,
+    Optional<LiveCredentials> tls,
+    int connectTimeoutMs,
+    int pingIntervalMs,
+    Relays relays) {
 
   /** The metadata key of the cluster's credential. */
   public static final String CLUSTER_KEY_HEADER = "quorate-cluster-key";
 
   /** Fits a large message into one frame: several frames are joined in a growing buffer. */
   private static final int MAX_HTTP_FRAME_BYTES = 2 << 20;
+
+  public UpstreamOptions(
+      String clusterKey, Optional<LiveCredentials> tls, int connectTimeoutMs, int pingIntervalMs) {
+    this(clusterKey, tls, connectTimeoutMs, pingIntervalMs, Relays.NONE);
+  }
 
   public HttpClientOptions toHttpClientOptions() {
     HttpClientOptions options = NodeConnections.options(connectTimeoutMs);
@@ -36,14 +55,30 @@ public record UpstreamOptions(
 
   /** A client for streams to storage nodes. */
   public GrpcClient grpcClient(Vertx vertx, long maxMessageBytes) {
-    return GrpcClient.builder(vertx)
-        .with(new GrpcClientOptions().setMaxMessageSize(maxMessageBytes))
-        .with(toHttpClientOptions())
-        .build();
+    // Only this constructor takes both options and an HTTP client.
+    return new GrpcClientImpl(
+        vertx,
+        new GrpcClientOptions().setMaxMessageSize(maxMessageBytes),
+        httpClient(vertx),
+        true) {};
+  }
+
+  HttpClient httpClient(Vertx vertx) {
+    return new RelayingClient(
+        new ProbedClient(vertx, toHttpClientOptions(), pingIntervalMs), relays);
+  }
+
+  /** A monitor of the links to these nodes, which are given by their ids. */
+  public LinkMonitor linkMonitor(Vertx vertx, Supplier<Map<String, HostPort>> nodes) {
+    return new LinkMonitor(vertx, toHttpClientOptions(), pingIntervalMs, clusterKey, nodes);
+  }
+
+  public UpstreamOptions withRelays(Relays others) {
+    return new UpstreamOptions(clusterKey, tls, connectTimeoutMs, pingIntervalMs, others);
   }
 
   public UpstreamOptions withTls(Optional<LiveCredentials> credentials) {
-    return new UpstreamOptions(clusterKey, credentials, connectTimeoutMs, pingIntervalMs);
+    return new UpstreamOptions(clusterKey, credentials, connectTimeoutMs, pingIntervalMs, relays);
   }
 
   @Override

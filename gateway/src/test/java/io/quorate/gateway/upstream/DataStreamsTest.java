@@ -10,6 +10,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.link.Relays;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,6 +18,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.net.InetAddress;
@@ -46,6 +48,7 @@ final class DataStreamsTest {
       new CompletableFuture<>();
   private Script script = (stream, kind, call, payload) -> reply(stream, call, "re " + payload);
   private volatile String host = "127.0.0.1";
+  private volatile SocketAddress relay;
   private int port;
   private DataStreams streams;
 
@@ -86,7 +89,7 @@ final class DataStreamsTest {
         };
     return new DataStreams(
         vertx,
-        new UpstreamOptions("key", Optional.empty(), 1_000, 300),
+        new UpstreamOptions("key", Optional.empty(), 1_000, 300, node -> relay),
         id -> id.equals("n1") ? new HostPort(host, port) : null,
         unary);
   }
@@ -157,6 +160,24 @@ final class DataStreamsTest {
     script = (stream, kind, call, payload) -> stream.response().cancel();
     assertThat(write("lost")).isEqualTo("OUTCOME_UNKNOWN");
     assertThat(write("next")).isEqualTo("alone next");
+  }
+
+  @Test
+  void aRelayedStreamIsReplacedWhenTheLinkWorksAgain() throws Exception {
+    relay = SocketAddress.inetSocketAddress(port, host);
+    openStream();
+    assertThat(opened.get().headers().contains(Relays.HEADER)).isTrue();
+    Promise<Void> cancelled = Promise.promise();
+    opened.get().errorHandler(error -> cancelled.tryComplete());
+
+    relay = null;
+
+    get(cancelled.future());
+    openStream();
+    script =
+        (stream, kind, call, payload) ->
+            reply(stream, call, "relayed: " + stream.headers().contains(Relays.HEADER));
+    assertThat(write("x")).isEqualTo("relayed: false");
   }
 
   @Test

@@ -4,6 +4,11 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.grpc.NodeConnections;
+import io.quorate.proto.grpc.ProbedClient;
+import io.quorate.proto.link.LinkMonitor;
+import io.quorate.proto.link.RelayingClient;
+import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.proto.rpc.ServiceRecords;
 import io.quorate.storage.cluster.client.NodeAddresses;
 import io.quorate.storage.cluster.client.PeerClient;
@@ -12,13 +17,17 @@ import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.PeerIdentities;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import java.util.HashSet;
 import java.util.Set;
 
 /** Wires the connections to other nodes: the Raft transport and the clients of their services. */
 final class NetworkWiring {
+  private static final int LINK_PING_INTERVAL_MS = 1_000;
+
   final NodeAddresses addresses;
+  final LinkMonitor links;
   final PeerIdentities peers;
   private final ProcessWiring process;
 
@@ -31,11 +40,26 @@ final class NetworkWiring {
             process.directory::identity,
             new ServiceRecords(process.vertx));
     this.peers = new PeerIdentities(process.directory.identity(), process.config.peers().keySet());
+    this.links =
+        new LinkMonitor(
+            process.vertx,
+            clientOptions(),
+            LINK_PING_INTERVAL_MS,
+            process.config.cluster().secret().reveal(),
+            addresses::othersInCatalog);
+    ProcessMeters.bindLinks(process.registry, links);
+  }
+
+  HttpClient newDirectClient() {
+    return new ProbedClient(process.vertx, clientOptions(), NodeConnections.PING_INTERVAL_MS);
   }
 
   PeerClient newClient() {
     return new PeerClient(
-        process.vertx, clientOptions(), process.config.cluster().secret().reveal());
+        process.vertx,
+        new RelayingClient(newDirectClient(), links),
+        process.config.cluster().secret().reveal(),
+        "node " + process.nodeId);
   }
 
   /**

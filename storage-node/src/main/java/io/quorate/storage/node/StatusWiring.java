@@ -29,7 +29,11 @@ final class StatusWiring {
   final MetricsService history;
 
   StatusWiring(
-      ProcessWiring process, ReplicaWiring local, ControllerWiring controller, Eraser eraser) {
+      ProcessWiring process,
+      NetworkWiring network,
+      ReplicaWiring local,
+      ControllerWiring controller,
+      Eraser eraser) {
     NodeBackups backups = controller.backups;
     NodeConfig config = process.config;
     Replicas replicas = local.replicas;
@@ -39,6 +43,7 @@ final class StatusWiring {
             process.feed,
             replicas,
             process.tls,
+            network.links::problems,
             process.stopping::get);
     this.metricsServer =
         new MetricsServer(
@@ -91,6 +96,7 @@ final class StatusWiring {
             controller.moveDrivers,
             controller.jobs,
             eraser,
+            network.links,
             local.raft.transport()::duplicates);
   }
 }

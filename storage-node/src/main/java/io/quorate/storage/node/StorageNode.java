@@ -53,6 +53,7 @@ public final class StorageNode {
 
   private final FormatLevelGuard levels;
   private final ProcessWiring process;
+  private final NetworkWiring network;
   private final ReplicaWiring local;
   private final ControllerWiring controller;
   private final Eraser eraser;
@@ -64,13 +65,19 @@ public final class StorageNode {
       NodeConfig config, DataDirectory directory, SharedLog log, FormatLevelGuard levels) {
     this.levels = levels;
     this.process = new ProcessWiring(config, directory);
-    NetworkWiring network = new NetworkWiring(process);
+    this.network = new NetworkWiring(process);
     this.local = new ReplicaWiring(process, network, log, this::opened);
     this.controller = new ControllerWiring(process, network, local);
     this.eraser = new ErasureWiring(process, local, controller.backups.archiver()).newEraser();
-    this.status = new StatusWiring(process, local, controller, eraser);
+    this.status = new StatusWiring(process, network, local, controller, eraser);
     this.server =
-        new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
+        new RpcServer(
+            process.vertx,
+            config,
+            process.tls,
+            RaftTransportOptions::tuneServer,
+            network.links,
+            network::newDirectClient);
     process.everySecond(
         "checking the format level", 0, () -> process.feed.current().ifPresent(levels::observe));
     process.everySecond("checking small files", 1, this::restoreSmallFiles);
@@ -105,6 +112,7 @@ public final class StorageNode {
     }
     StorageNode node = new StorageNode(config, directory, log, levels);
     node.bind(config);
+    node.network.links.start();
     node.controller.start();
     node.local.scrubber.start();
     node.eraser.start();
@@ -224,6 +232,7 @@ public final class StorageNode {
   public void stop() {
     LOG.info("stopping");
     process.stopping.set(true);
+    network.links.stop();
     local.raft.endOpening();
     local.scrubber.close();
     controller.stop();

@@ -113,7 +113,7 @@ public final class ClusterProbe {
       return round(catalogs, nodes);
     }
     ask(catalog, nodes)
-        .map(ClusterView::assess)
+        .map(observation -> ClusterView.assess(observation, nodes.brokenLinks()))
         .onSuccess(
             view -> {
               if (latest.get() == mine) { // A newer round may have finished first.

@@ -17,6 +17,7 @@ import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -43,6 +44,13 @@ public record ClusterView(
   private static final int MAX_NAMED = 6;
 
   public static ClusterView assess(ClusterObservation observation) {
+    return assess(observation, Map.of());
+  }
+
+  /**
+   * The view of a gateway that reaches some nodes only through relays, which are given by node id.
+   */
+  static ClusterView assess(ClusterObservation observation, Map<String, String> relays) {
     CatalogView catalog = observation.catalog();
     List<NodeInfo> nodes =
         catalog.getNodesList().stream()
@@ -58,7 +66,7 @@ public record ClusterView(
         catalog.getJobsList().stream().map(job -> Job.of(job).info(observed)).toList();
     TreeSet<String> versions = new TreeSet<>(OLDEST_FIRST);
     nodes.stream().map(NodeInfo::version).filter(v -> !v.isEmpty()).forEach(versions::add);
-    List<Finding> findings = findings(observation, nodes, groups, versions);
+    List<Finding> findings = findings(observation, relays, nodes, groups, versions);
     String state = state(nodes, groups, findings).id();
     String checkedAt = observation.at().toString();
     ClusterInfo cluster =
@@ -143,11 +151,13 @@ public record ClusterView(
 
   private static List<Finding> findings(
       ClusterObservation observation,
+      Map<String, String> relays,
       List<NodeInfo> nodes,
       List<GroupInfo> groups,
       TreeSet<String> versions) {
     FindingCollector findings = new FindingCollector();
-    findings.addAll(RootCauses.of(nodes, groups));
+    findings.addAll(RootCauses.of(nodes, groups, LinkAssessment.betweenNodes(observation)));
+    findings.addAll(LinkAssessment.ofGateway(relays));
     if (versions.size() > 1) {
       List<String> outdated =
           nodes.stream()

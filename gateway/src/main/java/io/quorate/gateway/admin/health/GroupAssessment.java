@@ -10,6 +10,7 @@ import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.job.MoveJob;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -159,6 +160,21 @@ final class GroupAssessment {
       return; // already reported as no_quorum
     }
     if (merged.leader().isEmpty()) {
+      Optional<String> named =
+          merged
+              .best()
+              .map(ReplicaStatus::getLeaderId)
+              .filter(id -> !id.isEmpty() && observation.statusOf(id).isEmpty());
+      if (named.isPresent()) {
+        findings.error(
+            "no_leader",
+            groupId,
+            "The followers in %s name %s as their leader, but this gateway can't reach it"
+                .formatted(groupId, named.get()),
+            "If this stays, %s is running: look at the network and the certificates between it and this gateway."
+                .formatted(named.get()));
+        return;
+      }
       findings.error(
           "no_leader",
           groupId,

@@ -97,6 +97,16 @@ final class NodeAssessment {
         observation.nodes().get(nodeId) instanceof ClusterObservation.NodeAnswer.Silent silent
             ? silent.reason()
             : "it was not asked";
+    List<String> witnesses =
+        observation
+            .answers()
+            .filter(status -> status.getUnreachableNodesList().contains(nodeId))
+            .map(NodeStatus::getNodeId)
+            .sorted()
+            .toList();
+    if (!witnesses.isEmpty()) {
+      reason += "; " + ClusterView.named(witnesses) + " can't reach it either";
+    }
     return new Finding(
         FindingCollector.ERROR,
         "node_unreachable",

@@ -18,8 +18,9 @@ import java.util.Set;
  * Reduces the findings of all nodes and groups to one for each cause. Pure.
  *
  * <p>Equal findings of several groups are merged. A replica that is down is explained by its node's
- * finding, or else by its own most specific one, and so is the voter that its group lacks. A lost
- * quorum remains a finding of its own, because it has a remedy of its own.
+ * finding, by a broken link to its leader, or else by its own most specific one, and so is the
+ * voter that its group lacks. A lost quorum remains a finding of its own, because it has a remedy
+ * of its own.
  */
 final class RootCauses {
   /** Findings that any replica that is down can have. Each explains those after it. */
@@ -37,11 +38,16 @@ final class RootCauses {
 
   private final Map<String, Cause> fullDisks = new HashMap<>();
 
+  /** By the pair of nodes at their ends. */
+  private final Map<List<String>, Cause> brokenLinks = new HashMap<>();
+
   private RootCauses() {}
 
-  static List<Finding> of(List<NodeInfo> nodes, List<GroupInfo> groups) {
+  static List<Finding> of(
+      List<NodeInfo> nodes, List<GroupInfo> groups, Map<List<String>, Finding> links) {
     RootCauses all = new RootCauses();
     nodes.forEach(all::addNode);
+    links.forEach(all::addLink);
     groups.forEach(all::addGroup);
     return all.causes.values().stream().map(Cause::finding).toList();
   }
@@ -56,6 +62,12 @@ final class RootCauses {
         fullDisks.put(node.nodeId(), cause);
       }
     }
+  }
+
+  private void addLink(List<String> ends, Finding finding) {
+    Cause cause = new Cause(finding);
+    causes.put(finding.code() + "\n" + ends, cause);
+    brokenLinks.put(ends, cause);
   }
 
   private void addGroup(GroupInfo group) {
@@ -88,6 +100,9 @@ final class RootCauses {
     Cause cause = outage;
     if (cause == null && findings.stream().anyMatch(found -> found.code().equals("store_failed"))) {
       cause = fullDisks.get(nodeId);
+    }
+    if (cause == null && group.leader() != null) {
+      cause = brokenLinks.get(LinkAssessment.pair(group.leader(), nodeId));
     }
     List<Finding> symptomsLast = new ArrayList<>(findings);
     symptomsLast.sort(Comparator.comparingInt(finding -> SYMPTOMS.indexOf(finding.code())));

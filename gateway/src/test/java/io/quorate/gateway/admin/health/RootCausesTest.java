@@ -7,6 +7,7 @@ import io.quorate.client.admin.GroupInfo;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.ReplicaStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +75,8 @@ final class RootCausesTest {
 
   @Test
   void slowNodesWhoseIdsContainThoseOfGroupsStayApart() {
-    assertThat(RootCauses.of(List.of(), List.of(lagging("g1", "pg1"), lagging("g2", "pg2"))))
+    assertThat(
+            RootCauses.of(List.of(), List.of(lagging("g1", "pg1"), lagging("g2", "pg2")), Map.of()))
         .extracting(Finding::subject)
         .containsExactly("g1@pg1", "g2@pg2");
   }
@@ -131,5 +133,41 @@ final class RootCausesTest {
 
     assertThat(only().subject()).isEqualTo("n3");
     assertThat(only().message()).startsWith("It happened. One more loss");
+  }
+
+  @Test
+  void aBrokenLinkIsOneFindingThatExplainsTheReplicasBehindIt() {
+    cluster
+        .node("n1", node -> node.putBrokenLinks("n2", "n3"))
+        .node("n2", node -> node.putBrokenLinks("n1", "n3"))
+        .member("g1", "n2", 0, member -> member.setAlive(false));
+
+    assertThat(only().code()).isEqualTo("link_broken");
+    assertThat(only().message())
+        .contains("between n1 and n2", "through n3", "One more loss stops g1");
+    assertThat(only().consequences()).containsExactly("peer_unreachable", "quorum_at_risk");
+  }
+
+  @Test
+  void aGatewayNamesItsOwnBrokenLink() {
+    assertThat(ClusterView.assess(cluster.observe(), Map.of("n2", "n3")).health().findings())
+        .singleElement()
+        .extracting(Finding::message)
+        .asString()
+        .contains("this gateway and n2", "through n3");
+  }
+
+  @Test
+  void aDeadNodeNamesTheNodesThatMissItToo() {
+    cluster.node("n1", node -> node.addUnreachableNodes("n3")).silence("n3");
+
+    assertThat(only().message()).contains("n1 can't reach it either");
+  }
+
+  @Test
+  void aLeaderThatOnlyTheGatewayMissesIsNamed() {
+    assertThat(cluster.silence("n2").view().health().findings())
+        .extracting(Finding::message)
+        .contains("The followers in g1 name n2 as their leader, but this gateway can't reach it");
   }
 }

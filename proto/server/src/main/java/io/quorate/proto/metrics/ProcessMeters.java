@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
 
 /** The meters that gateways and storage nodes export under the same names. */
@@ -43,6 +44,13 @@ public final class ProcessMeters {
     Gauge.builder("quorate_tls_files_refused", () -> tls.state().refusal() == null ? 0 : 1)
         .description("1 while the files hold a certificate that can't be used")
         .tags(tags)
+        .register(registry);
+  }
+
+  /** Registers the gauge of this server's broken links. */
+  public static void bindLinks(MeterRegistry registry, Relays relays) {
+    Gauge.builder("quorate_broken_links", () -> relays.brokenLinks().size())
+        .description("Running nodes that this server reaches only through another node")
         .register(registry);
   }
 }

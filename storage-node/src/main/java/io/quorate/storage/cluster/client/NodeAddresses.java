@@ -1,5 +1,6 @@
 package io.quorate.storage.cluster.client;
 
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.HostPort;
@@ -9,9 +10,11 @@ import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +59,15 @@ public record NodeAddresses(
             .flatMap(nodeId -> of(nodeId).stream())
             .toList();
     return members.isEmpty() ? otherNodes() : members;
+  }
+
+  /** The addresses that the catalog has for the other nodes, by node id. */
+  public Map<String, HostPort> othersInCatalog() {
+    return feed.current().stream()
+        .flatMap(view -> view.getNodesList().stream())
+        .filter(node -> !node.getNodeId().equals(config.node().id()))
+        .collect(
+            Collectors.toMap(NodeRecord::getNodeId, node -> HostPort.parse(node.getAddress())));
   }
 
   public List<SocketAddress> otherNodes() {

@@ -66,7 +66,7 @@ public final class PeerCalls {
                       ? "no response within " + timeoutMs + " ms"
                       : Objects.toString(error.getMessage(), error.toString());
               throw ErrorCode.NODE_UNREACHABLE.error(
-                  "node " + nodeId + " is unreachable: " + why, error);
+                  "node " + nodeId + " is unreachable from " + client.caller() + ": " + why, error);
             });
   }
 

@@ -4,17 +4,21 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.grpc.Method;
+import io.quorate.proto.grpc.NodeConnections;
+import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.storage.cluster.rpc.NotLeaderException;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
+import io.vertx.grpc.client.impl.GrpcClientImpl;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,15 +30,33 @@ public final class PeerClient {
 
   private final GrpcClient client;
   private final String secret;
+  private final String caller;
 
   /**
+   * Creates a client that uses no relays.
+   *
    * @param http has the node's certificate, if the cluster uses TLS
    */
   public PeerClient(Vertx vertx, HttpClientOptions http, String secret) {
+    this(
+        vertx,
+        new ProbedClient(vertx, http, NodeConnections.PING_INTERVAL_MS),
+        secret,
+        "this process");
+  }
+
+  /** Creates a client that owns {@code http}. Errors name this process as {@code caller}. */
+  public PeerClient(Vertx vertx, HttpClient http, String secret, String caller) {
+    // Only this constructor takes both options and an HTTP client.
     this.client =
-        GrpcClient.client(
-            vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http);
+        new GrpcClientImpl(
+            vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http, true) {};
+    this.caller = caller;
     this.secret = secret;
+  }
+
+  String caller() {
+    return caller;
   }
 
   /** Opens a call; fails after a few seconds if the node does not respond. */

@@ -1,6 +1,7 @@
 package io.quorate.storage.cluster.rpc;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.ConnectionProbe;
 import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.tls.ClusterCertificate;
@@ -31,6 +32,9 @@ record RpcAuthenticator(
       Set.of("application/grpc", "application/grpc+proto");
   private static final String INTERNAL = "/quorate.internal.";
 
+  /** Longer than the callers' intervals, since it only frees what a lost server holds here. */
+  private static final int PING_INTERVAL_MS = 5_000;
+
   @Override
   public void handle(HttpServerRequest request) {
     GuardedConnection guard = GuardedConnection.of(request.connection());
@@ -50,6 +54,7 @@ record RpcAuthenticator(
         : key.matches(request.getHeader(ClusterKey.HEADER))) {
       guard.authenticated();
       guard.allowStreaming(request);
+      ConnectionProbe.start(request.connection(), PING_INTERVAL_MS);
       internalServices.handle(request);
     } else {
       LOG.warn("rejected {} from {}", request.path(), request.remoteAddress());

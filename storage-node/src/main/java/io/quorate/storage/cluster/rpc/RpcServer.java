@@ -2,6 +2,7 @@ package io.quorate.storage.cluster.rpc;
 
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.tls.LiveCredentials;
@@ -13,6 +14,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,8 @@ public final class RpcServer {
   private final NodeConfig config;
   private final Optional<LiveCredentials> tls;
   private final Consumer<HttpServerOptions> tuning;
+  private final LinkMonitor links;
+  private final Supplier<HttpClient> relayClients;
   private final ClientLimits clientLimits = new ClientLimits();
   private final PortGuard guard;
   private @Nullable String deployment;
@@ -63,16 +68,21 @@ public final class RpcServer {
   /**
    * @param tls enables mutual TLS
    * @param tuning sets the options that the Raft streams on this port need
+   * @param relayClients creates the client with which an event loop relays calls
    */
   public RpcServer(
       Vertx vertx,
       NodeConfig config,
       Optional<LiveCredentials> tls,
-      Consumer<HttpServerOptions> tuning) {
+      Consumer<HttpServerOptions> tuning,
+      LinkMonitor links,
+      Supplier<HttpClient> relayClients) {
     this.vertx = vertx;
     this.config = config;
     this.tls = tls;
     this.tuning = tuning;
+    this.links = links;
+    this.relayClients = relayClients;
     this.guard =
         new PortGuard(
             PortGuard.Bounds.of(MAX_CONNECTIONS, config.node().eventLoops(), REQUEST_TIMEOUT_MS));
@@ -154,7 +164,12 @@ public final class RpcServer {
       RpcAuthenticator authenticator =
           new RpcAuthenticator(
               new ClusterKey(config.cluster().secret().reveal()),
-              request -> internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES)),
+              new CallRelay(
+                  config.node().id(),
+                  relayClients.get(),
+                  links::reaches,
+                  request ->
+                      internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES))),
               grpcServer(MAX_PUBLIC_MESSAGE_BYTES, publicServices));
       HttpServerOptions httpOptions = httpOptions();
       HttpServer http = vertx.createHttpServer(httpOptions);

@@ -37,6 +37,7 @@ public final class NodeReadiness {
   private final CatalogFeed feed;
   private final Replicas replicas;
   private final Optional<LiveCredentials> tls;
+  private final Supplier<List<String>> linkProblems;
   private volatile boolean started;
   private final BooleanSupplier stopping;
 
@@ -45,7 +46,9 @@ public final class NodeReadiness {
       CatalogFeed feed,
       Replicas replicas,
       Optional<LiveCredentials> tls,
+      Supplier<List<String>> linkProblems,
       BooleanSupplier stopping) {
+    this.linkProblems = linkProblems;
     this.stopping = stopping;
     this.tls = tls;
     this.identity = identity;
@@ -68,6 +71,11 @@ public final class NodeReadiness {
     view.ifPresent(known -> replicas(known, checks));
     // Always passes: a problem with the next certificate is only reported.
     tls.ifPresent(credentials -> checks.add(new Check("certificate", true, detail(credentials))));
+    // Passes too: this node serves without these links.
+    List<String> problems = linkProblems.get();
+    if (!problems.isEmpty()) {
+      checks.add(new Check("links", true, String.join("; ", problems)));
+    }
     return new Readiness(checks);
   }
 

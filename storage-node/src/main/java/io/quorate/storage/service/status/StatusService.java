@@ -5,6 +5,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.NodeFindings;
@@ -36,6 +37,7 @@ public record StatusService(
     MoveDrivers moves,
     JobRunner jobs,
     Eraser eraser,
+    LinkMonitor links,
     Supplier<List<DuplicateProcess>> duplicates)
     implements Service {
 
@@ -68,6 +70,8 @@ public record StatusService(
             .setStartedAtMs(startedAtMs)
             .setTimeMs(System.currentTimeMillis())
             .putAllSharedSettings(SharedSettings.of(config))
+            .putAllBrokenLinks(links.brokenLinks())
+            .addAllUnreachableNodes(links.unreachable())
             .addAllDuplicates(duplicates.get());
     for (Replica replica : replicas.all()) {
       ReplicaStatus.Builder report = ReplicaStatuses.of(replica, findings.replacedDirectory());

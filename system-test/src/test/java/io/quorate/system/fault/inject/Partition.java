@@ -1,5 +1,6 @@
 package io.quorate.system.fault.inject;
 
+import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.net.Link;
 import io.quorate.system.harness.net.Network;
 import java.util.List;
@@ -69,15 +70,13 @@ final class Partition implements Fault {
         100);
   }
 
-  /** A gateway does not reach one of the nodes. */
+  /** A gateway does not reach a leader's node. */
   static Partition gatewayFromNode(FaultContext context) {
     return new Partition(
         context,
-        cut ->
-            Network.between(
-                List.of(cut.victim(context.takeGateway())),
-                List.of(context.pick(context.cluster().nodeIds()))),
-        100);
+        cut -> { String leader = context.pick(context.cluster().groupsNow().stream().map(AdminApi.Group::leader).toList());
+ String node = leader.isEmpty() ? context.pick(context.cluster().nodeIds()) : leader;
+ return Network.between(List.of(cut.victim(context.takeGateway())), List.of(node)); }, 100);
   }
 
   /** Every link between nodes loses some packets. */

@@ -28,8 +28,6 @@ final class ClientStream {
 
   private static final long MAX_QUEUED_BYTES = 64L << 20;
   private static final int MAX_PENDING_CALLS = 65_536;
-  private static final long PING_AFTER_NANOS = 1_000_000_000L;
-  private static final long DEAD_AFTER_NANOS = 4_000_000_000L;
 
   /** A call awaiting its reply. The thread that removes it from {@code pending} completes it. */
   private record PendingCall(ReplyHandler handler, long deadlineNanos) {}
@@ -44,9 +42,6 @@ final class ClientStream {
   private final ConcurrentMap<Long, PendingCall> pending = new ConcurrentHashMap<>();
   private final AtomicLong nextCall = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private volatile long heardNanos = System.nanoTime();
-  private volatile boolean pinging;
-  private long tickedNanos = System.nanoTime();
 
   ClientStream(
       RaftHello hello,
@@ -100,7 +95,6 @@ final class ClientStream {
 
   /** Handles a batch of frames from the peer. Runs on the event loop. */
   void receive(Buffer batch) {
-    heardNanos = System.nanoTime();
     try {
       RaftFrames.decode(batch, this::reply);
     } catch (IOException e) {
@@ -115,7 +109,7 @@ final class ClientStream {
     }
   }
 
-  /** Fails overdue calls, pings an idle peer and closes a dead stream. Called by a timer. */
+  /** Fails overdue calls. Called by a timer. */
   void tick(long nowNanos) {
     for (var entry : pending.entrySet()) {
       PendingCall waiting = entry.getValue();
@@ -125,29 +119,6 @@ final class ClientStream {
         waiting.handler.failed(new TimeoutException("no reply of node " + peer + " in time"));
       }
     }
-    if (nowNanos - tickedNanos > PING_AFTER_NANOS) {
-      // This process was paused, so data from the peer may still be unread.
-      heardNanos = nowNanos;
-    }
-    tickedNanos = nowNanos;
-    long silent = nowNanos - heardNanos;
-    if (silent > DEAD_AFTER_NANOS) {
-      close("silent for " + silent / 1_000_000 + " ms");
-    } else if (silent > PING_AFTER_NANOS && !pinging) {
-      pinging = true;
-      context.runOnContext(ignored -> ping());
-    }
-  }
-
-  private void ping() {
-    connection
-        .ping(Buffer.buffer(new byte[8]))
-        .onSuccess(
-            pong -> {
-              heardNanos = System.nanoTime();
-              pinging = false;
-            })
-        .onFailure(e -> close("ping failed: " + e.getMessage()));
   }
 
   /** Closes the stream and fails pending calls. Thread-safe and idempotent. */

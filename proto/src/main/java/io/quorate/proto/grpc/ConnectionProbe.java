@@ -1,19 +1,22 @@
-package io.quorate.gateway.upstream;
+package io.quorate.proto.grpc;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelPipeline;
-import io.vertx.core.Vertx;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.util.AttributeKey;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keep-alive pings for an HTTP/2 connection: closes it when nothing arrives for two intervals after
- * a ping. A stopped or partitioned node does not reset its connections, so its callers would wait
- * for the full timeout.
+ * a ping. A stopped or partitioned peer does not reset its connections, so their calls would wait
+ * for TCP, whose retransmissions back off for minutes.
  *
  * <p>An acknowledgement queues behind large responses, so any received bytes count as liveness.
  * Pings are slow behind large requests or on a busy machine, so the timeout grows to several times
@@ -24,7 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionProbe {
   private static final Logger log = LoggerFactory.getLogger(ConnectionProbe.class);
 
+  private static final AttributeKey<ConnectionProbe> KEY = AttributeKey.valueOf("quorate.probe");
+
   private final HttpConnection connection;
+  private final Runnable abort;
   private final long intervalNanos;
   private long askedAtNanos;
   private long arrivedAtNanos;
@@ -36,23 +42,47 @@ public final class ConnectionProbe {
   private boolean waiting;
   private boolean closing;
 
-  ConnectionProbe(HttpConnection connection, int intervalMs) {
+  ConnectionProbe(HttpConnection connection, int intervalMs, Runnable abort) {
+    this.abort = abort;
     this.connection = connection;
     this.intervalNanos = intervalMs * 1_000_000L;
   }
 
-  /** Starts probing, unless an earlier stream on the connection already did. */
-  public static void start(Vertx vertx, HttpConnection connection, int intervalMs) {
-    ConnectionProbe probe = new ConnectionProbe(connection, intervalMs);
-    if (connection instanceof ConnectionBase base) {
-      ChannelPipeline pipeline = base.channelHandlerContext().pipeline();
-      if (pipeline.get(Arrivals.class) != null) {
-        return;
-      }
-      pipeline.addFirst(probe.new Arrivals());
+  /** Starts probing, unless the connection is already probed or uses HTTP/1. */
+  public static void start(HttpConnection connection, int intervalMs) {
+    if (connection instanceof ConnectionBase base
+        && !isProbed(base.channel())
+        && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler) {
+      Channel channel = base.channel();
+      ConnectionProbe probe = new ConnectionProbe(connection, intervalMs, () -> abort(channel));
+      channel.attr(KEY).set(probe);
+      channel.pipeline().addFirst(probe.new Arrivals());
+      var ticks =
+          channel
+              .eventLoop()
+              .scheduleWithFixedDelay(
+                  () -> probe.tick(System.nanoTime()),
+                  intervalMs,
+                  intervalMs,
+                  TimeUnit.MILLISECONDS);
+      var unused = channel.closeFuture().addListener(closed -> ticks.cancel(false));
     }
-    long timer = vertx.setPeriodic(intervalMs, ignored -> probe.tick(System.nanoTime()));
-    connection.closeHandler(ignored -> vertx.cancelTimer(timer));
+  }
+
+  static boolean isProbed(Channel channel) {
+    return channel.hasAttr(KEY);
+  }
+
+  /**
+   * Resets a connection. After an orderly close, the kernel would still deliver the requests in its
+   * buffer when the peer is back, long after their callers have given up.
+   */
+  static void abort(Channel channel) {
+    if (channel.isOpen()) {
+      channel.config().setOption(ChannelOption.SO_LINGER, 0);
+      // The handlers of HTTP/2 and TLS would first wait for their writes.
+      var unused = channel.pipeline().firstContext().close();
+    }
   }
 
   private final class Arrivals extends ChannelInboundHandlerAdapter {
@@ -69,7 +99,7 @@ public final class ConnectionProbe {
 
   void tick(long nowNanos) {
     if (nowNanos - tickedAtNanos >= 2 * intervalNanos) {
-      // This event loop was paused: data that the node sent meanwhile may still be unread.
+      // This event loop was paused: data that the peer sent meanwhile may still be unread.
       arrivedAtNanos = nowNanos;
     }
     tickedAtNanos = nowNanos;
@@ -78,10 +108,10 @@ public final class ConnectionProbe {
     } else if (!closing
         && nowNanos - askedAtNanos >= patienceNanos()
         && nowNanos - arrivedAtNanos >= patienceNanos()) {
-      // Close only once: closing is slow when the peer does not respond.
+
       closing = true;
-      log.warn("ping timed out, closing connection node={}", connection.remoteAddress());
-      connection.close();
+      log.warn("ping timed out, closing connection peer={}", connection.remoteAddress());
+      abort.run();
     }
   }
 

@@ -1,8 +1,7 @@
-package io.quorate.gateway.upstream;
+package io.quorate.proto.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpConnection;
 import java.lang.reflect.Proxy;
@@ -20,7 +19,8 @@ final class ConnectionProbeTest {
                   getClass().getClassLoader(),
                   new Class<?>[] {HttpConnection.class},
                   (proxy, method, arguments) -> called(method.getName())),
-          500);
+          500,
+          () -> closed = true);
 
   private Object called(String method) {
     return switch (method) {
@@ -28,10 +28,7 @@ final class ConnectionProbeTest {
         acknowledgement = Promise.promise();
         yield acknowledgement.future();
       }
-      case "close" -> {
-        closed = true;
-        yield Future.succeededFuture();
-      }
+
       default -> null;
     };
   }
@@ -68,7 +65,7 @@ final class ConnectionProbeTest {
   }
 
   @Test
-  void aPauseOfThisGatewayIsNotTheNodesFault() {
+  void aPauseOfThisProcessIsNotTheNodesFault() {
     tick(500, 1_000);
     probe.tick(9_000 * MS);
     assertThat(closed).isFalse();

@@ -1,0 +1,63 @@
+package io.quorate.proto.link;
+
+import io.quorate.proto.rpc.GrpcRequests;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Checks whether a node responds, directly or through a relay. It calls a method that no version
+ * serves, so the response is an error that costs the node no work. Thread-safe.
+ */
+record LinkCheck(HttpClient client, String clusterKey) {
+  private static final String PATH = "/quorate.internal.v1.Links/Check";
+  private static final long TIMEOUT_MS = 3_000;
+
+  /** Succeeds with the connection on which the node has responded. */
+  Future<HttpConnection> direct(SocketAddress node) {
+    return send(open(node)).map(response -> response.request().connection());
+  }
+
+  /** A node of a version that can't relay responds by itself, and so without the header. */
+  Future<?> through(SocketAddress relay, SocketAddress node) {
+    return send(open(relay).map(request -> RelayingClient.relayed(request, node)))
+        .expecting(response -> response.headers().contains(Relays.HEADER));
+  }
+
+  /** Whether a relay may bypass a failure. It must not bypass a rejected certificate. */
+  static boolean isNetworkFailure(Throwable failure) {
+    return failure instanceof ConnectException
+        || failure instanceof NoRouteToHostException
+        || failure instanceof UnknownHostException
+        || failure instanceof TimeoutException;
+  }
+
+  private Future<HttpClientRequest> open(SocketAddress node) {
+    return client.request(
+        new RequestOptions()
+            .setMethod(HttpMethod.POST)
+            .setServer(node)
+            .setURI(PATH)
+            .setIdleTimeout(TIMEOUT_MS));
+  }
+
+  private Future<HttpClientResponse> send(Future<HttpClientRequest> opening) {
+    return opening.compose(
+        request ->
+            request
+                .exceptionHandler(ignored -> {}) // The response future reports the failure too.
+                .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
+                .putHeader("quorate-cluster-key", clusterKey)
+                .send());
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.proto.grpc;
+
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.util.AttributeKey;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.internal.http.HttpClientInternal;
+import java.lang.reflect.Field;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The HTTP/2 client for all connections to storage nodes. It has one connection for each node, and
+ * replaces one whose node is silent: a {@link ConnectionProbe} closes an established connection,
+ * and a timeout one whose handshake does not end. Thread-safe.
+ */
+public final class ProbedClient implements HttpClient {
+  /** More calls that wait for one connection mean that its node is stuck. */
+  private static final int MAX_WAITING_CALLS = 1_024;
+
+  private static final long WAIT_MS = 5_000;
+  private static final AttributeKey<Boolean> TIMED = AttributeKey.valueOf("quorate.handshake");
+
+  private final HttpClient pool;
+  private final ChannelGroup channels;
+  private final long waitMs;
+
+  public ProbedClient(Vertx vertx, HttpClientOptions options, int pingIntervalMs) {
+    this(vertx, options, pingIntervalMs, Math.max(WAIT_MS, 2L * options.getConnectTimeout()));
+  }
+
+  /**
+   * Creates a client whose calls wait {@code waitMs} for a connection. A handshake may take twice
+   * as long.
+   */
+  ProbedClient(Vertx vertx, HttpClientOptions options, int pingIntervalMs, long waitMs) {
+    this.waitMs = waitMs;
+    this.pool =
+        vertx
+            .httpClientBuilder()
+            .with(options)
+            .with(new PoolOptions().setHttp2MaxSize(1).setMaxWaitQueueSize(MAX_WAITING_CALLS))
+            .withConnectHandler(connection -> ConnectionProbe.start(connection, pingIntervalMs))
+            .build();
+    this.channels = channelsOf(pool);
+  }
+
+  @Override
+  public Future<HttpClientRequest> request(RequestOptions request) {
+    Future<HttpClientRequest> opening = pool.request(request.setConnectTimeout(waitMs));
+    return opening.succeeded()
+        ? opening
+        : opening.onFailure(
+            failure -> {
+              if (failure instanceof TimeoutException) {
+                channels.forEach(this::limitHandshake);
+              }
+            });
+  }
+
+  /**
+   * Vert.x waits for a node's first frame without a limit, and opens no other connection meanwhile.
+   */
+  private void limitHandshake(Channel channel) {
+    if (!ConnectionProbe.isProbed(channel) && channel.attr(TIMED).setIfAbsent(true) == null) {
+      Runnable expire =
+          () -> {
+            if (!ConnectionProbe.isProbed(channel)) {
+              ConnectionProbe.abort(channel);
+            }
+          };
+      var unused = channel.eventLoop().schedule(expire, waitMs, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Vert.x reports a connection only after its handshake. */
+  private static ChannelGroup channelsOf(HttpClient pool) {
+    Object sockets = ((HttpClientInternal) pool).netClient();
+    try {
+      Field field = sockets.getClass().getDeclaredField("channelGroup");
+      field.setAccessible(true);
+      return (ChannelGroup) field.get(sockets);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Vert.x keeps a client's channels elsewhere", e);
+    }
+  }
+
+  @Override
+  public Future<Void> shutdown(long timeout, TimeUnit unit) {
+    return pool.shutdown(timeout, unit);
+  }
+}
