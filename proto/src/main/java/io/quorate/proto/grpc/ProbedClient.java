@@ -2,14 +2,17 @@ package io.quorate.proto.grpc;
 
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.AttributeKey;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.http.StreamResetException;
 import io.vertx.core.internal.http.HttpClientInternal;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
@@ -53,15 +56,30 @@ public final class ProbedClient implements HttpClient {
 
   @Override
   public Future<HttpClientRequest> request(RequestOptions request) {
-    Future<HttpClientRequest> opening = pool.request(request.setConnectTimeout(waitMs));
-    return opening.succeeded()
-        ? opening
-        : opening.onFailure(
+    return pool.request(request.setConnectTimeout(waitMs))
+        .onComplete(ProbedClient::dropLateResponse, this::notOpened);
+  }
+
+  /**
+   * At an error of the connection, Vert.x fails all its calls but continues to decode. It then
+   * throws at a response to one of them, unless that call was reset.
+   */
+  private static void dropLateResponse(HttpClientRequest request) {
+    request
+        .response()
+        .onFailure(
             failure -> {
-              if (failure instanceof TimeoutException) {
-                channels.forEach(this::limitHandshake);
+              if (!(failure instanceof StreamResetException
+                  || failure instanceof HttpClosedException)) {
+                request.reset(Http2Error.CANCEL.code());
               }
             });
+  }
+
+  private void notOpened(Throwable failure) {
+    if (failure instanceof TimeoutException) {
+      channels.forEach(this::limitHandshake);
+    }
   }
 
   /**

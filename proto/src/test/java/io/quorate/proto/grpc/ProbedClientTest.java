@@ -2,10 +2,22 @@ package io.quorate.proto.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +50,49 @@ final class ProbedClientTest {
         100, timer -> client.request(new RequestOptions().setHost("127.0.0.1").setPort(port)));
 
     assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
+  }
+
+  @Test
+  void aResponseAfterAnErrorOfItsConnectionIsDropped() {
+    List<Throwable> unhandled = new CopyOnWriteArrayList<>();
+    vertx.exceptionHandler(unhandled::add);
+    List<HttpServerRequest> held = new ArrayList<>();
+    int port =
+        vertx
+            .createHttpServer()
+            .requestHandler(
+                request -> {
+                  held.add(request);
+                  if (held.size() == 2) {
+                    held.forEach(each -> each.response().end());
+                  }
+                })
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+    HttpClient client = new ProbedClient(vertx, NodeConnections.options(20_000), 20_000);
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    vertx.runOnContext(
+        now -> {
+          for (int i = 0; i < 2; i++) {
+            client
+                .request(HttpMethod.GET, port, "127.0.0.1", "/")
+                .compose(HttpClientRequest::send)
+                .onSuccess(
+                    first ->
+                        failWrite(first.request().connection().closeHandler(closed::complete)));
+          }
+        });
+
+    assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(unhandled).isEmpty();
+    client.close().await();
+  }
+
+  private static void failWrite(HttpConnection connection) {
+    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    ((Http2ConnectionHandler) context.handler())
+        .onError(context, true, new IOException("broken pipe"));
   }
 }
