@@ -233,6 +233,18 @@ tests:
               runbook: docs/CAPACITY.md#memory-of-a-node
   - interval: 1m
     input_series:
+      - {series: 'quorate_catalog_age_seconds{instance="n1"}', values: '0+60x20'}
+      - {series: 'quorate_catalog_age_seconds{instance="n2"}', values: '1x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateCatalogStale
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'n1 has a stale catalog, and may miss revocations'
+              runbook: docs/OPERATIONS.md#a-catalog-is-stale
+  - interval: 1m
+    input_series:
       - {series: 'quorate_tls_certificate_expiry_seconds{instance="n1"}', values: '86400x20'}
     alert_rule_test:
       - eval_time: 15m

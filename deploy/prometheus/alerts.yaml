@@ -121,6 +121,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} rejects requests: its memory budget has no room for {{ $labels.use }}'
           runbook: docs/CAPACITY.md#memory-of-a-node
+      - alert: QuorateCatalogStale
+        expr: 'quorate_catalog_age_seconds > 10'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has a stale catalog, and may miss revocations'
+          runbook: docs/OPERATIONS.md#a-catalog-is-stale
       - alert: QuorateCertificateExpires
         expr: 'quorate_tls_certificate_expiry_seconds - time() < 14 * 86400'
         for: 0m

@@ -1,18 +1,51 @@
 package io.quorate.gateway.auth;
 
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates a request by bearer token or the UI's session cookie, and authorizes it. One per
  * event loop.
+ *
+ * @param catalogCheck throws if the catalog is too old to authorize by
  */
-public record Access(Authenticator authenticator) {
+public record Access(Authenticator authenticator, Runnable catalogCheck) {
+  public Access(Authenticator authenticator) {
+    this(authenticator, () -> {});
+  }
+
+  /**
+   * An access that rejects all callers while the check fails, except staff who view the cluster.
+   */
+  public static Access checking(Authenticator tokens, Runnable catalogCheck) {
+    return new Access(
+        new Authenticator() {
+          @Override
+          public Principal authenticate(@Nullable String authorization) {
+            Principal caller = tokens.authenticate(authorization);
+            if (!caller.isStaff()) {
+              catalogCheck.run();
+            }
+            return caller;
+          }
+
+          @Override
+          public Future<?> prepare(@Nullable String authorization, Supplier<RequestOrigin> origin) {
+            return tokens.prepare(authorization, origin);
+          }
+        },
+        catalogCheck);
+  }
+
   /**
    * The verified caller.
    *
@@ -35,6 +68,9 @@ public record Access(Authenticator authenticator) {
    */
   public Principal require(HttpServerRequest request, Permission permission) {
     Principal principal = caller(request);
+    if (principal.isStaff() && permission != Permission.CLUSTER_VIEW) {
+      catalogCheck.run();
+    }
     authorize(principal, permission);
     return principal;
   }

@@ -44,11 +44,15 @@ import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Reads and changes the catalog at its leader, with a retry at the next replica when a node is
@@ -66,6 +70,9 @@ public final class CatalogClient {
   /** Above the time after which the nodes return an incomplete preview. */
   private static final long PREVIEW_TIMEOUT_MS = 7_000;
 
+  /** How long a read is retried, so that it finds a leader that has moved during its first pass. */
+  private static final long TRANSFER_MS = 300;
+
   private static final long ELECTION_PAUSE_MS = 100;
 
   private static final long SHOWN_WITHIN_MS = 2_000;
@@ -73,12 +80,22 @@ public final class CatalogClient {
 
   private static final int MAX_LISTED = 1_000;
 
+  /** The errors of a replica that is down, stalled or not the leader. */
+  private static final Set<ErrorCode> NO_SERVICE =
+      Set.of(
+          ErrorCode.NOT_LEADER,
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.NODE_UNREACHABLE,
+          ErrorCode.REPLICA_FAILED,
+          ErrorCode.OUTCOME_UNKNOWN,
+          ErrorCode.DEADLINE_EXCEEDED);
+
   private final NodeClient nodes;
   private final CatalogSource catalogs;
   private final long patienceMs;
 
   /** The replica that replied last, usually the leader; it is tried first. */
-  private int preferred;
+  private String preferred = "";
 
   /**
    * Creates a client that calls the catalog's replicas.
@@ -245,10 +262,8 @@ public final class CatalogClient {
 
   /** Compares a backup with the current keys. That is costly, so a timeout is not retried. */
   public Future<RestoreDifferences> previewRestore(PreviewRestoreRequest request) {
-    return ask(
-        new Asked<>(Methods.NODE_PREVIEW_RESTORE, request, PREVIEW_TIMEOUT_MS, false),
-        metaReplicas(),
-        0);
+    return atEachReplica(
+        new Asked<>(Methods.NODE_PREVIEW_RESTORE, request, PREVIEW_TIMEOUT_MS, false));
   }
 
   /** Repeats a request at the next node while it fails because nodes have no backup store. */
@@ -370,7 +385,9 @@ public final class CatalogClient {
   private record Asked<Q, R>(Method<Q, R> method, Q request, long timeoutMs, boolean repeatable) {}
 
   private <Q, R> Future<R> read(Method<Q, R> method, Q request) {
-    return ask(new Asked<>(method, request, READ_TIMEOUT_MS, true), metaReplicas(), 0);
+    return ask(
+        new Asked<>(method, request, READ_TIMEOUT_MS, true),
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(patienceMs, TRANSFER_MS)));
   }
 
   private Future<CatalogChanged> once(CatalogChange change) {
@@ -384,11 +401,12 @@ public final class CatalogClient {
 
   private <Q, R> Future<R> ask(Asked<Q, R> asked, long patientUntilNanos) {
     Context context = Vertx.currentContext();
-    return ask(asked, metaReplicas(), 0)
+    return atEachReplica(asked)
         .recover(
             failure ->
                 context != null
-                        && Problems.codeOf(failure) == ErrorCode.UNAVAILABLE
+                        && (Problems.codeOf(failure) == ErrorCode.UNAVAILABLE
+                            || Problems.codeOf(failure) == ErrorCode.OVERLOADED)
                         && System.nanoTime() - patientUntilNanos < 0
                     ? context
                         .owner()
@@ -397,22 +415,49 @@ public final class CatalogClient {
                     : Future.failedFuture(failure));
   }
 
-  private <Q, R> Future<R> ask(Asked<Q, R> asked, List<String> replicas, int attempt) {
-    if (attempt == replicas.size()) {
-      return Future.failedFuture(
-          ErrorCode.UNAVAILABLE.error("no storage node serves the catalog; retry later"));
+  /**
+   * Makes one pass over the replicas. Its order is fixed, since concurrent requests change the
+   * preferred one.
+   */
+  private <Q, R> Future<R> atEachReplica(Asked<Q, R> asked) {
+    List<String> replicas = new ArrayList<>(metaReplicas());
+    Collections.rotate(replicas, -Math.max(0, replicas.indexOf(preferred)));
+    return atNext(asked, replicas.iterator(), new ArrayList<>());
+  }
+
+  /** The error of a node that has rejected the request itself, or else why each replica failed. */
+  private static Throwable summary(List<Throwable> failures) {
+    return failures.stream()
+        .filter(failure -> !NO_SERVICE.contains(Problems.codeOf(failure)))
+        .findFirst()
+        .orElseGet(
+            () ->
+                ErrorCode.UNAVAILABLE.error(
+                    "no storage node serves the catalog to this gateway (%s); retry later"
+                        .formatted(
+                            failures.stream()
+                                .map(failure -> Problems.codeOf(failure).code())
+                                .distinct()
+                                .collect(Collectors.joining(", ")))));
+  }
+
+  private <Q, R> Future<R> atNext(
+      Asked<Q, R> asked, Iterator<String> replicas, List<Throwable> failures) {
+    if (!replicas.hasNext()) {
+      return Future.failedFuture(summary(failures));
     }
-    int index = (preferred + attempt) % replicas.size();
+    String nodeId = replicas.next();
     return nodes
-        .call(replicas.get(index), asked.method(), asked.request(), asked.timeoutMs())
-        .onSuccess(answer -> preferred = index)
+        .call(nodeId, asked.method(), asked.request(), asked.timeoutMs())
+        .onSuccess(answer -> preferred = nodeId)
         .recover(
             failure -> {
               ErrorCode code = Problems.codeOf(failure);
               boolean mayHaveBegun =
                   code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.DEADLINE_EXCEEDED;
               boolean another = mayHaveBegun ? asked.repeatable() : code.retryable();
-              return another ? ask(asked, replicas, attempt + 1) : Future.failedFuture(failure);
+              failures.add(failure);
+              return another ? atNext(asked, replicas, failures) : Future.failedFuture(failure);
             });
   }
 

@@ -135,6 +135,10 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
                 keys = checked(request);
                 quota = shared.admission().requireWatch(call.tenantId());
               } catch (EtcdException | QuorateException e) {
+                if (EtcdError.NO_LEADER.matches(e)) {
+                  // Clients retry a stream that fails, but not a watch that is cancelled.
+                  return Future.failedFuture(e);
+                }
                 return send(
                     call.watchResponse(state.revision(), NO_WATCH)
                         .setCreated(true)

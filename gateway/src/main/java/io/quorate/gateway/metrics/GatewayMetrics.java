@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Every meter of the gateway, registered once, so that recording is an array access and an add:
@@ -276,5 +277,9 @@ public final class GatewayMetrics {
   /** Exports the number of broken links. */
   public void links(Relays relays) {
     ProcessMeters.bindLinks(registry, relays);
+  }
+
+  public void catalogAge(LongSupplier ageMs) {
+    ProcessMeters.bindCatalogAge(registry, ageMs);
   }
 }

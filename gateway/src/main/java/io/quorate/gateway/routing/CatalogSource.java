@@ -43,6 +43,9 @@ public interface CatalogSource {
     return tenants().find(tenantId);
   }
 
+  /** Throws UNAVAILABLE if the catalog is older than the operator allows. */
+  default void requireUnexpired() {}
+
   /** Reports a stale epoch or an unknown leader, which triggers a catalog refresh. */
   void suspectStale();
 }

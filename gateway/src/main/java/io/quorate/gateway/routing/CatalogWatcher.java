@@ -3,8 +3,10 @@ package io.quorate.gateway.routing;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.catalog.CatalogOrder;
+import io.quorate.proto.catalog.SourceRotation;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
@@ -29,8 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the catalog current through one Catalog/Watch stream to any node. When the stream ends, it
- * is retried at the next node after a backoff; when the catalog is suspected to be stale, at once.
- * The last catalog stays in use meanwhile, so a gateway without any contact still routes.
+ * is retried at the next node after a backoff; when the catalog is suspected to be stale or has
+ * grown old, at once. The last catalog stays in use meanwhile, so a gateway without any contact
+ * still routes.
  *
  * <p>One per process. Its streams live on one event loop; readers on all threads see what is
  * published through one volatile field.
@@ -61,12 +64,16 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private final UpstreamOptions options;
   private final Context context;
   private final GrpcClient client;
+  private final CatalogAge age;
   private volatile @Nullable Published published;
   private volatile boolean streaming;
 
   // The fields below are used on the event loop only.
   private @Nullable Attempt attempt;
   private long timer = -1;
+  private long ageTimer = -1;
+  private final SourceRotation rotation;
+  private boolean wasStale;
   private int failures;
   private int next;
   private long suspectedAtNanos;
@@ -74,7 +81,10 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private boolean needsWholeView;
 
   /** Binds to the caller's event loop, or to a new one. */
-  public CatalogWatcher(Vertx vertx, UpstreamOptions options, List<HostPort> seeds) {
+  public CatalogWatcher(
+      Vertx vertx, UpstreamOptions options, List<HostPort> seeds, CatalogAge age) {
+    this.age = age;
+    this.rotation = new SourceRotation(age);
     this.seeds = seeds;
     this.services = new ServiceRecords(vertx);
     this.options = options;
@@ -85,7 +95,30 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   }
 
   public void start() {
-    context.runOnContext(ignored -> connect());
+    context.runOnContext(
+        ignored -> {
+          ageTimer = context.owner().setPeriodic(SourceRotation.CHECK_MS, id -> checkAge());
+          connect();
+        });
+  }
+
+  /** Whether the catalog may lack changes that should have arrived by now. */
+  public boolean stale() {
+    return !age.isWithin(CatalogAge.PROMISED_MS);
+  }
+
+  /** Whether the catalog is older than the operator allows. */
+  public boolean expired() {
+    Published now = published;
+    return now != null && age.isExpired(now.view());
+  }
+
+  @Override
+  public void requireUnexpired() {
+    Published now = published;
+    if (now != null) {
+      age.requireUnexpired(now.view());
+    }
   }
 
   @Override
@@ -132,6 +165,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     context.runOnContext(
         ignored -> {
           closed = true;
+          context.owner().cancelTimer(ageTimer);
           stop();
           client.close().onComplete(done);
         });
@@ -146,8 +180,28 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     return now;
   }
 
+  private void checkAge() {
+    Published known = published;
+    if (known == null) {
+      return;
+    }
+    boolean isStale = age.ms() > CatalogAge.PROMISED_MS && CatalogAge.isReliableIn(known.view());
+    if (isStale && !wasStale) {
+      log.warn(
+          "catalog is stale, no reachable node has contact with a quorum of meta age_ms={}",
+          age.ms());
+    } else if (wasStale && !isStale) {
+      log.info("catalog is current again");
+    }
+    wasStale = isStale;
+    if (streaming && rotation.shouldLeave(known.view().getNodesCount())) {
+      connect();
+    }
+  }
+
   private void connect() {
     stop();
+    rotation.connecting();
     List<HostPort> candidates = candidates();
     if (candidates.isEmpty()) {
       connectLater(MIN_BACKOFF_MS); // The seeds are still being resolved.
@@ -180,6 +234,10 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     private final HostPort address;
     private final CatalogDeltas deltas;
     private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
+    private long requestedAtNanos;
+
+    /** Whether the view of this stream is the published one, so that its age applies. */
+    private boolean isPublished = true;
 
     Attempt(HostPort address) {
       this.address = address;
@@ -213,6 +271,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       stream = request;
       streaming = true;
       request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
+      requestedAtNanos = System.nanoTime();
       return request.send(deltas.request());
     }
 
@@ -228,6 +287,14 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       if (attempt != this) {
         return;
       }
+      if (message.hasConfirmation()) {
+        failures = 0;
+        rotation.replied();
+        if (isPublished) {
+          age.timeOf(message.getConfirmation(), requestedAtNanos).ifPresent(age::confirm);
+        }
+        return;
+      }
       CatalogView view;
       try {
         view = deltas.decode(message);
@@ -239,6 +306,8 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       needsWholeView = false;
       failures = 0;
       publish(view, address);
+      Published now = published;
+      isPublished = now != null && CatalogOrder.haveSameContent(view, now.view());
     }
 
     private void lost(@Nullable String reason) {

@@ -7,6 +7,7 @@ import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.LinkMonitor;
@@ -62,9 +63,11 @@ public final class Gateway {
     this.operatorRoutes = operatorRoutes;
     this.certificates = Certificates.open(vertx, config.tls());
     certificates.all().forEach(modules.metrics()::certificate);
+    CatalogAge age = new CatalogAge(config.maxCatalogAgeMs(), System::nanoTime);
+    modules.metrics().catalogAge(age::ms);
     this.catalog =
         new CatalogWatcher(
-            vertx, config.upstream().withTls(certificates.upstream()), config.seeds());
+            vertx, config.upstream().withTls(certificates.upstream()), config.seeds(), age);
     this.links =
         config
             .upstream()

@@ -173,6 +173,7 @@ public final class GatewayConfigFile {
         settings.required("cluster.name"),
         listen,
         metrics,
+        settings.maxCatalogAgeMs(),
         seeds,
         TlsSettings.read(settings, listen, metrics, etcd.map(EtcdConfig::listen), seeds),
         upstream(settings),

@@ -115,7 +115,7 @@ final class GatewayVerticle extends VerticleBase {
                 client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
             client,
             new RevertScans(dispatcher, shared.meters(), config.limits().requestTimeoutMs()));
-    Access access = new Access(modules.authenticator(parts));
+    Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
     vertx.setPeriodic(AUDIT_DELETIONS_MS, ignored -> deletions.flush());
     DataServices services =

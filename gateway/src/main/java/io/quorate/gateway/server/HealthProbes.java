@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Storage nodes that go down later don't make a gateway unready: all gateways would be at once,
  * and a load balancer would then hide the responses that say what is wrong. {@code ?verbose} shows
- * it.
+ * it. The exception is a catalog that is older than the operator allows.
  */
 final class HealthProbes {
   private final CatalogWatcher catalog;
@@ -54,7 +54,7 @@ final class HealthProbes {
   }
 
   boolean ready() {
-    return catalog.loaded() && loopsWithoutSignIn.get() == 0 && !leaving;
+    return catalog.loaded() && !catalog.expired() && loopsWithoutSignIn.get() == 0 && !leaving;
   }
 
   boolean handles(String path) {
@@ -75,6 +75,7 @@ final class HealthProbes {
     if (isVerbose) {
       line(text, "catalog", catalog.loaded());
       line(text, "catalog_stream", catalog.streaming());
+      line(text, "catalog_age", !catalog.stale());
       line(text, "sign_in", loopsWithoutSignIn.get() == 0 && catalogReplies);
       line(text, "serving", !leaving);
       if (showsAddresses) {

@@ -46,9 +46,16 @@ public final class EdgeFixture implements AutoCloseable {
   private final Gateway gateway;
 
   private EdgeFixture(
-      int nodes, int groups, int shards, GatewayConfig.Limits limits, boolean directAccess) {
+      int nodes,
+      int groups,
+      int shards,
+      GatewayConfig.Limits limits,
+      boolean directAccess,
+      long maxCatalogAgeMs) {
     cluster = FakeCluster.start(nodeVertx, nodes, groups, shards);
-    gateway = new Gateway(edgeVertx, config(cluster, limits, directAccess), modules, List.of());
+    gateway =
+        new Gateway(
+            edgeVertx, config(cluster, limits, directAccess, maxCatalogAgeMs), modules, List.of());
     await(gateway.start());
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     while (!gateway.ready()) {
@@ -62,7 +69,7 @@ public final class EdgeFixture implements AutoCloseable {
   /** Not started. */
   public static Gateway gateway(
       Vertx vertx, FakeCluster cluster, GatewayConfig.Limits limits, boolean directAccess) {
-    return new Gateway(vertx, config(cluster, limits, directAccess), new Words(), List.of());
+    return new Gateway(vertx, config(cluster, limits, directAccess, 0), new Words(), List.of());
   }
 
   /** An owner's token that expires in a moment. */
@@ -89,12 +96,16 @@ public final class EdgeFixture implements AutoCloseable {
   }
 
   public static EdgeFixture start(GatewayConfig.Limits limits) {
-    return new EdgeFixture(3, 3, 8, limits, false);
+    return new EdgeFixture(3, 3, 8, limits, false, 0);
   }
 
   /** One that tells clients where their data is. */
   public static EdgeFixture startWithDirectAccess() {
-    return new EdgeFixture(3, 3, 8, limits(2_000), true);
+    return new EdgeFixture(3, 3, 8, limits(2_000), true, 0);
+  }
+
+  public static EdgeFixture startWithMaxCatalogAge(long ms) {
+    return new EdgeFixture(3, 3, 8, limits(2_000), false, ms);
   }
 
   public static GatewayConfig.Limits limits(int requestTimeoutMs) {
@@ -141,13 +152,17 @@ public final class EdgeFixture implements AutoCloseable {
   }
 
   private static GatewayConfig config(
-      FakeCluster cluster, GatewayConfig.Limits limits, boolean directAccess) {
+      FakeCluster cluster,
+      GatewayConfig.Limits limits,
+      boolean directAccess,
+      long maxCatalogAgeMs) {
     // A test that gives requests more time expects a busy machine: pings are late there too.
     int upstreamMs = limits.requestTimeoutMs() * 3 / 20;
     return new GatewayConfig(
         "test",
         new HostPort("127.0.0.1", 0),
         new HostPort("127.0.0.1", 0),
+        maxCatalogAgeMs,
         cluster.nodes().stream().map(node -> new HostPort("127.0.0.1", node.port())).toList(),
         GatewayConfig.Tls.NONE,
         new UpstreamOptions(FakeCluster.SECRET, Optional.empty(), upstreamMs, upstreamMs),

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
@@ -64,6 +65,10 @@ public final class FakeNode {
   public volatile Fault writeFault = Fault.NONE;
   public volatile Fault readFault = Fault.NONE;
   public volatile int delayMs;
+
+  /** The age that this node reports for its catalog. */
+  public volatile long catalogAgeMs;
+
   public final AtomicInteger writeFrames = new AtomicInteger();
   public final AtomicInteger readFrames = new AtomicInteger();
 
@@ -331,7 +336,21 @@ public final class FakeNode {
             request.response().write(view);
           }
           watchers.add(request.response());
+          confirm(request.response(), System.nanoTime());
         });
+  }
+
+  private void confirm(
+      GrpcServerResponse<WatchCatalogRequest, CatalogView> watcher, long requestedAtNanos) {
+    if (!watchers.contains(watcher)) {
+      return;
+    }
+    if (!cluster.services().stalled.contains(nodeId)) {
+      CatalogAge age = new CatalogAge();
+      age.confirm(System.nanoTime() - catalogAgeMs * 1_000_000);
+      watcher.write(age.message(requestedAtNanos));
+    }
+    vertx.setTimer(200, due -> confirm(watcher, requestedAtNanos));
   }
 
   Map<String, Integer> counts() {

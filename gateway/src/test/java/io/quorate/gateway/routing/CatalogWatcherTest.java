@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Vertx;
@@ -70,6 +73,7 @@ final class CatalogWatcherTest {
               open.add(request);
               request.errorHandler(cancelled -> open.remove(request));
               request.response().write(cluster.view().toBuilder().clearNodes().build());
+              request.response().write(confirmation(0));
             }
           });
       CatalogWatcher watcher = watcher(vertx, failing, "127.0.0.1");
@@ -103,6 +107,37 @@ final class CatalogWatcherTest {
     }
   }
 
+  @Test
+  void leavesANodeThatRepliesButIsCutOffFromMeta() throws Exception {
+    Vertx vertx = Vertx.vertx();
+    try (FakeCluster cluster = FakeCluster.start(vertx, 1, 1, 8)) {
+      CatalogView old = cluster.view();
+      cluster.raiseTo(FormatLevel.LONG_RUNNING);
+      assertThat(cluster.view().getRevision()).isGreaterThan(old.getRevision());
+      GrpcServer cutOff = GrpcServer.server(vertx);
+      cutOff.callHandler(
+          Methods.CATALOG_WATCH.server(),
+          request -> {
+            request.response().write(old);
+            request.response().write(confirmation(60_000));
+          });
+      CatalogWatcher watcher = watcher(vertx, cutOff, "127.0.0.1");
+
+      watcher.start();
+
+      Eventually.until(() -> !watcher.stale());
+      assertThat(watcher.current()).isEqualTo(cluster.view());
+    } finally {
+      vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    }
+  }
+
+  private static CatalogView confirmation(long ageMs) {
+    CatalogAge age = new CatalogAge();
+    age.confirm(System.nanoTime() - ageMs * 1_000_000);
+    return age.message(System.nanoTime());
+  }
+
   /** Starts the node, and returns a watcher that knows its address. */
   private static CatalogWatcher watcher(Vertx vertx, GrpcServer node, String host)
       throws Exception {
@@ -116,7 +151,8 @@ final class CatalogWatcherTest {
             .get(20, TimeUnit.SECONDS);
     return new CatalogWatcher(
         vertx,
-        new UpstreamOptions("key", Optional.empty(), 10_000, 10_000),
-        List.of(new HostPort(host, server.actualPort())));
+        new UpstreamOptions(FakeCluster.SECRET, Optional.empty(), 10_000, 10_000),
+        List.of(new HostPort(host, server.actualPort())),
+        new CatalogAge());
   }
 }

@@ -126,6 +126,7 @@ final class DocumentedRoutesTest {
             "test",
             new HostPort("127.0.0.1", 0),
             new HostPort("127.0.0.1", 0),
+            0,
             List.of(),
             GatewayConfig.Tls.NONE,
             new UpstreamOptions("secret", Optional.empty(), 300, 300),

@@ -28,6 +28,7 @@ public final class RealGateway {
             "test",
             anyPort,
             anyPort,
+            0,
             nodes,
             GatewayConfig.Tls.NONE,
             new UpstreamOptions(secret, Optional.empty(), 1_000, 1_000),

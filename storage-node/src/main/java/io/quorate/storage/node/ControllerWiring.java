@@ -207,6 +207,7 @@ final class ControllerWiring {
             .serving(CatalogKeys.GROUP)
             .map(Group::replica)
             .filter(meta -> !meta.isLearner())
+            .filter(meta -> meta.isLeader() || !reconciler.isLocalCatalogStale())
             .map(RaftReplica::leaderId)
             .isEmpty();
   }

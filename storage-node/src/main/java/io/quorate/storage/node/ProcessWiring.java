@@ -4,6 +4,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.proto.tls.LiveCredentials;
@@ -36,7 +37,7 @@ final class ProcessWiring {
   final MemoryBudget memory;
   final Vertx vertx;
   final Optional<LiveCredentials> tls;
-  final CatalogFeed feed = new CatalogFeed();
+  final CatalogFeed feed;
   final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   final ScheduledExecutorService scheduler =
       Executors.newScheduledThreadPool(2, new DefaultThreadFactory("housekeeping", true));
@@ -48,6 +49,8 @@ final class ProcessWiring {
     this.config = config;
     this.nodeId = config.node().id();
     this.directory = directory;
+    this.feed =
+        new CatalogFeed(new CatalogAge(config.cluster().maxCatalogAgeMs(), System::nanoTime));
     this.origin = CopyOrigin.open(directory, config.node().advertise().toString(), startedAtMs);
     long budgetBytes = config.node().memoryBudgetBytes();
     this.memory = budgetBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(budgetBytes);

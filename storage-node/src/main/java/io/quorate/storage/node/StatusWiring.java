@@ -57,6 +57,7 @@ final class StatusWiring {
         new NodeMetrics(
             process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
     process.tls.ifPresent(tls -> ProcessMeters.bindCertificate(process.registry, tls));
+    ProcessMeters.bindCatalogAge(process.registry, process.feed.age()::ms);
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindErasures(eraser);

@@ -81,6 +81,7 @@ public final class Callers {
    */
   public Future<Caller> identify(HttpServerRequest request) {
     try {
+      tenants.requireUnexpired();
       String token = request.getHeader("token");
       token = token == null ? request.getHeader(HttpHeaders.AUTHORIZATION) : token;
       if (token != null && !token.isEmpty()) {
@@ -118,7 +119,8 @@ public final class Callers {
   }
 
   /**
-   * Makes the caller of an open call lose its access when etcd's API is turned off for its tenant.
+   * Makes the caller of an open call lose its access when etcd's API is turned off for its tenant,
+   * or the catalog expires.
    */
   public Caller whileServed(Caller caller) {
     return new Caller() {
@@ -129,6 +131,7 @@ public final class Callers {
 
       @Override
       public Principal current() {
+        tenants.requireUnexpired();
         Principal principal = caller.current();
         if (tenant(principal.tenantId()).filter(EtcdTenants::isServed).isEmpty()) {
           throw ErrorCode.PERMISSION_DENIED.error("etcd's API is off for this tenant");

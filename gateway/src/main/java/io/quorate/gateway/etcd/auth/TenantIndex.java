@@ -29,6 +29,10 @@ public final class TenantIndex {
     return catalogs.current();
   }
 
+  void requireUnexpired() {
+    catalogs.requireUnexpired();
+  }
+
   private void index(List<TenantRecord> tenants) {
     if (tenants.equals(indexed)) {
       return;

@@ -25,6 +25,7 @@ public final class CatalogDeltas {
         .setKnownRevision(known.getRevision())
         .setKnownRecoveredAtMs(known.getCluster().getRecoveredAtMs())
         .setAcceptsDeltas(true)
+        .setAcceptsConfirmations(true)
         .build();
   }
 

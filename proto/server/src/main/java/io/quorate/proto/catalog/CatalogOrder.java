@@ -17,4 +17,9 @@ public final class CatalogOrder {
         ? view.getRevision() > known.getRevision()
         : recovered > knownRecovered;
   }
+
+  /** Whether two views have the same records. Their revisions can differ between nodes. */
+  public static boolean haveSameContent(CatalogView view, CatalogView known) {
+    return view.toBuilder().setRevision(known.getRevision()).build().equals(known);
+  }
 }

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
+import java.util.function.LongSupplier;
 
 /** The meters that gateways and storage nodes export under the same names. */
 public final class ProcessMeters {
@@ -51,6 +52,12 @@ public final class ProcessMeters {
   public static void bindLinks(MeterRegistry registry, Relays relays) {
     Gauge.builder("quorate_broken_links", () -> relays.brokenLinks().size())
         .description("Running nodes that this server reaches only through another node")
+        .register(registry);
+  }
+
+  public static void bindCatalogAge(MeterRegistry registry, LongSupplier ageMs) {
+    Gauge.builder("quorate_catalog_age_seconds", () -> ageMs.getAsLong() / 1e3)
+        .description("Time since a quorum of meta last confirmed this server's catalog")
         .register(registry);
   }
 }

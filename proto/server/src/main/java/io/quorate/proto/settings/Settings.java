@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Settings {
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
   private static final String ENVIRONMENT_PREFIX = "QUORATE_";
+  private static final long MIN_CATALOG_AGE_MS = 5_000;
   private static final int MIN_SECRET_CHARACTERS = 16;
 
   /** The settings common to all processes of a cluster. */
@@ -55,6 +56,9 @@ public final class Settings {
           Setting.secret(
               "cluster.master_key_command",
               "Shell command that prints the master keys at start, instead of a file"),
+          Setting.number("cluster.max_catalog_age_ms", 0, 0, 86_400_000)
+              .means(
+                  "A process rejects clients if no quorum of `meta` has confirmed its catalog for this long, which must be at least 5 seconds; 0: it continues to serve"),
           Setting.flag(
               "plaintext",
               "Whether other machines may be served without TLS, in a trusted network"),
@@ -301,6 +305,16 @@ public final class Settings {
   /** The shared secret with which nodes and gateways authenticate each other. */
   public Secret clusterSecret() {
     return secret("cluster.secret_file", MIN_SECRET_CHARACTERS);
+  }
+
+  /** The age of the catalog above which clients are rejected; 0 if there is no limit. */
+  public long maxCatalogAgeMs() {
+    long ms = number("cluster.max_catalog_age_ms");
+    if (ms > 0 && ms < MIN_CATALOG_AGE_MS) {
+      throw new ConfigException(
+          "cluster.max_catalog_age_ms must be 0 or at least 5s, since an election would otherwise stop all requests");
+    }
+    return ms;
   }
 
   /** Encryption keys from a file, which is reloaded when it changes. */

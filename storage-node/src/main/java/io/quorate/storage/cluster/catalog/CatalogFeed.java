@@ -1,6 +1,7 @@
 package io.quorate.storage.cluster.catalog;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogOrder;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
@@ -19,12 +20,72 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatalogFeed {
   private final List<Consumer<CatalogView>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> ageListeners = new CopyOnWriteArrayList<>();
+  private final CatalogAge age;
   private volatile @Nullable CatalogView current;
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile CatalogContent local = CatalogContent.EMPTY;
   private volatile @Nullable Routing routing;
 
   private record Routing(long revision, RoutingTable table) {}
+
+  public CatalogFeed() {
+    this(new CatalogAge());
+  }
+
+  public CatalogFeed(CatalogAge age) {
+    this.age = age;
+  }
+
+  public CatalogAge age() {
+    return age;
+  }
+
+  /**
+   * Records that a published view had all changes at this time, unless it is from another history
+   * than the current one.
+   */
+  public synchronized void confirm(CatalogView view, long atNanos) {
+    CatalogView known = current;
+    if (known != null
+        && known.getCluster().getClusterId().equals(view.getCluster().getClusterId())
+        && known.getCluster().getRecoveredAtMs() == view.getCluster().getRecoveredAtMs()
+        && age.confirm(atNanos)) {
+      ageListeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Calls the listener after each confirmation, and returns an action that unsubscribes. */
+  public Runnable onConfirmed(Runnable listener) {
+    ageListeners.add(listener);
+    return () -> ageListeners.remove(listener);
+  }
+
+  /**
+   * Returns the current view, to authorize a client.
+   *
+   * @throws QuorateException UNAVAILABLE if there is none, or it is older than the operator allows
+   */
+  public CatalogView requireUnexpired() {
+    CatalogView view = require();
+    age.requireUnexpired(view);
+    return view;
+  }
+
+  /**
+   * Returns the current view, for a decision that can't be undone.
+   *
+   * @throws QuorateException UNAVAILABLE unless a quorum of {@code meta} has confirmed it recently
+   */
+  public CatalogView requireRecent() {
+    boolean isRecent = age.isWithin(CatalogAge.PROMISED_MS);
+    CatalogView view = require();
+    if (!isRecent && CatalogAge.isReliableIn(view)) {
+      throw ErrorCode.UNAVAILABLE.error(
+          "stale catalog: this node has no contact with a quorum of meta; retry later");
+    }
+    return view;
+  }
 
   /** The tenants of the current view; none before the first view. */
   public TenantDirectory tenants() {
@@ -99,8 +160,7 @@ public final class CatalogFeed {
   }
 
   private static boolean isUpdate(CatalogView view, CatalogView known) {
-    return CatalogOrder.isNewer(view, known)
-        && !view.toBuilder().setRevision(known.getRevision()).build().equals(known);
+    return CatalogOrder.isNewer(view, known) && !CatalogOrder.haveSameContent(view, known);
   }
 
   /**

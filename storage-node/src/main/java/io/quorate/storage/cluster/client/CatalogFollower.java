@@ -3,17 +3,16 @@ package io.quorate.storage.cluster.client;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.catalog.CatalogDeltas;
+import io.quorate.proto.catalog.SourceRotation;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,15 +20,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Watches the catalog at another node while this node can't read it from a local replica of {@code
- * meta}. Each retry goes to the next node. Pings detect a dead connection, and a stream without
- * updates is closed after a while, since the other node may be stale too. Runs on one event loop.
+ * meta}. Each retry goes to the next node. A node is also left when the catalog grows old, which
+ * covers a dead connection and a node that is cut off. Runs on one event loop.
  */
 public final class CatalogFollower {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);
-  private static final long RETRY_MS = 500;
-  private static final long PING_MS = 2_000;
-  private static final int MAX_MISSED_PINGS = 3;
-  private static final int MAX_IDLE_PINGS = 5;
+
+  /** Checks to wait after a failure, before the next node is tried. */
+  private static final int RETRY_CHECKS = 2;
+
+  /**
+   * Checks to wait for the first catalog, which no node has before the election in {@code meta}.
+   */
+  private static final int FIRST_CATALOG_CHECKS = 60;
 
   private final Vertx vertx;
   private final Context context;
@@ -37,10 +40,10 @@ public final class CatalogFollower {
   private final CatalogFeed feed;
   private final BooleanSupplier isNeeded;
   private final Supplier<List<SocketAddress>> nodes;
+  private final SourceRotation rotation;
   private int attempts;
-  private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
-  private int missedPings;
-  private int idlePings;
+  private @Nullable Attempt attempt;
+  private int pausedChecks;
   private boolean closed;
 
   /** The last view that any stream has sent. */
@@ -62,13 +65,14 @@ public final class CatalogFollower {
     this.feed = feed;
     this.isNeeded = isNeeded;
     this.nodes = nodes;
+    this.rotation = new SourceRotation(feed.age());
   }
 
   public void start() {
     context.runOnContext(
         ignored -> {
-          vertx.setPeriodic(PING_MS, id -> ping());
-          next(0);
+          vertx.setPeriodic(SourceRotation.CHECK_MS, id -> check());
+          check();
         });
   }
 
@@ -81,91 +85,103 @@ public final class CatalogFollower {
         });
   }
 
-  private void next(long delayMs) {
-    if (!closed) {
-      vertx.setTimer(Math.max(1, delayMs), id -> connect());
-    }
-  }
-
-  private void connect() {
-    List<SocketAddress> addresses = nodes.get();
-    if (closed) {
-      return;
-    }
-    if (!isNeeded.getAsBoolean() || addresses.isEmpty()) {
-      next(RETRY_MS);
-      return;
-    }
-    SocketAddress address = addresses.get(Math.floorMod(attempts++, addresses.size()));
-    client
-        .open(address, Methods.CATALOG_WATCH)
-        .onSuccess(request -> watch(address, request))
-        .onFailure(error -> lost(address, error.getMessage()));
-  }
-
-  private void watch(
-      SocketAddress address, GrpcClientRequest<WatchCatalogRequest, CatalogView> request) {
-    stream = request;
-    missedPings = 0;
-    idlePings = 0;
-
-    Consumer<String> ended =
-        why -> {
-          if (stream == request) {
-            stream = null;
-            lost(address, why);
-          }
-        };
-    CatalogDeltas deltas = new CatalogDeltas(received);
-    request.response().onSuccess(response -> receive(response, deltas, ended));
-    request.response().onFailure(error -> ended.accept(String.valueOf(error.getMessage())));
-    request.end(deltas.request());
-  }
-
-  private void receive(
-      GrpcClientResponse<?, CatalogView> response, CatalogDeltas deltas, Consumer<String> ended) {
-    response.handler(
-        message -> {
-          idlePings = 0;
-          try {
-            received = deltas.decode(message);
-          } catch (IllegalArgumentException e) {
-            LOG.warn("reading the whole catalog again error={}", e.getMessage());
-            received = null;
-            idlePings = MAX_IDLE_PINGS; // The next ping replaces the stream.
-            return;
-          }
-          feed.publish(received);
-        });
-    response.errorHandler(error -> ended.accept(error.toString()));
-    response.exceptionHandler(error -> ended.accept(String.valueOf(error.getMessage())));
-    response.endHandler(end -> ended.accept(String.valueOf(response.status())));
-  }
-
-  private void lost(SocketAddress address, @Nullable String why) {
-    LOG.debug("the catalog of {} is not watched any more: {}", address, why);
-    next(RETRY_MS);
-  }
-
-  private void ping() {
-    GrpcClientRequest<WatchCatalogRequest, CatalogView> open = stream;
-    if (open == null) {
-      return;
-    }
-    boolean isIdle = ++idlePings > MAX_IDLE_PINGS;
-    if (!isNeeded.getAsBoolean() || ++missedPings > MAX_MISSED_PINGS || isIdle) {
+  private void check() {
+    Attempt open = attempt;
+    if (closed || !isNeeded.getAsBoolean()) {
       end();
-      next(RETRY_MS);
       return;
     }
-    open.connection().ping(Buffer.buffer(new byte[8])).onSuccess(pong -> missedPings = 0);
+    if (pausedChecks > 0) {
+      pausedChecks--;
+      return;
+    }
+    List<SocketAddress> addresses = nodes.get();
+    if (!addresses.isEmpty() && (open == null || open.isOverdue(addresses.size()))) {
+      end();
+      Attempt next = new Attempt(addresses.get(Math.floorMod(attempts++, addresses.size())));
+      attempt = next;
+      rotation.connecting();
+      client
+          .open(next.address, Methods.CATALOG_WATCH)
+          .onComplete(next::watch, error -> next.lost(error.getMessage()));
+    }
   }
 
   private void end() {
-    GrpcClientRequest<WatchCatalogRequest, CatalogView> open = stream;
-    stream = null;
-    if (open != null) {
-      open.cancel();
+    Attempt over = attempt;
+    attempt = null;
+    if (over != null && over.stream != null) {
+      over.stream.cancel();
+    }
+  }
+
+  /** One stream from one node, until it ends or is superseded. */
+  private final class Attempt {
+    private final SocketAddress address;
+    private final CatalogDeltas deltas = new CatalogDeltas(received);
+    private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
+    private long requestedAtNanos;
+    private int checks;
+
+    Attempt(SocketAddress address) {
+      this.address = address;
+    }
+
+    boolean isOverdue(int candidates) {
+      return feed.current().isEmpty()
+          ? ++checks > FIRST_CATALOG_CHECKS
+          : rotation.shouldLeave(candidates);
+    }
+
+    void watch(GrpcClientRequest<WatchCatalogRequest, CatalogView> request) {
+      if (attempt != this) {
+        request.cancel();
+        return;
+      }
+      stream = request;
+      requestedAtNanos = System.nanoTime();
+      request.response().onComplete(this::listen, error -> lost(error.getMessage()));
+      request.end(deltas.request());
+    }
+
+    private void listen(GrpcClientResponse<?, CatalogView> response) {
+      response.handler(this::receive);
+      response.errorHandler(error -> lost(error.toString()));
+      response.exceptionHandler(error -> lost(error.getMessage()));
+      response.endHandler(end -> lost(String.valueOf(response.status())));
+    }
+
+    private void receive(CatalogView message) {
+      if (attempt != this) {
+        return;
+      }
+      if (message.hasConfirmation()) {
+        rotation.replied();
+        CatalogView view = received;
+        if (view != null) {
+          feed.age()
+              .timeOf(message.getConfirmation(), requestedAtNanos)
+              .ifPresent(atNanos -> feed.confirm(view, atNanos));
+        }
+        return;
+      }
+      try {
+        received = deltas.decode(message);
+      } catch (IllegalArgumentException e) {
+        LOG.warn("reading the whole catalog again error={}", e.getMessage());
+        received = null;
+        end();
+        return;
+      }
+      feed.publish(received);
+    }
+
+    void lost(@Nullable String why) {
+      if (attempt == this) {
+        LOG.debug("catalog stream ended node={} error={}", address, why);
+        attempt = null;
+        pausedChecks = RETRY_CHECKS;
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.storage.cluster.health;
 
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.finding.Findings;
@@ -18,6 +19,8 @@ public record NodeFindings(
     CatalogFeed feed,
     DiskSpace disk,
     Optional<LiveCredentials> tls) {
+  /** Longer than an election and a change of the source take. */
+  private static final long STALE_CATALOG_MS = 10_000;
 
   /** Adds the findings, and the facts that they are based on, to the node's status. */
   public void addTo(NodeStatus.Builder status) {
@@ -42,7 +45,26 @@ public record NodeFindings(
     }
     tls.ifPresent(credentials -> checkCertificate(credentials.state(), findings));
     replacedDirectory().ifPresent(findings::add);
+    staleCatalog().ifPresent(findings::add);
     return findings;
+  }
+
+  private Optional<Finding> staleCatalog() {
+    CatalogAge age = feed.age();
+    return feed.current()
+        .filter(
+            view ->
+                CatalogAge.isReliableIn(view)
+                    && (age.ms() > STALE_CATALOG_MS || age.isExpired(view)))
+        .map(
+            view ->
+                Findings.warning(
+                    "catalog_stale",
+                    "No quorum of meta has confirmed this node's catalog recently, so it "
+                        + (age.isExpired(view)
+                            ? "rejects direct clients."
+                            : "may serve direct clients whose access was revoked."),
+                    "Check that meta has a quorum, and that this node reaches its members."));
   }
 
   private static void checkCertificate(LiveCredentials.State state, List<Finding> findings) {

@@ -10,13 +10,14 @@ import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.storage.cluster.rpc.ServedCall;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * {@code Catalog/Watch}: sends the whole catalog, and then its changes. A slow watcher has at most
- * one pending view, always the newest. Thread-safe.
+ * {@code Catalog/Watch}: sends the whole catalog, and then its changes and its age. A slow watcher
+ * gets only the newest view. Thread-safe.
  */
 final class CatalogWatchers {
   private final CatalogFeed feed;
@@ -37,8 +38,10 @@ final class CatalogWatchers {
 
   /** One stream; all its fields belong to its event loop. */
   private final class Watcher extends ServedCall<WatchCatalogRequest, CatalogView> {
-    private @Nullable Runnable unsubscribe;
-    private @Nullable CatalogView pending;
+    private final List<Runnable> subscriptions = new ArrayList<>();
+    private boolean isPending;
+    private long requestedAtNanos;
+    private boolean acceptsConfirmations;
     private long sentRevision;
     private long sentRecoveredAtMs;
     private boolean acceptsDeltas;
@@ -51,26 +54,42 @@ final class CatalogWatchers {
     @Override
     protected void start(WatchCatalogRequest request) {
       watchers.add(this);
+      requestedAtNanos = System.nanoTime();
+      acceptsConfirmations = request.getAcceptsConfirmations();
       acceptsDeltas = request.getAcceptsDeltas();
       sentRecoveredAtMs = request.getKnownRecoveredAtMs();
       sentRevision = request.getKnownRevision();
       // Send the headers now, so that the caller sees the stream open before the first update.
       grpc.response().writeHead();
-      unsubscribe = feed.subscribe(view -> context.runOnContext(ignored -> offer(view)));
+      subscriptions.add(feed.subscribe(view -> wake()));
+      if (acceptsConfirmations) {
+        subscriptions.add(feed.onConfirmed(this::wake));
+      }
     }
 
-    private void offer(CatalogView view) {
-      pending = view;
-      proceed();
+    private void wake() {
+      context.runOnContext(
+          ignored -> {
+            isPending = true;
+            proceed();
+          });
     }
 
     @Override
     protected void proceed() {
-      CatalogView view = pending;
-      if (hasEnded() || view == null || grpc.response().writeQueueFull()) {
+      if (hasEnded() || !isPending || grpc.response().writeQueueFull()) {
         return;
       }
-      pending = null;
+      isPending = false;
+      // The age is read first, so that it is not that of a later view.
+      CatalogView confirmation = feed.age().message(requestedAtNanos);
+      send(feed.require());
+      if (acceptsConfirmations) {
+        grpc.response().write(confirmation);
+      }
+    }
+
+    private void send(CatalogView view) {
       // After a recovery of "meta", a newer view may have a lower revision.
       long recoveredAtMs = view.getCluster().getRecoveredAtMs();
       if (view.getRevision() != sentRevision
@@ -94,9 +113,7 @@ final class CatalogWatchers {
         return false;
       }
       watchers.remove(this);
-      if (unsubscribe != null) {
-        unsubscribe.run();
-      }
+      subscriptions.forEach(Runnable::run);
       return true;
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.cluster.catalog.CatalogContent;
@@ -8,6 +9,9 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.control.catalog.StoredCatalog;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replicas;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the catalog from this node's replica of {@code meta}. Nothing is published until the
@@ -17,6 +21,11 @@ import io.quorate.storage.data.replica.Replicas;
 final class LocalCatalog {
   private final Replicas replicas;
   private final CatalogFeed feed;
+  private final QuorumConfirmations confirmations = new QuorumConfirmations();
+
+  /** Of the replica alone. The feed's age may be that of another node's catalog. */
+  private volatile @Nullable CatalogAge replicaAge;
+
   private boolean caughtUp;
   private long publishedRevision = -1;
 
@@ -31,6 +40,8 @@ final class LocalCatalog {
   }
 
   private void refresh(Group meta) {
+    // Before the read, which then has all that was confirmed.
+    OptionalLong confirmedAt = confirmations.tick(meta.replica());
     if (!caughtUp) {
       caughtUp = meta.replica().status().isCaughtUp();
     }
@@ -41,7 +52,20 @@ final class LocalCatalog {
         publishedRevision = view.getRevision();
         feed.publish(tenants);
       }
+      CatalogAge age = Objects.requireNonNullElseGet(replicaAge, CatalogAge::new);
+      replicaAge = age;
+      confirmedAt.ifPresent(
+          atNanos -> {
+            age.confirm(atNanos);
+            feed.confirm(view, atNanos);
+          });
     }
+  }
+
+  /** Whether the replica is no longer confirmed, as when it lags or is cut off. Thread-safe. */
+  boolean isStale() {
+    CatalogAge age = replicaAge;
+    return age != null && age.ms() > CatalogAge.SUSPECT_MS;
   }
 
   /** Reads the local catalog, without users and other bulk records. */

@@ -87,6 +87,11 @@ public final class Reconciler {
     var unused = thread.scheduleWithFixedDelay(ticks, 0, TICK_MS, TimeUnit.MILLISECONDS);
   }
 
+  /** Whether the catalog in the local replica of {@code meta} has become stale. Thread-safe. */
+  public boolean isLocalCatalogStale() {
+    return localCatalog.isStale();
+  }
+
   /** Triggers a tick soon. Thread-safe and cheap. */
   public void kick() {
     if (kicked.compareAndSet(false, true)) {

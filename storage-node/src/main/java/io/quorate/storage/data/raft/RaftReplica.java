@@ -34,6 +34,14 @@ public interface RaftReplica extends AutoCloseable {
    */
   void readIndex(ReadCallback callback);
 
+  /**
+   * As {@link #readIndex}, but a follower gets the index from its leader, if the engine supports
+   * that.
+   */
+  default void readIndexAtAnyMember(ReadCallback callback) {
+    readIndex(callback);
+  }
+
   /** Whether this replica is the leader and has applied an entry of its own term. */
   boolean isLeader();
 

@@ -47,8 +47,10 @@ public record NodeConfig(
    *
    * @param secret authenticates nodes and gateways when there are no client certificates
    * @param masterKeys the keys that encrypt secrets in the catalog
+   * @param maxCatalogAgeMs above which direct clients are rejected; 0: no limit
    */
-  public record Cluster(String name, Secret secret, MasterKeySource masterKeys) {
+  public record Cluster(
+      String name, Secret secret, MasterKeySource masterKeys, long maxCatalogAgeMs) {
     public Cluster {
       requireName("cluster.name", name);
     }

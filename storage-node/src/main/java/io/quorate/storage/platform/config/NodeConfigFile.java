@@ -176,7 +176,10 @@ public final class NodeConfigFile {
     MasterKeySource masterKeys = settings.masterKeys();
     return new NodeConfig(
         new NodeConfig.Cluster(
-            settings.required("cluster.name"), settings.clusterSecret(), masterKeys),
+            settings.required("cluster.name"),
+            settings.clusterSecret(),
+            masterKeys,
+            settings.maxCatalogAgeMs()),
         new NodeConfig.Node(
             id,
             settings.path("node.data_dir"),

@@ -104,7 +104,8 @@ public final class KvService implements Service {
   /** The service for one event loop, with its own token verifier. */
   private final class Loop {
     private final TokenVerifier verifier =
-        new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
+        new TokenVerifier(
+            feed::requireUnexpired, () -> System.currentTimeMillis() / 1_000, check -> {});
     private final GrpcServer server;
 
     Loop(GrpcServer server) {

@@ -55,7 +55,7 @@ public record BackupService(BackupStore store, CatalogFeed feed) implements Serv
 
   private BackupList deleteBackup(BackupRequest request) throws IOException {
     BackupInfo backup = readOrDamaged(request.getBackupId());
-    BackupWorks.requireUnused(feed.require().getJobsList(), request.getBackupId());
+    BackupWorks.requireUnused(feed.requireRecent().getJobsList(), request.getBackupId());
     checkedStore().delete(request.getBackupId());
     return message(List.of(backup));
   }

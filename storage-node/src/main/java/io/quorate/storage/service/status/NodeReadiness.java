@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  * its leader. A rollout stops the next node then, so the groups must be able to commit with this
  * one. Learners need not catch up, because no quorum depends on them.
  *
- * <p>After that, only a shutdown, the loss of all replicas or a voter's download of a snapshot
- * makes the node unready. Lag does not, since it comes and goes with the load, and sending callers
- * elsewhere does not help a group without a quorum. Thread-safe.
+ * <p>After that, only a shutdown, an expired catalog, the loss of all replicas or a voter's
+ * download of a snapshot makes the node unready. Lag does not, since it comes and goes with the
+ * load, and sending callers elsewhere does not help a group without a quorum. Thread-safe.
  */
 public final class NodeReadiness {
 
@@ -66,6 +66,9 @@ public final class NodeReadiness {
             "catalog",
             view.isPresent(),
             view.map(v -> "revision " + v.getRevision()).orElse("no catalog yet")));
+    if (view.filter(feed.age()::isExpired).isPresent()) {
+      checks.add(new Check("catalog_age", false, "older than cluster.max_catalog_age_ms"));
+    }
     replay(checks);
     view.ifPresent(known -> membership(known, checks));
     view.ifPresent(known -> replicas(known, checks));

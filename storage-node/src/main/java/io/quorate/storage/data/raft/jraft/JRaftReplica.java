@@ -135,14 +135,23 @@ final class JRaftReplica implements RaftReplica {
 
   @Override
   public void readIndex(ReadCallback callback) {
+    readIndex(callback, false);
+  }
+
+  @Override
+  public void readIndexAtAnyMember(ReadCallback callback) {
+    readIndex(callback, true);
+  }
+
+  private void readIndex(ReadCallback callback, boolean mayFollow) {
     Executor elsewhere = ReplicationExecutor.threads();
     ReadRound round = new ReadRound(callback, waiters, elsewhere);
     if (!ReplicaStateMachine.isApplyThread() && !DeferredCallbacks.hasRunMany()) {
-      DeferredCallbacks.during(() -> begin(round));
+      DeferredCallbacks.during(() -> begin(round, mayFollow));
       return;
     }
     try {
-      elsewhere.execute(() -> DeferredCallbacks.during(() -> begin(round)));
+      elsewhere.execute(() -> DeferredCallbacks.during(() -> begin(round, mayFollow)));
     } catch (RejectedExecutionException e) {
       round.failed(Rejection.BUSY, "no thread for a read round of group " + groupId);
     }
@@ -154,9 +163,9 @@ final class JRaftReplica implements RaftReplica {
    * which the check here can miss, rejects the round or gets the read index from the new leader. A
    * read of this replica is then linearizable once that index is applied.
    */
-  private void begin(ReadRound round) {
+  private void begin(ReadRound round, boolean mayFollow) {
     Rejection rejection = unfit();
-    if (rejection != null) {
+    if (rejection != null && !(mayFollow && rejection == Rejection.NOT_LEADER)) {
       round.refused(rejection, "group " + groupId);
       return;
     }
