@@ -25,7 +25,10 @@ import io.quorate.storage.control.controller.MetaLeader;
 import io.quorate.storage.control.controller.MetaRecovery;
 import io.quorate.storage.control.controller.NodeBackups;
 import io.quorate.storage.control.controller.NodeReporter;
+import io.quorate.storage.control.controller.QuorumProbe;
 import io.quorate.storage.control.controller.Reconciler;
+import io.quorate.storage.control.controller.RecoveryAdmission;
+import io.quorate.storage.control.controller.RecoveryGate;
 import io.quorate.storage.control.controller.RevisionFloors;
 import io.quorate.storage.control.job.JobRunner;
 import io.quorate.storage.control.job.membership.MembershipSteps;
@@ -58,6 +61,7 @@ final class ControllerWiring {
   final MoveService moves;
   final MoveDrivers moveDrivers;
   final JobRunner jobs;
+  final QuorumProbe quorums;
   final AutopilotService autopilot;
   final NodeBackups backups;
   final RangeDeletionJournal deletions;
@@ -66,6 +70,7 @@ final class ControllerWiring {
   private final NetworkWiring network;
   private final Replicas replicas;
   private final RevisionFloors floors;
+  private final RecoveryGate recoveries;
   private final Reconciler reconciler;
 
   private final CatalogFollower follower;
@@ -114,8 +119,16 @@ final class ControllerWiring {
             local.throttle);
     MembershipSteps members = new MembershipSteps(process.nodeId);
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
+    long electionTimeoutMs = config.raft().electionTimeoutMs();
+    this.quorums =
+        new QuorumProbe(
+            peerCalls::call,
+            () -> process.directory.identity().clusterId(),
+            network.addresses::allNodeIds);
+    this.recoveries = new RecoveryGate(process.nodeId, quorums, floors, electionTimeoutMs);
+    catalog.prepareBy(new RecoveryAdmission(quorums, electionTimeoutMs));
     MetaRecovery recovery =
-        new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
+        new MetaRecovery(process.directory, floors, catalog, quorums, electionTimeoutMs);
     ClusterObserver observer = new ClusterObserver(peerCalls, SharedSettings.ofAutopilot(config));
     this.autopilot = new AutopilotService(feed, replicas, observer::current);
     this.jobs = new JobRunner(config.controller().jobDeadlineMs());
@@ -136,6 +149,7 @@ final class ControllerWiring {
                 replicas,
                 catalog),
             floors,
+            recoveries,
             members,
             spreader,
             backups,
@@ -193,6 +207,7 @@ final class ControllerWiring {
         .setNode(process.nodeRecord())
         .setNodeStartedAtMs(process.startedAtMs)
         .setProcessId(process.processId)
+        .putAllRejectedRecoveries(recoveries.rejections())
         .putAllRemovedGroups(
             process.directory.identity().removalsLostBy(process.feed.tenants().view()));
   }

@@ -166,6 +166,7 @@ public final class StorageNode {
         new RatesService(
             feed, replicas, new RateShares(System::nanoTime), status.tenants::reported),
         controller.cuts,
+        controller.quorums,
         controller.moves,
         local.transactions,
         new RevertService(replicas, feed),

@@ -35,6 +35,8 @@ import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.PreviewRestoreRequest;
+import io.quorate.internal.v1.ProbeQuorumReply;
+import io.quorate.internal.v1.ProbeQuorumRequest;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
@@ -163,6 +165,8 @@ public final class Methods {
       protobuf(NODE, "Compact", CompactRequest.parser(), CompactResponse.parser());
   public static final Method<ScrubRequest, ScrubStatus> NODE_SCRUB =
       protobuf(NODE, "Scrub", ScrubRequest.parser(), ScrubStatus.parser());
+  public static final Method<ProbeQuorumRequest, ProbeQuorumReply> NODE_PROBE_QUORUM =
+      protobuf(NODE, "ProbeQuorum", ProbeQuorumRequest.parser(), ProbeQuorumReply.parser());
   public static final Method<MeasureHistoryRequest, MeasureHistoryResponse> NODE_MEASURE_HISTORY =
       protobuf(
           NODE, "MeasureHistory", MeasureHistoryRequest.parser(), MeasureHistoryResponse.parser());

@@ -99,6 +99,6 @@ final class CatalogDeltasTest {
         .filteredOn(
             field -> CatalogList.ALL.stream().noneMatch(list -> list.field() == field.getNumber()))
         .extracting(field -> field.getName())
-        .containsExactlyInAnyOrder("revision", "cluster", "epoch", "delta");
+        .containsExactlyInAnyOrder("revision", "cluster", "epoch", "delta", "confirmation");
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.vertx.core.net.SocketAddress;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,6 +69,21 @@ public record NodeAddresses(
         .filter(node -> !node.getNodeId().equals(config.node().id()))
         .collect(
             Collectors.toMap(NodeRecord::getNodeId, node -> HostPort.parse(node.getAddress())));
+  }
+
+  /** The ids of the cluster's nodes, including this one, with the members of {@code meta} first. */
+  public List<String> allNodeIds() {
+    Set<String> nodeIds = new LinkedHashSet<>();
+    feed.current()
+        .ifPresentOrElse(
+            view -> {
+              Memberships.group(view, CatalogKeys.GROUP)
+                  .ifPresent(meta -> nodeIds.addAll(meta.getReplicasList()));
+              nodeIds.addAll(Memberships.nodeIds(view));
+            },
+            () -> nodeIds.addAll(identity.get().addresses().keySet()));
+    nodeIds.add(config.node().id());
+    return List.copyOf(nodeIds);
   }
 
   public List<SocketAddress> otherNodes() {

@@ -104,6 +104,13 @@ public final class NodeStates {
         .isPresent();
   }
 
+  /** Why the survivor has rejected a recovery; empty if it has not. */
+  public synchronized String rejectionOf(GroupChange change) {
+    return nodes
+        .getOrDefault(change.getWanted().getSurvivor(), NodeState.getDefaultInstance())
+        .getRejectedRecoveriesOrDefault(change.getEpoch(), "");
+  }
+
   /** The last report of a group's leader, even if it is stale; the default instance if absent. */
   public synchronized LedGroup lastReport(String groupId) {
     return led(groupId).map(Led::group).orElse(LedGroup.getDefaultInstance());

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
@@ -48,8 +49,7 @@ public final class CatalogService implements Service {
   private final Groups groups;
   private final CatalogWatchers watchers;
   private final CatalogChanges changes;
-  private volatile Preparation preparation =
-      (change, submit) -> CompletableFuture.completedStage(change);
+  private final List<Preparation> preparations = new CopyOnWriteArrayList<>();
 
   /** Completes a change with facts from outside the catalog, before it is decided. */
   public interface Preparation {
@@ -109,15 +109,19 @@ public final class CatalogService implements Service {
     return submit(meta, request.setActor(CLUSTER_ACTOR).build());
   }
 
-  /** Sets the preparation of all further changes. */
+  /** Adds a preparation of all further changes. */
   public void prepareBy(Preparation next) {
-    preparation = next;
+    preparations.add(next);
   }
 
   private CompletionStage<CatalogChanged> submit(Group meta, CatalogChange request) {
-    return CompletableFuture.completedStage(request)
-        .thenCompose(change -> preparation.prepare(change, other -> changes.submit(meta, other)))
-        .thenCompose(prepared -> changes.submit(meta, prepared));
+    CompletionStage<CatalogChange> prepared = CompletableFuture.completedStage(request);
+    for (Preparation preparation : preparations) {
+      prepared =
+          prepared.thenCompose(
+              change -> preparation.prepare(change, other -> changes.submit(meta, other)));
+    }
+    return prepared.thenCompose(change -> changes.submit(meta, change));
   }
 
   /** As {@link #change}, for the recovery that {@code meta} holds all other changes back for. */

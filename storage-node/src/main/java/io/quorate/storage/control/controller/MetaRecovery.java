@@ -8,6 +8,7 @@ import io.quorate.proto.job.MembershipJob;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.raft.RaftReplica;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.identity.DataDirectory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class MetaRecovery {
   private final RevisionFloors floors;
   private final CatalogService catalog;
   private final long waitNanos;
+  private final LossCheck check;
   private final PendingStep step = new PendingStep();
   private @Nullable Long firstTickNanos;
   private volatile boolean isRecorded;
@@ -39,7 +41,9 @@ public final class MetaRecovery {
       DataDirectory directory,
       RevisionFloors floors,
       CatalogService catalog,
+      QuorumProbe probe,
       long electionTimeoutMs) {
+    this.check = new LossCheck(probe, CatalogKeys.GROUP, electionTimeoutMs, MonotonicClock::nowMs);
     this.directory = directory;
     this.floors = floors;
     this.catalog = catalog;
@@ -57,23 +61,32 @@ public final class MetaRecovery {
     String leaderId = replica.leaderId();
     if (leaderId == null) {
       if (System.nanoTime() - firstTickNanos >= waitNanos) {
-        floors.hold(meta);
-        replica.becomeOnlyMember();
+        takeOverIfLost(meta);
       }
     } else if (!leaderId.equals(directory.identity().nodeId())) {
-      abandon(leaderId);
+      abandon(leaderId + " leads it");
     } else if (replica.isLeader()) {
       if (replica.status().members().size() > 1) {
-        abandon(leaderId);
+        abandon("this node was elected");
       } else {
         complete(meta);
       }
     }
   }
 
+  /** This node may be the one that is cut off, so it asks the others. */
+  private void takeOverIfLost(Group meta) {
+    if (check.confirmsLoss()) {
+      floors.hold(meta);
+      meta.replica().becomeOnlyMember();
+    } else if (!meta.hold().isRecovering()) {
+      check.refutation().ifPresent(this::abandon);
+    }
+  }
+
   /** A request that stayed would split the cluster at some later election. */
-  private void abandon(String leaderId) {
-    LOG.warn("meta is not recovered, since it still has a quorum leader={}", leaderId);
+  private void abandon(String evidence) {
+    LOG.warn("meta is not recovered, since it still has a quorum evidence=\"{}\"", evidence);
     directory.recoverMeta(false);
   }
 

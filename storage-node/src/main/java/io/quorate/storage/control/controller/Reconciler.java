@@ -43,6 +43,7 @@ public final class Reconciler {
   private final LocalCatalog localCatalog;
   private final MetaLeader metaLeader;
   private final RevisionFloors floors;
+  private final RecoveryGate recoveries;
   private final MembershipSteps members;
   private final NodeBackups backups;
   private final SnapshotSchedule snapshots;
@@ -64,6 +65,7 @@ public final class Reconciler {
       CatalogFeed feed,
       MetaLeader metaLeader,
       RevisionFloors floors,
+      RecoveryGate recoveries,
       MembershipSteps members,
       LeaderSpreader spreader,
       NodeBackups backups,
@@ -75,6 +77,7 @@ public final class Reconciler {
     this.localCatalog = new LocalCatalog(replicas, feed);
     this.metaLeader = metaLeader;
     this.floors = floors;
+    this.recoveries = recoveries;
     this.members = members;
     this.backups = backups;
 
@@ -160,7 +163,9 @@ public final class Reconciler {
     if (FormatLevel.RECOVERY.isActiveIn(view)) {
       group.markTime();
     }
-    if (floors.tick(group, record)) {
+    if (!recoveries.permits(group, record.getChange(), view)) {
+      floors.keep(group, record);
+    } else if (floors.tick(group, record)) {
       members.tick(group.replica(), record);
     }
     assigner.tick(group, record, view);

@@ -74,6 +74,14 @@ public final class RevisionFloors {
     return !group.hold().isActive();
   }
 
+  /** Applies only the catalog's floor to a data group, whose recovery is held back. */
+  void keep(Group group, GroupRecord record) {
+    group.hold().below(record.getRevisionFloor());
+    if (group.replica().isLeader() && !group.hold().isRecovering()) {
+      raiseTo(record.getRevisionFloor(), group);
+    }
+  }
+
   private void prepareRecovery(Group group, GroupChange change) {
     if (!change.getWanted().getSurvivor().equals(directory.identity().nodeId())) {
       return;

@@ -189,7 +189,12 @@ public final class MemberChanges implements JobKind {
             .setWanted(wanted)
             .setBefore(Memberships.of(group));
     if (!wanted.getSurvivor().isEmpty()) {
-      change.setRevisionFloor(LostHistory.recoveryFloor(group, catalog));
+      change
+          .setRevisionFloor(LostHistory.recoveryFloor(group, catalog))
+          .setPreviousRecoveredEpoch(group.getRecoveredEpoch())
+          // The survivor's replica may be older than an epoch of the change that this one replaces.
+          .setSurvivorJoinedEpoch(
+              group.hasChange() ? 0 : group.getJoinedOrDefault(wanted.getSurvivor(), 0));
     }
     if (job.getKind().equals(MembershipJob.REPAIR)
         && wanted.getVotersCount() + wanted.getLearnersCount() > group.getReplicasCount()) {
@@ -293,17 +298,27 @@ public final class MemberChanges implements JobKind {
   public Optional<AdvanceJobRequest.Builder> nextEvent(JobRecord job, JobContext context) {
     for (GroupRecord group : context.view().getGroupsList()) {
       GroupChange change = group.getChange();
-      if (change.getJobId() == job.getJobId()
-          && context.states().isDone(group.getGroupId(), change)) {
+      if (change.getJobId() != job.getJobId()) {
+        continue;
+      }
+      String rejection = context.states().rejectionOf(change);
+      if (!rejection.isEmpty() || context.states().isDone(group.getGroupId(), change)) {
         AdvanceJobRequest.Builder event = AdvanceJobRequest.newBuilder();
-        event.getChangedBuilder().setGroupId(group.getGroupId()).setEpoch(change.getEpoch());
+        event
+            .getChangedBuilder()
+            .setGroupId(group.getGroupId())
+            .setEpoch(change.getEpoch())
+            .setRejection(rejection);
         return Optional.of(event);
       }
     }
     return Optional.empty();
   }
 
-  /** Records that a group has reached its desired membership. */
+  /**
+   * Records that a group has reached its desired membership, or that its survivor has rejected a
+   * recovery.
+   */
   @Override
   public void advance(
       AdvanceJobRequest request, JobRecord.Builder job, CatalogTransaction catalog) {
@@ -313,7 +328,10 @@ public final class MemberChanges implements JobKind {
         || group.getChange().getJobId() != job.getJobId()) {
       throw conflict("the change was cancelled meanwhile");
     }
-    catalog.put(changed(group));
+    catalog.put(
+        event.getRejection().isEmpty()
+            ? changed(group)
+            : RejectedRecovery.undo(group, event.getRejection(), job));
     // Nodes only delete a removed replica if the catalog's epoch is newer than the replica's.
     var unused = CatalogNumbers.nextEpoch(catalog);
     List<String> others = Memberships.without(job.getChangingList(), event.getGroupId());
