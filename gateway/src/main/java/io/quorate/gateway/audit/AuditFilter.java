@@ -10,8 +10,10 @@ import java.util.Set;
  *
  * @param wanted values by member name; a trailing asterisk makes a value match as a prefix
  * @param excludedActions the actions that are left out, matched likewise
+ * @param untilMs exclusive
  */
-public record AuditFilter(Map<String, String> wanted, List<String> excludedActions) {
+public record AuditFilter(
+    Map<String, String> wanted, List<String> excludedActions, long sinceMs, long untilMs) {
   public static final Set<String> MEMBERS =
       Set.of("actor", "action", "target", "result", "address", "request_id");
 
@@ -20,8 +22,14 @@ public record AuditFilter(Map<String, String> wanted, List<String> excludedActio
     excludedActions = List.copyOf(excludedActions);
   }
 
+  public AuditFilter(Map<String, String> wanted, List<String> excludedActions) {
+    this(wanted, excludedActions, Long.MIN_VALUE, Long.MAX_VALUE);
+  }
+
   boolean accepts(AuditRecord record) {
-    return wanted.entrySet().stream()
+    return record.getTimeMs() >= sinceMs
+        && record.getTimeMs() < untilMs
+        && wanted.entrySet().stream()
             .allMatch(one -> matches(valueOf(record, one.getKey()), one.getValue()))
         && excludedActions.stream().noneMatch(action -> matches(record.getAction(), action));
   }

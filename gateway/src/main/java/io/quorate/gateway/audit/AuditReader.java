@@ -15,7 +15,8 @@ import java.util.List;
 
 /**
  * Reads audit logs from the catalog leader in chunks, and returns lines as stored. Sequence numbers
- * have no gaps and times never decrease, so a time is found by binary search. One per event loop.
+ * have no gaps and times decrease only at the lines that the head lists, so a time is found by
+ * binary searches. One per event loop.
  */
 public record AuditReader(CatalogClient catalog) {
   static final int PIECE = 256;
@@ -47,7 +48,7 @@ public record AuditReader(CatalogClient catalog) {
   }
 
   /**
-   * Finds the range of lines between two times.
+   * Finds a range with all lines between two times. If a clock went back, it can have others too.
    *
    * @param after only lines with a higher sequence number are included
    */
@@ -56,13 +57,37 @@ public record AuditReader(CatalogClient catalog) {
         .compose(
             head -> {
               long first = Math.max(head.getPruned().getSequence(), after) + 1;
-              Range all = new Range(tenantId, first, head.getLast().getSequence() + 1);
-              return firstAt(all, sinceMs)
-                  .compose(
-                      from ->
-                          firstAt(new Range(tenantId, from, all.end()), untilMs)
-                              .map(end -> new Range(tenantId, from, end)));
+              List<Future<Range>> runs = new ArrayList<>();
+              for (long reset : head.getTimeResetsList()) {
+                if (reset > first) {
+                  runs.add(between(new Range(tenantId, first, reset), sinceMs, untilMs));
+                  first = reset;
+                }
+              }
+              Future<Range> last =
+                  between(
+                      new Range(tenantId, first, head.getLast().getSequence() + 1),
+                      sinceMs,
+                      untilMs);
+              runs.add(last);
+              return Future.all(runs)
+                  .map(
+                      all ->
+                          runs.stream()
+                              .map(Future::result)
+                              .filter(run -> !run.isEmpty())
+                              .reduce(
+                                  (older, newer) -> new Range(tenantId, older.first(), newer.end()))
+                              .orElseGet(last::result));
             });
+  }
+
+  private Future<Range> between(Range run, long sinceMs, long untilMs) {
+    return firstAt(run, sinceMs)
+        .compose(
+            from ->
+                firstAt(new Range(run.tenantId(), from, run.end()), untilMs)
+                    .map(end -> new Range(run.tenantId(), from, end)));
   }
 
   /** The first line at or after the time; the range's end if all lines are older. */

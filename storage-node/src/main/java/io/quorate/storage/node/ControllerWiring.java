@@ -12,6 +12,7 @@ import io.quorate.storage.background.cut.CutRounds;
 import io.quorate.storage.background.cut.CutService;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.CatalogFollower;
+import io.quorate.storage.cluster.client.ClockPoll;
 import io.quorate.storage.cluster.client.ClusterJoin;
 import io.quorate.storage.cluster.client.MetaCalls;
 import io.quorate.storage.cluster.client.PeerCalls;
@@ -102,7 +103,7 @@ final class ControllerWiring {
     CutParticipant participant = new CutParticipant(replicas);
     CutCoordinator coordinator =
         new CutCoordinator(
-            feed, CutRounds.of(process.nodeId, participant, peerCalls), System::currentTimeMillis);
+            feed, CutRounds.of(process.nodeId, participant, peerCalls), process.clock::nowMs);
     this.cuts = new CutService(coordinator, participant);
     // Large pages have their own connections, so that they don't delay cuts.
     PeerCalls moveCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
@@ -129,7 +130,8 @@ final class ControllerWiring {
     catalog.prepareBy(new RecoveryAdmission(quorums, electionTimeoutMs));
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, quorums, electionTimeoutMs);
-    ClusterObserver observer = new ClusterObserver(peerCalls, SharedSettings.ofAutopilot(config));
+    ClusterObserver observer =
+        new ClusterObserver(peerCalls, process.clock, SharedSettings.ofAutopilot(config));
     this.autopilot = new AutopilotService(feed, replicas, observer::current);
     this.jobs = new JobRunner(config.controller().jobDeadlineMs());
     this.reconciler =
@@ -140,6 +142,7 @@ final class ControllerWiring {
             feed,
             new MetaLeader(
                 config,
+                process.clock,
                 recovery,
                 states,
                 observer,
@@ -168,6 +171,7 @@ final class ControllerWiring {
     this.deletions = new RangeDeletionJournal(meta::audit);
     process.everySecond("auditing range deletions", 1, deletions::flush);
     config.join().ifPresent(this::join);
+    keepTime();
   }
 
   private NodeBackups backups(
@@ -185,6 +189,7 @@ final class ControllerWiring {
         new NodeBackups(
             process.config,
             process.origin,
+            process.clock,
             process.feed,
             replicas,
             states,
@@ -200,6 +205,14 @@ final class ControllerWiring {
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
     process.everySecond("learning when this copy of the cluster began", 0, backups::tickGossip);
     return backups;
+  }
+
+  private void keepTime() {
+    ClockPoll poll = new ClockPoll(process.nodeId, process.clock, process.feed, peerCalls);
+    new RepeatedTask("reading the voters' clocks", poll::tick)
+        .start(process.scheduler, 0, ClockPoll.TICK_MS);
+    process.everySecond(
+        "saving the cluster time", 1, () -> process.clockFile.saveIfDue(process.clock));
   }
 
   private NodeState.Builder processState() {

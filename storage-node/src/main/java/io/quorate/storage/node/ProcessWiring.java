@@ -9,7 +9,10 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
+import io.quorate.storage.platform.clock.ClusterClock;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.ClockFile;
 import io.quorate.storage.platform.identity.CopyOrigin;
 import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.NodeIdentity;
@@ -34,6 +37,8 @@ final class ProcessWiring {
   final String nodeId;
   final DataDirectory directory;
   final CopyOrigin origin;
+  final ClockFile clockFile;
+  final ClusterClock clock;
   final MemoryBudget memory;
   final Vertx vertx;
   final Optional<LiveCredentials> tls;
@@ -51,6 +56,9 @@ final class ProcessWiring {
     this.directory = directory;
     this.feed =
         new CatalogFeed(new CatalogAge(config.cluster().maxCatalogAgeMs(), System::nanoTime));
+    this.clockFile = new ClockFile(directory.path());
+    this.clock =
+        new ClusterClock(System::currentTimeMillis, MonotonicClock::nowMs, clockFile.read());
     this.origin = CopyOrigin.open(directory, config.node().advertise().toString(), startedAtMs);
     long budgetBytes = config.node().memoryBudgetBytes();
     this.memory = budgetBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(budgetBytes);

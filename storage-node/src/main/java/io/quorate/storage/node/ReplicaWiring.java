@@ -288,8 +288,7 @@ final class ReplicaWiring implements ReplicaFactory {
   }
 
   private GroupClock clock() {
-    return new GroupClock(
-        process.config.raft().electionTimeoutMs(), System::currentTimeMillis, System::nanoTime);
+    return new GroupClock(process.config.raft().electionTimeoutMs(), process.clock);
   }
 
   /**

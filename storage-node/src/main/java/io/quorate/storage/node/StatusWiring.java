@@ -63,7 +63,8 @@ final class StatusWiring {
     metrics.bindErasures(eraser);
     metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindTenants(process.feed::current);
-    metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
+    metrics.bindBackups(
+        process.feed::current, backups.archiver()::lagSeconds, process.clock::nowMs);
 
     local.log.onSyncStart(local.slowWrites::syncStarts);
     MetricsSampler sampler =

@@ -188,6 +188,7 @@ public final class StorageNode {
             local.replicas,
             controller.deletions,
             controller.cuts.cuts(),
+            process.clock::nowMs,
             process.memory,
             process.registry),
         new HealthService(this::readiness),

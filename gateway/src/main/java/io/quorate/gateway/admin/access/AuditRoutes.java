@@ -174,8 +174,8 @@ public record AuditRoutes(
         reader.range(
             logOf(caller, query.text("tenant")),
             query.number("after", 0, Long.MAX_VALUE - 1, 0),
-            timeMs(query, "since", Long.MIN_VALUE),
-            timeMs(query, "until", Long.MAX_VALUE));
+            filter.sinceMs(),
+            filter.untilMs());
     if (isExport) {
       Exchange exchange = new Exchange(context.request(), CorrelationId.of(context));
       long lines = query.number("limit", 1, MAX_LIMIT, Long.MAX_VALUE);
@@ -196,7 +196,7 @@ public record AuditRoutes(
     return tenant == null ? caller.tenantId() : catalogs.tenantOf(caller, tenant).getTenantId();
   }
 
-  private static AuditFilter filter(RawQuery query) {
+  private AuditFilter filter(RawQuery query) {
     Map<String, String> wanted = new HashMap<>();
     for (String name : AuditFilter.MEMBERS) {
       String value = query.text(name);
@@ -209,7 +209,11 @@ public record AuditRoutes(
       throw ErrorCode.INVALID_ARGUMENT.error(
           "invalid %s: it has more than %s characters".formatted(EXCLUDE, MAX_EXCLUDE_LENGTH));
     }
-    return new AuditFilter(wanted, excluded == null ? List.of() : List.of(excluded.split(",")));
+    return new AuditFilter(
+        wanted,
+        excluded == null ? List.of() : List.of(excluded.split(",")),
+        timeMs(query, "since", Long.MIN_VALUE),
+        timeMs(query, "until", Long.MAX_VALUE));
   }
 
   private long timeMs(RawQuery query, String name, long otherwise) {

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.RestoreChecks;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -109,7 +110,7 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
   private static BackupInfo lastBefore(List<BackupInfo> all, long atMs) {
     return all.stream()
         .filter(backup -> createdMs(backup) <= atMs)
-        .reduce((older, newer) -> newer)
+        .reduce((first, second) -> newer(first, second, System.currentTimeMillis()))
         .orElseThrow(
             () ->
                 ErrorCode.BACKUP_NOT_FOUND.error(
@@ -117,6 +118,24 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
                         ? "this cluster has no backup of the tenant; `quorate backup list` lists all backups"
                         : "the tenant has no backup from before that time; its oldest is of "
                             + all.get(0).createdAt()));
+  }
+
+  /**
+   * The newer of two backups that are in the order of their dates. Dates usually decide, because
+   * copies of a cluster repeat revisions. If a date is in the future, the catalog's revision does.
+   */
+  private static BackupInfo newer(BackupInfo first, BackupInfo second, long nowMs) {
+    return createdMs(second) > nowMs && catalogRevision(second) < catalogRevision(first)
+        ? first
+        : second;
+  }
+
+  private static long catalogRevision(BackupInfo backup) {
+    return backup.history().stream()
+        .filter(group -> group.groupId().equals(CatalogKeys.GROUP))
+        .mapToLong(BackupInfo.History::revision)
+        .findFirst()
+        .orElse(0);
   }
 
   private @Nullable String earliest(List<BackupInfo> all) {

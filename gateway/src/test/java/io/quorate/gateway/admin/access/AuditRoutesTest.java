@@ -311,4 +311,34 @@ final class AuditRoutesTest {
   void thereAreSettingsBeforeAnybodyMadeAny() {
     assertThat(page("viewer@system", "/settings").getString("max_age")).isEqualTo("365d");
   }
+
+  @Test
+  void aSearchByTimeFindsLinesOnBothSidesOfAClockThatWasAhead() throws Exception {
+    for (int i = 300; i < 400; i++) {
+      String name = CatalogKeys.auditLine(CLUSTER, i);
+      AuditRecord line = AuditLine.read(catalog.get(name).toByteArray());
+      catalog.put(
+          name,
+          ByteString.copyFrom(AuditLine.write(line.toBuilder().setTimeMs(9_000_000).build())));
+    }
+    String head = CatalogKeys.auditHead(CLUSTER);
+    catalog.put(
+        head,
+        AuditHead.parseFrom(catalog.get(head)).toBuilder()
+            .addTimeResets(400)
+            .build()
+            .toByteString());
+
+    String found =
+        get(
+                "admin@system",
+                "?since=1970-01-01T00:04:59Z&until=1970-01-01T00:06:41Z",
+                "application/x-ndjson")
+            .body();
+    assertThat(
+            found
+                .lines()
+                .map(line -> AuditLine.read(line.getBytes(StandardCharsets.UTF_8)).getSequence()))
+        .containsExactly(299L, 400L);
+  }
 }

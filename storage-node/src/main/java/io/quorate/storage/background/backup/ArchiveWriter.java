@@ -7,6 +7,7 @@ import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.platform.clock.ClusterTime;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.util.List;
@@ -82,6 +83,8 @@ final class ArchiveWriter {
 
   /** Writes the changes since the last segment, if there are any. */
   void archive(long nowMs) throws IOException {
+    // The clock may have gone back since the gap was found.
+    gapAtMs = Math.min(gapAtMs, nowMs);
     try (StateView view = group.confirmedView()) {
       HistoryPoint last = archived;
       HistoryPoint to = Segment.pointAt(view, view.position().revision());
@@ -93,9 +96,12 @@ final class ArchiveWriter {
         group.historyHolds().keep(Holder.ARCHIVE, to.getRevision());
       }
     }
+    ClusterTime time = group.clock().clusterTime();
     // The absolute value ends the wait when the clock is set back.
-    if (Math.abs(nowMs - prunedMs) > PRUNE_EVERY_MS) {
-      archive.store().cleanUp(() -> prune(nowMs));
+    if (time.isKnown() && Math.abs(nowMs - prunedMs) > PRUNE_EVERY_MS) {
+      // After a failure, the next attempt waits too.
+      prunedMs = nowMs;
+      archive.store().cleanUp(() -> prune(nowMs - (time.nowMs() - time.earliestMs())));
     }
   }
 
@@ -114,7 +120,7 @@ final class ArchiveWriter {
     boolean hasGap = resumed.isEmpty() && from.getRevision() > 0;
     long startMs = hasGap ? nowMs : Math.min(segmentStartMs, nowMs);
     Segment segment = new Segment(startMs, nowMs, from, to);
-    long clockLagMs = System.currentTimeMillis() - group.nowMs();
+    long clockLagMs = group.clock().wallMs() - group.nowMs();
     archive.write(segment, view, clockLagMs, throttle, cancelled);
     // The store may have been unmounted meanwhile: then the changes are written again.
     archive.store().requireIdentity();
@@ -204,18 +210,19 @@ final class ArchiveWriter {
   }
 
   /** Deletes changes that are too old, or older than the day of the cluster's oldest backup. */
-  private void prune(long nowMs) throws IOException {
-    // After a failure, the next attempt waits too.
-    prunedMs = nowMs;
+  private void prune(long earliestMs) throws IOException {
     archive.store().requireIdentity();
     long oldestMs =
         archive.store().backupIds().stream()
             .flatMap(id -> BackupId.parse(id).stream())
             .filter(id -> id.isOf(archive.clusterId()))
             .mapToLong(id -> id.earliestMs() - ChangeArchive.CLOCK_SLACK_MS)
+
+            // A backup that is dated in the future may need any of the changes.
+            .map(fromMs -> fromMs > earliestMs ? 0 : fromMs)
             .min()
             .orElse(0);
-    long beforeMs = Math.max(oldestMs, nowMs - KEPT_MS);
+    long beforeMs = Math.max(oldestMs, earliestMs - KEPT_MS);
     boolean hasMore = archive.deleteBefore(beforeMs);
     for (String groupId : removedGroups) {
       hasMore |=

@@ -118,10 +118,11 @@ record BackupCleanup(
           tenant.getName(),
           Instant.ofEpochMilli(copyBeganAtMs));
     }
-    made.sort(Comparator.comparingLong(ScheduledBackup::getCreatedAtMs).reversed());
+    // Job ids follow the catalog's history, whatever the clocks showed.
+    made.sort(Comparator.comparingLong(BackupCleanup::jobId).reversed());
     // The verified backup counts as the newest, also if a clock was set back.
     made.add(0, scheduled(work.getBackupId(), job.getStartedAtMs()));
-    return Retention.expired(made, schedule.get(), Instant.now()).stream()
+    return Retention.expired(made, schedule.get(), records.meta().clock().clusterTime()).stream()
         .map(ScheduledBackup::getBackupId)
         .limit(MAX_DELETED)
         .toList();
@@ -152,6 +153,10 @@ record BackupCleanup(
             backup ->
                 scheduled(backup.backupId(), Instant.parse(backup.createdAt()).toEpochMilli()))
         .toList();
+  }
+
+  private static long jobId(ScheduledBackup backup) {
+    return BackupId.parse(backup.getBackupId()).map(BackupId::jobId).orElse(0L);
   }
 
   private static ScheduledBackup scheduled(String backupId, long createdAtMs) {

@@ -13,6 +13,7 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
     requireFound(work.getBackupId(), parts, catalog);
     Map<String, byte[]> sums = new HashMap<>();
     parts.forEach(part -> sums.put(part.getFile(), part.getSha256().toByteArray()));
-    writer.store().complete(manifest(job, parts, catalog), sums);
+    writer.store().complete(manifest(job, parts, catalog, meta.clock().wallMs()), sums);
     writer.store().requireIdentity();
     return new BackupCleanup(writer.store(), new BackupRecords(meta), catalogs, copyBeganAtMs)
         .after(job, writer.throttle(), writer.cancelled());
@@ -81,10 +82,12 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
     }
   }
 
-  private static BackupInfo manifest(JobRecord job, List<BackupPart> parts, CatalogView catalog) {
+  private static BackupInfo manifest(
+      JobRecord job, List<BackupPart> parts, CatalogView catalog, long nowMs) {
     BackupWork work = job.getBackup();
     TenantRecord tenant = work.getTenant();
-    // A tenant created after the backup began may be incomplete.
+    // A tenant created after the backup began may be incomplete. One that is dated in the future
+    // was created before the clock went back.
     Stream<TenantRecord> tenants =
         tenant.getShards() > 0
             ? Stream.of(tenant)
@@ -93,7 +96,8 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
                 .filter(
                     one ->
                         one.getCreatedAtMs()
-                            <= (work.hasCut() ? work.getCut().getAtMs() : job.getStartedAtMs()));
+                                <= (work.hasCut() ? work.getCut().getAtMs() : job.getStartedAtMs())
+                            || one.getCreatedAtMs() > nowMs + ClusterTime.MAX_SKEW_MS);
     Map<Integer, List<String>> groups =
         catalog.getRoutesList().stream()
             .collect(

@@ -142,7 +142,7 @@ public final class BackupReader {
     }
     boolean isNewTenant = work.getTenant().getShards() > 0 && !work.getTrial();
     if (isNewTenant) {
-      long floor = CounterFloors.revision(sourceRevision(backup), System.currentTimeMillis());
+      long floor = CounterFloors.revision(sourceRevision(backup), group.clock().wallMs());
       etcdTenants(catalog).forEach(shard -> batch.revise(shard, Action.RAISE, floor));
     }
     addAll(backup, ranges);
@@ -498,10 +498,10 @@ public final class BackupReader {
   }
 
   /** Whether a key is skipped: it is deleted, has a lease, or has expired. */
-  static boolean isGone(Version version) {
+  boolean isGone(Version version) {
     return version.isDeleted()
         || version.leaseId() != 0
-        || (version.expiresAtMs() != 0 && version.expiresAtMs() <= System.currentTimeMillis());
+        || (version.expiresAtMs() != 0 && version.expiresAtMs() <= group.clock().wallMs());
   }
 
   /**
@@ -518,9 +518,9 @@ public final class BackupReader {
   }
 
   /** The remaining TTL of a backup's version; 0 if it has none. */
-  static long ttlMs(Version version) {
+  long ttlMs(Version version) {
     return version.expiresAtMs() == 0
         ? 0
-        : Math.max(Limits.MIN_TTL_MS, version.expiresAtMs() - System.currentTimeMillis());
+        : Math.max(Limits.MIN_TTL_MS, version.expiresAtMs() - group.clock().wallMs());
   }
 }

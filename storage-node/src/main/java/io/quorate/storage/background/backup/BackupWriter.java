@@ -119,7 +119,7 @@ public record BackupWriter(
       firstShard = routes.get(0).getFirstShard();
       lastShard = routes.get(routes.size() - 1).getLastShard();
     }
-    long nowMs = System.currentTimeMillis();
+    long nowMs = group.clock().wallMs();
     long clockLagMs = nowMs - group.nowMs();
     String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, LegacyParts.WITH_TENANTS);
     Position now = view.position();

@@ -121,6 +121,27 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   }
 
   /**
+   * The segments that are dated before a time, but have changes after a revision. It lists all
+   * earlier names.
+   */
+  List<Segment> listBefore(long ms, long revision) throws IOException {
+    List<Segment> found = new ArrayList<>();
+    String after = "";
+    while (after.compareTo(Segment.namesFrom(ms)) < 0 && found.size() < MAX_LISTED) {
+      List<String> names = store.files().list(directory(), after, MAX_LISTED);
+      names.stream()
+          .flatMap(name -> Segment.parse(name).stream())
+          .filter(segment -> segment.endMs() < ms && segment.to().getRevision() > revision)
+          .forEach(found::add);
+      if (names.size() < MAX_LISTED) {
+        break;
+      }
+      after = names.get(names.size() - 1);
+    }
+    return found;
+  }
+
+  /**
    * Writes a segment of a replica's changes.
    *
    * @param clockLagMs converts expiry times from group time to Unix time, as in a backup
@@ -266,14 +287,25 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
 
   /**
    * Deletes files that ended before a time, except the last of them: an idle group's next segment
-   * continues it.
+   * continues it. A file also stays if it follows one that stays, because its clock was behind.
    *
    * @return whether more are left to delete
    */
   boolean deleteBefore(long ms) throws IOException {
+    long keptRevision =
+        store.files().list(directory(), Segment.namesFrom(ms), 1).stream()
+            .flatMap(name -> Segment.parse(name).stream())
+            .mapToLong(kept -> kept.to().getRevision())
+            .findFirst()
+            .orElse(Long.MAX_VALUE);
     List<String> old =
         store.files().list(directory(), "", MAX_DELETED).stream()
             .filter(name -> name.compareTo(Segment.namesFrom(ms)) < 0)
+            .filter(
+                name ->
+                    Segment.parse(name)
+                        .filter(one -> one.from().getRevision() >= keptRevision)
+                        .isEmpty())
             .toList();
     String last =
         old.stream().filter(name -> Segment.parse(name).isPresent()).reduce("", (a, b) -> b);

@@ -205,7 +205,7 @@ final class InPlaceRestore {
   }
 
   /** Compares two versions of a key, each of which is null if its state lacks the key. */
-  private static RevertEffect effect(@Nullable Version wanted, @Nullable Version stored) {
+  private RevertEffect effect(@Nullable Version wanted, @Nullable Version stored) {
     // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
     if (wanted != null
         && stored != null
@@ -215,7 +215,7 @@ final class InPlaceRestore {
     } else if ((stored != null && stored.leaseId() != 0)
         || (wanted != null && wanted.leaseId() != 0)) {
       return RevertEffect.SKIP;
-    } else if (wanted == null || BackupReader.isGone(wanted)) {
+    } else if (wanted == null || reader.isGone(wanted)) {
       return stored == null ? RevertEffect.NONE : RevertEffect.DELETE;
     }
     return stored == null ? RevertEffect.UNDELETE : RevertEffect.OVERWRITE;
@@ -248,7 +248,7 @@ final class InPlaceRestore {
       reader.write(place, key, wanted, new Condition.Revisions(new long[] {revision}));
     } else if (replicasKeepDeletions) {
       Version put = Objects.requireNonNull(wanted);
-      reader.batch.putUntouched(place, key, put, BackupReader.ttlMs(put), savedRevision);
+      reader.batch.putUntouched(place, key, put, reader.ttlMs(put), savedRevision);
     } else if (!view.isSupersededAfter(difference.storeKey(), savedRevision)) {
       reader.write(place, key, wanted, Condition.ABSENT);
     }

@@ -126,6 +126,7 @@ public record PointInTime(
     Optional<ArchivedCuts.CutSpan> span =
         cuts.last(cuts.leadingTo(ownHistory), ms).filter(own -> ms - own.untilMs() <= PRECISION_MS);
     if (span.isEmpty()) {
+      var unused = cuts.chain().searchEarlier();
       span = cuts.last(cuts.chain().segments(), ms);
       if (span.isPresent()) {
         cuts.requireNoRival(span.get());
@@ -152,6 +153,9 @@ public record PointInTime(
       throw tooFar();
     }
     List<Segment> own = cuts.leadingTo(ownHistory);
+    if (own.isEmpty()) {
+      var unused = cuts.chain().searchEarlier();
+    }
     List<Segment> segments = own.isEmpty() ? cuts.chain().newestBranch() : own;
     Optional<ArchivedCuts.CutSpan> span = newestArchived(cuts, segments);
     if (span.isPresent() && own.isEmpty()) {

@@ -2,15 +2,20 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.temporal.IsoFields;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Retention policy of a backup schedule: keeps the last N backups, those younger than a given age,
@@ -18,7 +23,65 @@ import java.util.function.Function;
  * Stateless.
  */
 final class Retention {
+  private static final long MAX_DOUBT_MS = TimeUnit.HOURS.toMillis(1);
+
   private Retention() {}
+
+  /**
+   * Returns the backups that no rule keeps, although clocks may be or have been wrong. Rules that
+   * need dates keep everything while the time is in doubt.
+   *
+   * @param backups newest first, by the cluster's history
+   */
+  static List<ScheduledBackup> expired(
+      List<ScheduledBackup> backups, BackupSchedule rules, ClusterTime time) {
+    if (rules.getKeepWithinMs() == 0
+        && rules.getKeepDays() == 0
+        && rules.getKeepWeeks() == 0
+        && rules.getKeepMonths() == 0) {
+      return backups.stream().skip(rules.getKeep()).toList();
+    }
+    if (time.latestMs() - time.earliestMs() > MAX_DOUBT_MS) {
+      return List.of();
+    }
+    // Of two dates that contradict the history, either may be the wrong one.
+    Instant now = Instant.ofEpochMilli(time.earliestMs());
+    Set<String> ifBehind =
+        expired(redated(backups, time, true), rules, now).stream()
+            .map(ScheduledBackup::getBackupId)
+            .collect(Collectors.toSet());
+    return expired(redated(backups, time, false), rules, now).stream()
+        .filter(backup -> ifBehind.contains(backup.getBackupId()))
+        .toList();
+  }
+
+  /**
+   * Gives a backup the date of the next one if its own is in the future, or, with {@code
+   * trustsOlder}, before that of an older backup.
+   */
+  private static List<ScheduledBackup> redated(
+      List<ScheduledBackup> backups, ClusterTime time, boolean trustsOlder) {
+    BitSet misdated = new BitSet();
+    long olderMs = 0;
+    for (int i = backups.size() - 1; i >= 0; i--) {
+      long createdMs = backups.get(i).getCreatedAtMs();
+      if (time.isFuture(createdMs) || (trustsOlder && createdMs < olderMs)) {
+        misdated.set(i);
+      } else {
+        olderMs = createdMs;
+      }
+    }
+
+    List<ScheduledBackup> result = new ArrayList<>();
+    long newerMs = time.nowMs();
+    for (int i = 0; i < backups.size(); i++) {
+      if (!misdated.get(i)) {
+        newerMs = backups.get(i).getCreatedAtMs();
+      }
+      result.add(backups.get(i).toBuilder().setCreatedAtMs(newerMs).build());
+    }
+    return result;
+  }
 
   /**
    * Returns the backups that no rule keeps.

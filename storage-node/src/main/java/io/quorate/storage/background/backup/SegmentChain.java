@@ -1,6 +1,7 @@
 package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The segments of a group's archive that continue one point of its history, such as a backup's.
@@ -24,7 +26,8 @@ final class SegmentChain {
   private final ChangeArchive archive;
   private final HistoryPoint start;
   private final long startMs;
-  private final ChangeArchive.Listing listing;
+  private ChangeArchive.Listing listing;
+  private boolean hasSearchedEarlier;
 
   /** The segments that continue the start, each with the one that it follows, if any. */
   private final Map<Segment, Optional<Segment>> parents = new HashMap<>();
@@ -44,16 +47,48 @@ final class SegmentChain {
   static SegmentChain after(ChangeArchive archive, HistoryPoint start, long startMs)
       throws IOException {
     SegmentChain chain = new SegmentChain(archive, start, startMs);
+    chain.link(chain.roots(chain.listing.segments()));
+    return chain;
+  }
+
+  private List<Segment> roots(List<Segment> segments) throws IOException {
     List<Segment> roots = new ArrayList<>();
-    for (Segment segment : chain.listing.segments()) {
+    for (Segment segment : segments) {
       if (segment.from().equals(start)
           || (start.getRevision() < segment.to().getRevision()
               && archive.contains(segment, start))) {
         roots.add(segment);
       }
     }
-    chain.link(roots);
-    return chain;
+    return roots;
+  }
+
+  /**
+   * Also links the segments that are dated before the start, which happens if either had a wrong
+   * clock. That lists the whole archive, so it is done once, and only when something may be
+   * missing.
+   *
+   * @return whether the chain has grown
+   */
+  boolean searchEarlier() throws IOException {
+    if (hasSearchedEarlier) {
+      return false;
+    }
+    hasSearchedEarlier = true;
+    List<Segment> earlier =
+        archive.listBefore(startMs - ChangeArchive.CLOCK_SLACK_MS, start.getRevision());
+    List<Segment> roots = roots(earlier);
+    segments().stream()
+        .filter(one -> Objects.requireNonNull(parents.get(one)).isEmpty())
+        .forEach(roots::add);
+    int linked = parents.size();
+    listing =
+        new ChangeArchive.Listing(
+            Stream.concat(earlier.stream(), listing.segments().stream()).toList(),
+            listing.isTruncated());
+    parents.clear();
+    link(roots);
+    return parents.size() > linked;
   }
 
   /** Links the segments that began before the group had time marks, and those after them. */
@@ -89,6 +124,12 @@ final class SegmentChain {
    * copy of the cluster that was already running at the start is neither.
    */
   boolean isBroken() {
+    if (hasClockGoneBack()) {
+      long end = segments().stream().mapToLong(one -> one.to().getRevision()).max().orElseThrow();
+      if (listing.segments().stream().anyMatch(one -> one.from().getRevision() > end)) {
+        return true;
+      }
+    }
     Map<HistoryPoint, Segment> byEnd = new HashMap<>();
     listing.segments().forEach(segment -> byEnd.put(segment.to(), segment));
     Segment newest = listing.segments().stream().reduce((a, b) -> b).orElse(null);
@@ -104,6 +145,17 @@ final class SegmentChain {
       }
     }
     return true;
+  }
+
+  /** If so, the segment with the last date need not be the newest. */
+  private boolean hasClockGoneBack() {
+    return parents.entrySet().stream()
+        .anyMatch(
+            link ->
+                link.getValue()
+                    .filter(
+                        parent -> parent.endMs() > link.getKey().endMs() + ClusterTime.MAX_SKEW_MS)
+                    .isPresent());
   }
 
   /** Whether the archive has later segments than fit into memory. */
@@ -144,6 +196,6 @@ final class SegmentChain {
         return Optional.of(pathTo(segment));
       }
     }
-    return Optional.empty();
+    return searchEarlier() ? pathTo(target) : Optional.empty();
   }
 }

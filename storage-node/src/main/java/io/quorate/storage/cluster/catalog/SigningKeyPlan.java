@@ -8,6 +8,7 @@ import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Guard;
 import io.quorate.storage.data.command.Command.Mutation;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class SigningKeyPlan {
 
   /** The change that is needed now; empty when there is none. */
   public static Optional<CatalogUpdate> plan(
-      CatalogContent catalog, Optional<MasterKeys> masterKeys, long nowMs) {
+      CatalogContent catalog, Optional<MasterKeys> masterKeys, ClusterTime time) {
     List<Guard> guards = new ArrayList<>();
     List<Mutation> changes = new ArrayList<>();
     List<SigningKeyRecord> keys = catalog.view().getSigningKeysList();
@@ -41,9 +42,9 @@ public final class SigningKeyPlan {
       String record = CatalogKeys.signingKey(key.getKeyId());
       byte[] name = CatalogKeys.bytes(record);
       Optional<SigningKeyRecord> next =
-          isRevoked(key, keys, nowMs)
+          isRevoked(key, keys, time.nowMs())
               ? Optional.empty()
-              : next(key, SigningPeriods.endMs(key, keys), masterKeys, nowMs);
+              : next(key, SigningPeriods.endMs(key, keys), masterKeys, time.earliestMs());
       if (!next.equals(Optional.of(key))) {
         guards.add(new Guard(name, catalog.modRevision(record)));
         changes.add(

@@ -28,6 +28,7 @@ import io.quorate.storage.control.admin.transaction.FormatLevels;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.Jobs;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.Optional;
 
 /**
@@ -48,28 +49,29 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
   public record Decision(
       CatalogUpdate transaction, CatalogChanged answer, Optional<QuorateException> refusal) {}
 
-  /**
-   * Plans a change against the given state of the catalog.
-   *
-   * @param nowMs the leader's wall clock
-   */
+  /** Plans a change at a time that is not in doubt. */
   public Decision decide(CatalogReader reader, CatalogChange change, long nowMs) {
+    return decide(reader, change, ClusterTime.exactly(nowMs));
+  }
+
+  /** Plans a change against the given state of the catalog. */
+  public Decision decide(CatalogReader reader, CatalogChange change, ClusterTime time) {
     if (change.hasRecordEvents()) {
-      return recorded(reader, change.getRecordEvents(), nowMs);
+      return recorded(reader, change.getRecordEvents(), time);
     }
     if (change.hasDryRun()) {
-      Decision planned = decide(reader, change.getDryRun(), nowMs);
+      Decision planned = decide(reader, change.getDryRun(), time);
       return new Decision(
-          new CatalogTransaction(reader, nowMs).toCommand(), planned.answer(), planned.refusal());
+          new CatalogTransaction(reader, time).toCommand(), planned.answer(), planned.refusal());
     }
-    CatalogTransaction catalog = new CatalogTransaction(reader, nowMs);
+    CatalogTransaction catalog = new CatalogTransaction(reader, time);
     AuditRecord.Builder audit = catalog.audit().setActor(change.getActor());
     try {
       CatalogChanged answer = apply(change, catalog);
       AuditLog.append(catalog, audit.getResult().isEmpty() ? audit.setResult("ok") : audit);
       return new Decision(catalog.toCommand(), answer, Optional.empty());
     } catch (QuorateException refused) {
-      CatalogTransaction nothing = new CatalogTransaction(reader, nowMs);
+      CatalogTransaction nothing = new CatalogTransaction(reader, time);
       AuditLog.append(nothing, audit.setResult(refused.code().code()));
       return new Decision(
           nothing.toCommand(), CatalogChanged.getDefaultInstance(), Optional.of(refused));
@@ -77,8 +79,10 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
   }
 
   /** Writes only audit lines, for actions that were or will be performed elsewhere. */
-  private static Decision recorded(CatalogReader reader, RecordEventsRequest events, long nowMs) {
-    CatalogTransaction catalog = new CatalogTransaction(reader, nowMs);
+  private static Decision recorded(
+      CatalogReader reader, RecordEventsRequest events, ClusterTime time) {
+    long nowMs = time.nowMs();
+    CatalogTransaction catalog = new CatalogTransaction(reader, time);
     for (AuditEvent event : events.getEventsList()) {
       AuditLog.append(
           catalog,

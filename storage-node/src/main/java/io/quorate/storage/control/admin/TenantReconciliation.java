@@ -337,8 +337,7 @@ final class TenantReconciliation {
   }
 
   private Administration.Decision decide(Part part, CatalogChange.Builder step) {
-    Administration.Decision decision =
-        rules.decide(new StepReader(), step.build(), catalog.nowMs());
+    Administration.Decision decision = rules.decide(new StepReader(), step.build(), catalog.time());
     if (decision.refusal().isPresent()) {
       throw part.locate(decision.refusal().get());
     }

@@ -286,7 +286,8 @@ final class ShardBalance {
   private boolean mayTake(PlacedGroup target, Piece piece) {
     Handover last = MoveWorks.lastHandover(piece.route());
     boolean returns =
-        last.getSource().equals(target.id()) && observed.getAtMs() - last.getAtMs() < holdMs;
+        last.getSource().equals(target.id())
+            && Math.abs(observed.getAtMs() - last.getAtMs()) < holdMs;
 
     return !returns
         && (shards(target) == 0

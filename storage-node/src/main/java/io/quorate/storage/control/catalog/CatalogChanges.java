@@ -65,12 +65,12 @@ final class CatalogChanges {
 
   /** Makes one attempt, from the applied state of a leader that is the only member. */
   CompletionStage<CatalogChanged> submitDespiteHold(Group meta, CatalogChange request) {
-    Decision decision = meta.readOwnLocally(keys -> decide(keys, request));
+    Decision decision = meta.readOwnLocally(keys -> decide(meta, keys, request));
     return write(meta::proposeDespiteHold, decision).thenApply(Optional::orElseThrow);
   }
 
   private CompletionStage<CatalogChanged> attempt(Group meta, CatalogChange request, int number) {
-    return meta.readOwn(keys -> decide(keys, request))
+    return meta.readOwn(keys -> decide(meta, keys, request))
         .thenCompose(decision -> write(meta::propose, decision))
         .thenCompose(
             changed -> {
@@ -108,8 +108,8 @@ final class CatalogChanges {
             });
   }
 
-  private Decision decide(OwnKeys keys, CatalogChange request) {
+  private Decision decide(Group meta, OwnKeys keys, CatalogChange request) {
     return administration.decide(
-        new StoredCatalog(keys, recent.get()), request, System.currentTimeMillis());
+        new StoredCatalog(keys, recent.get()), request, meta.clock().clusterTime());
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.control.autopilot.NodeReports;
 import io.quorate.storage.control.autopilot.ObservationHistory;
+import io.quorate.storage.platform.clock.ClusterClock;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import java.time.Clock;
 import java.time.Instant;
@@ -30,6 +31,7 @@ public final class ClusterObserver {
   private static final long MAX_AGE_MS = 6_000;
 
   private final StatusPoll poll;
+  private final ClusterClock clock;
   private final Map<String, Long> ownSettings;
   private @Nullable CompletableFuture<Map<String, NodeAnswer>> round;
   private ObservationHistory history = new ObservationHistory();
@@ -42,8 +44,9 @@ public final class ClusterObserver {
   /**
    * @param ownSettings the autopilot's settings in this node's configuration
    */
-  public ClusterObserver(PeerCalls peers, Map<String, Long> ownSettings) {
+  public ClusterObserver(PeerCalls peers, ClusterClock clock, Map<String, Long> ownSettings) {
     this.ownSettings = ownSettings;
+    this.clock = clock;
     StatusRequest request = StatusRequest.getDefaultInstance();
     this.poll =
         new StatusPoll(
@@ -80,7 +83,9 @@ public final class ClusterObserver {
     Map<String, NodeAnswer> answers = round.join();
     round = null;
     ObservedCluster seen =
-        NodeReports.observed(new ClusterObservation(Instant.now(), view, answers), ownSettings);
+        NodeReports.observed(
+            new ClusterObservation(Instant.ofEpochMilli(clock.nowMs()), view, answers),
+            ownSettings);
     latest = Optional.of(new Timed(history.add(view, seen, nowMs), sentAtMs));
     return true;
   }

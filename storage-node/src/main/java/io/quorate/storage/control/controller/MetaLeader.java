@@ -27,6 +27,8 @@ import io.quorate.storage.control.job.move.MoveDrivers;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.ClusterClock;
+import io.quorate.storage.platform.clock.ClusterTime;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.PeerIdentities;
@@ -61,6 +63,8 @@ public final class MetaLeader {
   private final TaskBackoff tasks;
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
+  private final TimeRepair timeRepair = new TimeRepair();
+  private final ClusterClock clock;
   private final PendingStep step = new PendingStep();
   // The steps of jobs that any writer can start must not delay repairs and backups.
   private final PendingStep tenantStep = new PendingStep();
@@ -74,6 +78,7 @@ public final class MetaLeader {
    */
   public MetaLeader(
       NodeConfig config,
+      ClusterClock clock,
       MetaRecovery recovery,
       NodeStates states,
       ClusterObserver observer,
@@ -91,6 +96,7 @@ public final class MetaLeader {
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
+    this.clock = clock;
     this.peers = peers;
     this.replicas = replicas;
   }
@@ -107,12 +113,13 @@ public final class MetaLeader {
 
   private void lead(Group meta, CatalogContent catalog) {
     if (catalog.isEmpty()) {
-      BootstrapPlan plan = bootstrapPlan();
+      BootstrapPlan plan = bootstrapPlan(clock.nowMs());
       LOG.info("the catalog is empty: bootstrapping cluster {}", plan.clusterId());
       step.begin(meta.propose(plan.transaction()), "bootstrap");
       return;
     }
-    long nowMs = System.currentTimeMillis();
+    ClusterTime time = clock.time();
+    long nowMs = time.nowMs();
     Optional<CatalogUpdate> migration = migration(meta, catalog.checkedRevision(), nowMs);
     if (migration.isPresent()) {
       step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
@@ -133,7 +140,8 @@ public final class MetaLeader {
       if (tenantStep.isDone()) {
         jobs.next(context, true).ifPresent(change -> submit(meta, change, tenantStep));
       }
-      tasks.run("rotate the signing keys", () -> signingKeys.tick(meta, catalog, nowMs));
+      tasks.run("rotate the signing keys", () -> signingKeys.tick(meta, catalog, time));
+      tasks.run("correct future times", () -> timeRepair.tick(meta, catalog.view(), time));
       tasks.run("drive the moves", () -> moves.tick(meta));
     }
   }
@@ -227,8 +235,7 @@ public final class MetaLeader {
     }
     Optional<PlannedChange> next =
         tasks
-            .plan(
-                "purge a tenant", () -> TenantPurger.next(catalog.view(), states, context.nowMs()))
+            .plan("purge a tenant", () -> TenantPurger.next(catalog.view(), states, clock.time()))
             .or(
                 () ->
                     ScheduledBackups.next(
@@ -256,8 +263,7 @@ public final class MetaLeader {
     return step;
   }
 
-  private BootstrapPlan bootstrapPlan() {
-    long nowMs = System.currentTimeMillis();
+  private BootstrapPlan bootstrapPlan(long nowMs) {
     Map<String, String> seen = peers.firstSeen();
     List<NodeRecord> nodes = new ArrayList<>();
     for (Map.Entry<String, HostPort> peer : config.peers().entrySet()) {

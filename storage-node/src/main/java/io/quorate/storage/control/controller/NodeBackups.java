@@ -31,6 +31,7 @@ import io.quorate.storage.control.job.step.JobHistory;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.data.quota.UsageLedger;
+import io.quorate.storage.platform.clock.ClusterClock;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.CopyOrigin;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -52,6 +53,7 @@ public final class NodeBackups {
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
   private final CopyOrigin origin;
+  private final ClusterClock clock;
   private final OriginGossip gossip;
   private final CatalogFeed feed;
   private final Groups groups;
@@ -67,6 +69,7 @@ public final class NodeBackups {
   public NodeBackups(
       NodeConfig config,
       CopyOrigin origin,
+      ClusterClock clock,
       CatalogFeed feed,
       Groups groups,
       NodeStates states,
@@ -81,13 +84,13 @@ public final class NodeBackups {
       BooleanSupplier stopping) {
     String nodeId = config.node().id();
     this.origin = origin;
+    this.clock = clock;
     this.gossip = new OriginGossip(nodeId, config.node().advertise().toString(), origin, peers);
     this.feed = feed;
     this.groups = groups;
     this.store = new BackupStore(config.backup());
     this.archiver =
-        new Archiver(
-            store, config.backup().archiveMs(), throttle, stopping, System::currentTimeMillis);
+        new Archiver(store, config.backup().archiveMs(), throttle, stopping, clock::nowMs);
     this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
     RestoreStart restoreStart = new RestoreStart(store, catalog, archiver, recordCutSoon);
     this.previews = new RestorePreviews(nodeId, restoreStart, groups, feed, pageCalls, restores);
@@ -147,6 +150,7 @@ public final class NodeBackups {
   }
 
   public void tickGossip() {
+    gossip.correct(clock.time());
     feed.current().ifPresent(gossip::tick);
   }
 
@@ -184,7 +188,7 @@ public final class NodeBackups {
   }
 
   private List<Finding> findings() {
-    long nowMs = System.currentTimeMillis();
+    long nowMs = clock.nowMs();
     long intervalMs = archiver.intervalMs();
     List<Finding> findings = new ArrayList<>();
     monitor.failure().map(BackupFindings::store).ifPresent(findings::add);

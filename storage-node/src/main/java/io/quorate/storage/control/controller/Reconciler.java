@@ -11,6 +11,7 @@ import io.quorate.storage.control.job.membership.MembershipSteps;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotSchedule;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.PeerIdentities;
@@ -171,7 +172,7 @@ public final class Reconciler {
     assigner.tick(group, record, view);
     purger.tick(group, view);
     backups.tick(group, view);
-    snapshots.tick(group.replica(), System.currentTimeMillis());
+    snapshots.tick(group.replica(), MonotonicClock.nowMs());
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.storage.cluster.catalog.CatalogContent;
 import io.quorate.storage.cluster.catalog.SigningKeyPlan;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,18 +42,19 @@ final class SigningKeyRotator {
     return true;
   }
 
-  void tick(Group meta, CatalogContent catalog, long nowMs) {
+  void tick(Group meta, CatalogContent catalog, ClusterTime time) {
+    long nowMs = time.nowMs();
     if (!step.isDone() || !beginCheck(nowMs)) {
       return;
     }
     try {
-      SigningKeyPlan.plan(catalog, masterKeys.keys(), nowMs)
+      SigningKeyPlan.plan(catalog, masterKeys.keys(), time)
           .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));
     } catch (SealedException e) {
       LOG.error("signing keys are left as they are: {}", e.getMessage());
       nextCheckMs = nowMs + RETRY_MS;
     }
-    if (step.isDone() && SigningKeyPlan.isRotationDue(catalog, nowMs)) {
+    if (step.isDone() && SigningKeyPlan.isRotationDue(catalog, time.earliestMs())) {
       CatalogChange.Builder change =
           CatalogChange.newBuilder()
               .setRotateSigningKey(RotateSigningKeyRequest.getDefaultInstance());

@@ -10,6 +10,7 @@ import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.Optional;
 
 /**
@@ -19,7 +20,8 @@ import java.util.Optional;
 final class TenantPurger {
   private TenantPurger() {}
 
-  static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
+  static Optional<CatalogChange.Builder> next(
+      CatalogView view, NodeStates states, ClusterTime time) {
     for (RemovedTenant removed : view.getRemovedTenantsList()) {
       boolean isGone = states.isRemovedEverywhere(removed.getTenantId(), view);
       if (removed.getHasRecords() || isGone) {
@@ -32,13 +34,14 @@ final class TenantPurger {
       return Optional.empty();
     }
     for (TenantRecord tenant : view.getTenantsList()) {
+      boolean isImmediate = tenant.hasGraceMs() && tenant.getGraceMs() == 0;
       if (tenant.getRemoveAtMs() > 0
-          && tenant.getRemoveAtMs() <= nowMs
+          && tenant.getRemoveAtMs() <= (isImmediate ? time.nowMs() : time.earliestMs())
           && claims.allows(Claim.tenant(Use.TENANT_PURGE, tenant))) {
         return Optional.of(request(tenant.getName(), tenant.getTenantId(), false));
       }
       if (tenant.getExpiresAtMs() > 0
-          && tenant.getExpiresAtMs() <= nowMs
+          && tenant.getExpiresAtMs() <= time.earliestMs()
           && tenant.getRemoveAtMs() == 0) {
         return Optional.of(
             CatalogChange.newBuilder()

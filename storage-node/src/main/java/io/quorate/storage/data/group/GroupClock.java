@@ -1,8 +1,11 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.platform.clock.ClusterClock;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupClock {
   private final long electionTimeoutMs;
   private final LongSupplier wallClockMs;
+  private final Supplier<ClusterTime> clusterTime;
   private final LongSupplier nanoTime;
   private final TaskTimer timer;
   private volatile @Nullable Leadership leadership;
@@ -48,6 +52,26 @@ public final class GroupClock {
   /** As the other constructor, with a timer that runs by {@code nanoTime}. */
   public GroupClock(
       long electionTimeoutMs, LongSupplier wallClockMs, LongSupplier nanoTime, TaskTimer timer) {
+    this(
+        electionTimeoutMs,
+        wallClockMs,
+        () -> ClusterTime.exactly(wallClockMs.getAsLong()),
+        nanoTime,
+        timer);
+  }
+
+  /** Creates a clock whose Unix time is the cluster time. */
+  public GroupClock(long electionTimeoutMs, ClusterClock cluster) {
+    this(electionTimeoutMs, cluster::nowMs, cluster::time, System::nanoTime, TaskTimer.SYSTEM);
+  }
+
+  private GroupClock(
+      long electionTimeoutMs,
+      LongSupplier wallClockMs,
+      Supplier<ClusterTime> clusterTime,
+      LongSupplier nanoTime,
+      TaskTimer timer) {
+    this.clusterTime = clusterTime;
     this.timer = timer;
     this.electionTimeoutMs = electionTimeoutMs;
     this.wallClockMs = wallClockMs;
@@ -74,8 +98,13 @@ public final class GroupClock {
   }
 
   /** Unix time, for time marks; positive. Nothing expires by it. */
-  long wallMs() {
+  public long wallMs() {
     return Math.max(1, wallClockMs.getAsLong());
+  }
+
+  /** Unix time with its bounds, for decisions by age. */
+  public ClusterTime clusterTime() {
+    return clusterTime.get();
   }
 
   public TaskTimer timer() {

@@ -230,7 +230,9 @@ public final class Housekeeping implements AutoCloseable {
     }
     // A clock that jumps ahead must not expire the history.
     long wallMs = group.clock().wallMs();
-    long startMs = Math.min(wallMs, nowMs + wallOffsetMs) - settings.windowMs();
+    long startMs =
+        Math.min(group.clock().clusterTime().earliestMs(), nowMs + wallOffsetMs)
+            - settings.windowMs();
     return new Timeline(view).at(startMs, wallMs).map(Timeline.Point::revision).orElse(0L);
   }
 

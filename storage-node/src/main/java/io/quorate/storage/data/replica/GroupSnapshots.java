@@ -218,7 +218,8 @@ public final class GroupSnapshots implements SnapshotFiles {
 
     private boolean isOldestRecent() {
       try {
-        return System.currentTimeMillis() - chain.oldestInfo().createdAtMs() < MAX_FILE_AGE_MS;
+        return Math.abs(System.currentTimeMillis() - chain.oldestInfo().createdAtMs())
+            < MAX_FILE_AGE_MS;
       } catch (IOException | SnapshotDamagedException e) {
         LOG.warn("group {}: its oldest saved file is unusable: {}", groupId, e.getMessage());
         return false;

@@ -44,6 +44,7 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -73,6 +74,7 @@ public final class KvService implements Service {
   private final Groups groups;
   private final RangeDeletionJournal deletions;
   private final Cuts cuts;
+  private final LongSupplier nowMs;
   private final Counter calls;
   private final TenantAccounts accounts;
 
@@ -86,6 +88,7 @@ public final class KvService implements Service {
       Groups groups,
       RangeDeletionJournal deletions,
       Cuts cuts,
+      LongSupplier nowMs,
       MemoryBudget memory,
       MeterRegistry registry) {
     this.accounts = new TenantAccounts(memory);
@@ -93,6 +96,7 @@ public final class KvService implements Service {
     this.groups = groups;
     this.deletions = deletions;
     this.cuts = cuts;
+    this.nowMs = nowMs;
     this.calls = FrameMeters.counter(registry, "direct");
   }
 
@@ -104,8 +108,7 @@ public final class KvService implements Service {
   /** The service for one event loop, with its own token verifier. */
   private final class Loop {
     private final TokenVerifier verifier =
-        new TokenVerifier(
-            feed::requireUnexpired, () -> System.currentTimeMillis() / 1_000, check -> {});
+        new TokenVerifier(feed::requireUnexpired, () -> nowMs.getAsLong() / 1_000, check -> {});
     private final GrpcServer server;
 
     Loop(GrpcServer server) {
@@ -128,7 +131,10 @@ public final class KvService implements Service {
           PublicMethods.KV_SCAN,
           Permission.DATA_READ,
           (session, grpc) -> new KvScan(session, grpc, cuts));
-      stream(PublicMethods.WATCH, Permission.DATA_READ, KvWatch::new);
+      stream(
+          PublicMethods.WATCH,
+          Permission.DATA_READ,
+          (session, grpc) -> new KvWatch(session, grpc, nowMs));
       GATEWAY_METHODS.forEach(this::referToGateway);
     }
 
@@ -237,7 +243,7 @@ public final class KvService implements Service {
       Authorizer.requireAllLeases(session.caller());
     }
 
-    long receivedMs = System.currentTimeMillis();
+    long receivedMs = nowMs.getAsLong();
     session.write(
         session.routing().transaction(session.tenantId(), session.tenant().shards(), txn),
         request.getRequestId(),

@@ -18,6 +18,7 @@ import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,12 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** Null until the request has arrived, and while the watch waits for a new route. */
   private @Nullable Run run;
 
-  KvWatch(KvSession session, GrpcServerRequest<WatchRequest, WatchResponse> grpc) {
+  private final LongSupplier nowMs;
+
+  KvWatch(
+      KvSession session, GrpcServerRequest<WatchRequest, WatchResponse> grpc, LongSupplier nowMs) {
     super(session, grpc);
+    this.nowMs = nowMs;
   }
 
   @Override
@@ -165,7 +170,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     private void take(int part, Reply<ReadResult> reply) {
       polling[part] = false;
       // The caller may have lost the right to read these events since the watch began.
-      if (System.currentTimeMillis() / 1_000 >= session.caller().expiresAtSeconds()) {
+      if (nowMs.getAsLong() / 1_000 >= session.caller().expiresAtSeconds()) {
         throw ErrorCode.TOKEN_EXPIRED.error("the access token has expired");
       }
       Authorizer.requireRead(session.callerNow().get(), keys.start(), keys.end());

@@ -16,6 +16,7 @@ import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Meters of a node as a whole: JVM, disk, replicas and backups. Read on each scrape. */
@@ -40,7 +41,9 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   public void bindBackups(
-      Supplier<Optional<CatalogView>> catalog, Supplier<Number> archiveLagSeconds) {
+      Supplier<Optional<CatalogView>> catalog,
+      Supplier<Number> archiveLagSeconds,
+      LongSupplier nowMs) {
     gauge(
         "quorate_backup_archive_lag_seconds",
         "Longest time since the archive had all changes of a group that is led here; 0 without an archive",
@@ -48,7 +51,7 @@ public final class NodeMetrics implements AutoCloseable {
     gauge(
         "quorate_backup_overdue_seconds",
         "How late the most overdue scheduled backup is; 0 without a schedule",
-        () -> catalog.get().map(view -> overdue(view, System.currentTimeMillis())).orElse(0.0));
+        () -> catalog.get().map(view -> overdue(view, nowMs.getAsLong())).orElse(0.0));
     gauge(
         "quorate_backup_failed_schedules",
         "Tenants and groups whose last scheduled backup, or its trial, failed",

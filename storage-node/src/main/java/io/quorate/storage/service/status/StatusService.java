@@ -56,6 +56,12 @@ public record StatusService(
   }
 
   private NodeStatus status(StatusRequest request) {
+    if (request.getTimeOnly()) {
+      return NodeStatus.newBuilder()
+          .setNodeId(config.node().id())
+          .setTimeMs(System.currentTimeMillis())
+          .build();
+    }
     if (request.getDiskOnly()) {
       return disk();
     }

@@ -11,6 +11,7 @@ import io.quorate.storage.data.raft.LocalLog;
 import io.quorate.storage.data.raft.LocalReplica;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -27,7 +28,10 @@ public final class GroupHarness {
 
   /** A group whose time is behind the wall clock, as after an outage of that length. */
   static Group group(Path directory, BooleanSupplier diskFull, long lagMs) {
-    return group(directory, diskFull, () -> System.currentTimeMillis() - lagMs);
+    AtomicLong behindMs = new AtomicLong(lagMs);
+    Group group = group(directory, diskFull, () -> System.currentTimeMillis() - behindMs.get());
+    behindMs.set(0);
+    return group;
   }
 
   public static Group group(Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {

@@ -579,4 +579,31 @@ class PointInTimeTest {
     assertThat(Segment.parse(name)).contains(segment);
     assertThat(Segment.parse(name + ".tmp")).isEmpty();
   }
+
+  @Test
+  void aBackupThatIsDatedInTheFutureReachesTheLatestState() {
+    cluster.nowMs += 7_200_000;
+    backup = cluster.backup();
+    cluster.put("g1", "a");
+    cluster.archive();
+    cluster.nowMs -= 7_100_000;
+    cluster.put("g1", "b");
+    cluster.archive();
+    assertThat(restored(LATEST)).isEqualTo("[a, b] at 102000");
+  }
+
+  @Test
+  void changesThatAreDatedAYearEarlierAreKeptAndRestored() {
+    long yearMs = 365 * 86_400_000L;
+    cluster.archive();
+    cluster.nowMs -= yearMs;
+    for (String value : List.of("a", "b")) {
+      cluster.put("g1", value);
+      cluster.archive();
+    }
+    cluster.nowMs += yearMs;
+    cluster.put("g1", "c");
+    cluster.archive();
+    assertThat(restored(LATEST)).isEqualTo("[a, b, c] at 2500");
+  }
 }

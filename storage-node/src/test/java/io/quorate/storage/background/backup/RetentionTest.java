@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,5 +69,21 @@ class RetentionTest {
   void daysAreThoseOfTheTimeZone() {
     assertThat(kept(BackupSchedule.newBuilder().setKeepDays(2).setTimeZone("Pacific/Kiritimati")))
         .containsExactly("2026-12-31T18:00:00Z", "2026-12-31T06:00:00Z");
+  }
+
+  @Test
+  void wrongDatesNeitherExpireNorKeepABackup() {
+    List<ScheduledBackup> backups = year().subList(0, 8);
+    long nowMs = NOW.toEpochMilli();
+    backups.set(1, backups.get(1).toBuilder().setCreatedAtMs(1).build());
+    backups.set(6, backups.get(6).toBuilder().setCreatedAtMs(2 * nowMs).build());
+    BackupSchedule rules =
+        BackupSchedule.newBuilder().setKeep(1).setKeepWithinMs(86_400_000).build();
+
+    assertThat(Retention.expired(backups, rules, ClusterTime.exactly(nowMs)))
+        .extracting(ScheduledBackup::getBackupId)
+        .isEqualTo(backups.stream().skip(4).map(ScheduledBackup::getBackupId).toList());
+    assertThat(Retention.expired(backups, rules, new ClusterTime(nowMs, 2 * nowMs, 2 * nowMs)))
+        .isEmpty();
   }
 }

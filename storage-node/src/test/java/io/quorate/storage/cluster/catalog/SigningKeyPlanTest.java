@@ -7,6 +7,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Mutation;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,23 +42,22 @@ class SigningKeyPlanTest {
   @Test
   void aKeyInUseIsLeftAlone() {
     assertThat(KEY.getPrivateKey()).isEmpty();
-    assertThat(SigningKeyPlan.plan(catalog(KEY), Optional.of(OLD), NOW)).isEmpty();
+    assertThat(plan(catalog(KEY), Optional.of(OLD), NOW)).isEmpty();
     CatalogContent both = catalog(KEY, next(NOW + 10 * MINUTE));
-    assertThat(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + 14 * MINUTE)).isEmpty();
+    assertThat(plan(both, Optional.of(OLD), NOW + 14 * MINUTE)).isEmpty();
   }
 
   @Test
   void aReplacedKeyLosesItsPrivatePartAndGoesWithItsLastToken() throws Exception {
     CatalogContent both = catalog(KEY, next(NOW + 10 * MINUTE));
-    Mutation stripped = onlyChange(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + 16 * MINUTE));
+    Mutation stripped = onlyChange(plan(both, Optional.of(OLD), NOW + 16 * MINUTE));
     SigningKeyRecord verifying = SigningKeyRecord.parseFrom(stripped.value());
     assertThat(verifying).isEqualTo(KEY.toBuilder().clearSealedPrivateKey().build());
 
     CatalogContent later = catalog(verifying, next(NOW + 10 * MINUTE));
     long lastTokenEndsMs = NOW + 10 * MINUTE + TimeUnit.HOURS.toMillis(12);
-    assertThat(SigningKeyPlan.plan(later, Optional.of(OLD), lastTokenEndsMs)).isEmpty();
-    Mutation gone =
-        onlyChange(SigningKeyPlan.plan(later, Optional.of(OLD), lastTokenEndsMs + 6 * MINUTE));
+    assertThat(plan(later, Optional.of(OLD), lastTokenEndsMs)).isEmpty();
+    Mutation gone = onlyChange(plan(later, Optional.of(OLD), lastTokenEndsMs + 6 * MINUTE));
     assertThat(gone.delete()).isTrue();
   }
 
@@ -65,8 +65,8 @@ class SigningKeyPlanTest {
   void aRevokedKeyGoesWhenItsSuccessorSigns() {
     SigningKeyRecord successor = next(NOW + MINUTE).toBuilder().setRevokesOlder(true).build();
     CatalogContent both = catalog(KEY, successor);
-    assertThat(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + MINUTE - 1)).isEmpty();
-    Mutation gone = onlyChange(SigningKeyPlan.plan(both, Optional.of(OLD), NOW + MINUTE));
+    assertThat(plan(both, Optional.of(OLD), NOW + MINUTE - 1)).isEmpty();
+    Mutation gone = onlyChange(plan(both, Optional.of(OLD), NOW + MINUTE));
     assertThat(gone.delete()).isTrue();
     assertThat(gone.key()).isEqualTo(CatalogKeys.bytes(CatalogKeys.signingKey(KEY.getKeyId())));
   }
@@ -77,19 +77,19 @@ class SigningKeyPlanTest {
     String oldLine = MasterKeys.newKey();
     SigningKeyRecord key = SigningKeys.generate(NOW, Optional.of(MasterKeys.parse(oldLine)));
     MasterKeys both = MasterKeys.parse(newLine + "\n" + oldLine);
-    Mutation change = onlyChange(SigningKeyPlan.plan(catalog(key), Optional.of(both), NOW));
+    Mutation change = onlyChange(plan(catalog(key), Optional.of(both), NOW));
     SigningKeyRecord resealed = SigningKeyRecord.parseFrom(change.value());
     String name = CatalogKeys.signingKey(key.getKeyId());
     assertThat(MasterKeys.parse(newLine).open(name, resealed.getSealedPrivateKey().toByteArray()))
         .isEqualTo(both.open(name, key.getSealedPrivateKey().toByteArray()));
-    assertThat(SigningKeyPlan.plan(catalog(resealed), Optional.of(both), NOW)).isEmpty();
+    assertThat(plan(catalog(resealed), Optional.of(both), NOW)).isEmpty();
   }
 
   @Test
   void aKeyInTheClearIsSealedOnceThereIsAMasterKey() throws Exception {
     SigningKeyRecord clear = SigningKeys.generate(NOW, Optional.empty());
-    assertThat(SigningKeyPlan.plan(catalog(clear), Optional.empty(), NOW)).isEmpty();
-    Mutation change = onlyChange(SigningKeyPlan.plan(catalog(clear), Optional.of(OLD), NOW));
+    assertThat(plan(catalog(clear), Optional.empty(), NOW)).isEmpty();
+    Mutation change = onlyChange(plan(catalog(clear), Optional.of(OLD), NOW));
     assertThat(SigningKeyRecord.parseFrom(change.value()).getPrivateKey()).isEmpty();
   }
 
@@ -99,5 +99,21 @@ class SigningKeyPlanTest {
         .isFalse();
     assertThat(SigningKeyPlan.isRotationDue(catalog(KEY), NOW + TimeUnit.DAYS.toMillis(91)))
         .isTrue();
+  }
+
+  @Test
+  void noKeyIsRetiredByATimeThatIsInDoubt() {
+    long aheadMs = NOW + 1_000_000 * MINUTE;
+    assertThat(
+            SigningKeyPlan.plan(
+                catalog(KEY, next(NOW + MINUTE)),
+                Optional.of(OLD),
+                new ClusterTime(NOW, aheadMs, aheadMs)))
+        .isEmpty();
+  }
+
+  private static Optional<CatalogUpdate> plan(
+      CatalogContent catalog, Optional<MasterKeys> keys, long nowMs) {
+    return SigningKeyPlan.plan(catalog, keys, ClusterTime.exactly(nowMs));
   }
 }

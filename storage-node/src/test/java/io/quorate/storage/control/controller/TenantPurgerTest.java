@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.storage.cluster.health.NodeStates;
+import io.quorate.storage.platform.clock.ClusterTime;
 import org.junit.jupiter.api.Test;
 
 class TenantPurgerTest {
@@ -19,7 +20,8 @@ class TenantPurgerTest {
           .build();
 
   private boolean isPurged() {
-    return TenantPurger.next(catalog.build(), new NodeStates(), 1_000).isPresent();
+    return TenantPurger.next(catalog.build(), new NodeStates(), ClusterTime.exactly(1_000))
+        .isPresent();
   }
 
   private void backUp(TenantRecord tenant) {
@@ -35,5 +37,14 @@ class TenantPurgerTest {
     assertThat(isPurged()).as("during a backup of the cluster").isFalse();
     backUp(acme.toBuilder().setTenantId(4).build());
     assertThat(isPurged()).as("during another tenant's backup").isTrue();
+  }
+
+  @Test
+  void aTimeInDoubtPurgesOnlyTenantsWithoutAGracePeriod() {
+    ClusterTime time = new ClusterTime(999, 5_000, 5_000);
+    assertThat(TenantPurger.next(catalog.addTenants(acme).build(), new NodeStates(), time))
+        .isEmpty();
+    catalog.getTenantsBuilder(0).setGraceMs(0);
+    assertThat(TenantPurger.next(catalog.build(), new NodeStates(), time)).isPresent();
   }
 }

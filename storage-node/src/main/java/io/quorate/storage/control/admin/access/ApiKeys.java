@@ -72,7 +72,10 @@ public final class ApiKeys {
     }
     ApiKeyRecord expired =
         keys.stream()
-            .filter(key -> key.getExpiresAtMs() != 0 && key.getExpiresAtMs() <= identity.nowMs())
+            .filter(
+                key ->
+                    key.getExpiresAtMs() != 0
+                        && key.getExpiresAtMs() <= identity.catalog().time().earliestMs())
             .min(Comparator.comparingLong(ApiKeyRecord::getExpiresAtMs))
             .orElseThrow(
                 () ->

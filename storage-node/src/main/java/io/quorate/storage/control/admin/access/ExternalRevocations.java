@@ -88,7 +88,7 @@ public final class ExternalRevocations {
     ClusterRecord cluster = catalog.cluster();
     int generation = cluster.getAccessGeneration() + 1;
     catalog.put(CatalogKeys.CLUSTER, cluster.toBuilder().setAccessGeneration(generation).build());
-    long untilMs = catalog.nowMs() + RevocationList.RETENTION_MS + longerMs;
+    long untilMs = catalog.time().latestMs() + RevocationList.RETENTION_MS + longerMs;
     ids.forEach(id -> RevocationList.put(catalog, tenantId, id, generation, untilMs));
   }
 }

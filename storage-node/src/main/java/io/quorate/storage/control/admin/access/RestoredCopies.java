@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * that user loses the source. Staff can undelete it until it expires. Pure.
  */
 public final class RestoredCopies {
-  private static final long KEPT_MS = TimeUnit.DAYS.toMillis(7);
+  public static final long KEPT_MS = TimeUnit.DAYS.toMillis(7);
 
   private RestoredCopies() {}
 
@@ -57,7 +57,7 @@ public final class RestoredCopies {
               + " staff to delete one");
     }
     copy.setRestoredBy(source.getTenantId())
-        .setExpiresAtMs(catalog.nowMs() + KEPT_MS)
+        .setExpiresAtMs(catalog.time().latestMs() + KEPT_MS)
         .setStorageQuota(source.getStorageQuota())
         .setRates(source.getRates());
   }

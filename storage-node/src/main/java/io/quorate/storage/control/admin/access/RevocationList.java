@@ -36,17 +36,22 @@ public final class RevocationList {
    */
   static void add(Identity identity, String id, int belowGeneration, long issuedAtMs) {
     CatalogTransaction catalog = identity.catalog();
-    if (issuedAtMs + RETENTION_MS <= catalog.nowMs()) {
+    if (issuedAtMs + RETENTION_MS <= catalog.time().earliestMs()) {
       return;
     }
-    put(catalog, identity.tenantId(), id, belowGeneration, catalog.nowMs() + RETENTION_MS);
+    put(
+        catalog,
+        identity.tenantId(),
+        id,
+        belowGeneration,
+        catalog.time().latestMs() + RETENTION_MS);
   }
 
   /** Revokes all tokens of a purged tenant, whose requests would otherwise seem worth a retry. */
   public static void addTenant(int tenantId, CatalogTransaction catalog) {
     prune(catalog);
     String id = Revocations.tenantId(tenantId);
-    put(catalog, tenantId, id, ALL_GENERATIONS, catalog.nowMs() + RETENTION_MS);
+    put(catalog, tenantId, id, ALL_GENERATIONS, catalog.time().latestMs() + RETENTION_MS);
   }
 
   /** Adds a revocation that is kept until the given time. */
@@ -74,7 +79,7 @@ public final class RevocationList {
   /** Evicts expired entries. */
   static void prune(CatalogTransaction catalog) {
     catalog.list(CatalogKeys.REVOCATIONS, ROOM, RevocationRecord.parser()).stream()
-        .filter(record -> record.getUntilMs() <= catalog.nowMs())
+        .filter(record -> record.getUntilMs() <= catalog.time().earliestMs())
         .limit(PRUNED_AT_ONCE)
         .forEach(record -> catalog.delete(CatalogKeys.revocation(record.getSessionId())));
   }

@@ -62,7 +62,8 @@ final class SessionLimit {
     int evicted = 0;
     long firstEndMs = added.getEndsAtMs();
     for (SessionRecord session : all) {
-      if (session.getEndsAtMs() <= identity.nowMs() && evicted < EVICTED_AT_ONCE) {
+      if (session.getEndsAtMs() <= identity.catalog().time().earliestMs()
+          && evicted < EVICTED_AT_ONCE) {
         identity.catalog().delete(Sessions.name(session));
         evicted++;
       } else {

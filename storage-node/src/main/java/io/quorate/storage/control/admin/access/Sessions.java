@@ -216,7 +216,7 @@ public final class Sessions {
   private static void makeRoom(Identity identity, UserRecord user) {
     List<SessionRecord> live = new ArrayList<>();
     for (SessionRecord session : of(identity, user.getUsername())) {
-      if (session.getEndsAtMs() <= identity.nowMs()) {
+      if (session.getEndsAtMs() <= identity.catalog().time().earliestMs()) {
         identity.catalog().delete(name(session));
       } else {
         live.add(session);

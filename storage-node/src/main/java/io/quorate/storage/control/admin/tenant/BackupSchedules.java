@@ -169,12 +169,13 @@ public final class BackupSchedules {
 
   /** Sets the next run to the first one after now, so that missed runs coalesce into one. */
   public static BackupSchedule next(BackupSchedule schedule, CatalogTransaction catalog) {
+    return schedule.toBuilder().setNextAtMs(nextRunMs(schedule, catalog.nowMs())).build();
+  }
+
+  public static long nextRunMs(BackupSchedule schedule, long afterMs) {
     try {
-      ZonedDateTime now =
-          Instant.ofEpochMilli(catalog.nowMs()).atZone(ZoneId.of(schedule.getTimeZone()));
-      return schedule.toBuilder()
-          .setNextAtMs(next(schedule.getCron(), now).toInstant().toEpochMilli())
-          .build();
+      ZonedDateTime after = Instant.ofEpochMilli(afterMs).atZone(ZoneId.of(schedule.getTimeZone()));
+      return next(schedule.getCron(), after).toInstant().toEpochMilli();
     } catch (IllegalArgumentException | DateTimeException e) {
       throw invalid("invalid schedule: " + e.getMessage());
     }

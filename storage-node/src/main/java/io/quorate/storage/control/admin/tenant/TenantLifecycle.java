@@ -7,6 +7,7 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UndeleteTenantRequest;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
@@ -17,6 +18,7 @@ import io.quorate.storage.control.admin.access.RestoredCopies;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.CatalogNumbers;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * for a grace period; then {@link TenantPurge} begins. Pure.
  */
 public final class TenantLifecycle {
-  static final long LONGEST_GRACE_MS = TimeUnit.DAYS.toMillis(365);
+  public static final long LONGEST_GRACE_MS = TimeUnit.DAYS.toMillis(365);
 
   private TenantLifecycle() {}
 
@@ -55,13 +57,25 @@ public final class TenantLifecycle {
       throw invalid("the grace period must be at most one year");
     }
     RestoredCopies.closeAll(present, catalog);
-    long removeAtMs = catalog.nowMs() + request.getGraceMs();
-    return catalog.update(present, present.toBuilder().setRemoveAtMs(removeAtMs).build());
+    return catalog.update(present, deleted(present, request.getGraceMs(), catalog));
+  }
+
+  /** The record of a tenant whose grace period begins now. */
+  public static TenantRecord deleted(
+      TenantRecord tenant, long graceMs, CatalogTransaction catalog) {
+    TenantRecord.Builder deleted =
+        tenant.toBuilder()
+            .setRemoveAtMs(graceMs == 0 ? catalog.nowMs() : catalog.time().latestMs() + graceMs);
+    // A leader of an earlier version would change the period's end, and leave its length.
+    if (FormatLevels.isActive(FormatLevel.LONG_RUNNING, catalog)) {
+      deleted.setGraceMs(graceMs);
+    }
+    return deleted.build();
   }
 
   public static TenantRecord undelete(UndeleteTenantRequest request, CatalogTransaction catalog) {
     TenantRecord present = present("tenant.undelete", request.getName(), catalog);
-    return catalog.update(present, present.toBuilder().clearRemoveAtMs().build());
+    return catalog.update(present, present.toBuilder().clearRemoveAtMs().clearGraceMs().build());
   }
 
   private static TenantRecord present(String action, String name, CatalogTransaction catalog) {

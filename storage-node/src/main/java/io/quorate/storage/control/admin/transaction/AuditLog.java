@@ -8,6 +8,8 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.audit.AuditLine;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.platform.clock.ClusterTime;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -33,6 +35,8 @@ public final class AuditLog {
 
   /** More than one, so that an oversized log shrinks; few, since pruning delays the request. */
   static final int PRUNED_AT_ONCE = 4;
+
+  private static final int MAX_TIME_RESETS = 16;
 
   private final CatalogTransaction catalog;
   private final int tenantId;
@@ -151,13 +155,44 @@ public final class AuditLog {
     if (tenantId != Principal.SYSTEM_TENANT_ID && !by.isEmpty() && !by.equals(entry.getTenant())) {
       line.getActorBuilder().clearAddress(); // hide staff addresses from tenants
     }
-    // Leaders' clocks differ, but searches by time need monotonic timestamps.
-    long timeMs = Math.max(entry.getTimeMs(), head.getLastTimeMs());
     long sequence = head.getLast().getSequence() + 1;
+    long timeMs = timeOf(entry, sequence);
     line.setSequence(sequence).setPrevious(head.getLast().getDigest()).setTimeMs(timeMs);
     byte[] text = AuditLine.write(line.build());
     catalog.putBytes(CatalogKeys.auditLine(tenantId, sequence), text);
     head.setLast(AuditLine.position(sequence, AuditLine.digest(text))).setLastTimeMs(timeMs);
+  }
+
+  /**
+   * Searches by time need ascending times, so a line takes its predecessor's time if that is
+   * slightly later. After the clock has gone back, the head notes where a new ascending run begins.
+   */
+  private long timeOf(AuditRecord.Builder entry, long sequence) {
+    if (head.getLastTimeMs()
+        <= Math.max(catalog.nowMs(), entry.getTimeMs()) + ClusterTime.MAX_SKEW_MS) {
+      return Math.max(entry.getTimeMs(), head.getLastTimeMs());
+    }
+    List<Long> kept =
+        head.getTimeResetsList().stream()
+            .skip(Math.max(0, head.getTimeResetsCount() + 1 - MAX_TIME_RESETS))
+            .toList();
+    head.clearTimeResets().addAllTimeResets(kept).addTimeResets(sequence);
+    return catalog.nowMs();
+  }
+
+  /**
+   * A line that is dated in the future is as old as the first line after the clock's correction.
+   */
+  private long writtenAtMs(AuditRecord line) {
+    long timeMs = line.getTimeMs();
+    for (long reset : head.getTimeResetsList()) {
+      if (reset > line.getSequence() && catalog.time().isFuture(timeMs)) {
+        timeMs =
+            AuditLine.read(catalog.getBytes(CatalogKeys.auditLine(tenantId, reset)).orElseThrow())
+                .getTimeMs();
+      }
+    }
+    return timeMs;
   }
 
   /** Prunes a few lines that exceed the age or count limit, then writes the log's head. */
@@ -180,7 +215,7 @@ public final class AuditLog {
             .getBytes(name)
             .orElseThrow(() -> new IllegalStateException("the audit log lacks " + name));
     boolean tooMany = head.getLast().getSequence() - oldest >= maxLines;
-    if (!tooMany && AuditLine.read(line).getTimeMs() >= head.getLastTimeMs() - maxAgeMs) {
+    if (!tooMany && writtenAtMs(AuditLine.read(line)) >= catalog.time().earliestMs() - maxAgeMs) {
       return false;
     }
     catalog.delete(name);

@@ -23,6 +23,7 @@ import io.quorate.storage.cluster.catalog.CatalogRecord;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Guard;
 import io.quorate.storage.data.command.Command.Mutation;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ public final class CatalogTransaction {
   private static final int MAX_RUNNING_JOBS = 10_000;
 
   private final CatalogReader reader;
-  private final long nowMs;
+  private final ClusterTime time;
   private final AuditRecord.Builder audit;
   private final Map<List<String>, List<CatalogRecord>> wholeListings = new HashMap<>();
   private final Map<String, Long> guards = new TreeMap<>();
@@ -60,16 +61,24 @@ public final class CatalogTransaction {
   /**
    * Begins a transaction on the reader's state of the catalog.
    *
-   * @param nowMs the leader's wall clock, for timestamps in records
+   * @param nowMs a time that is not in doubt
    */
   public CatalogTransaction(CatalogReader reader, long nowMs) {
+    this(reader, ClusterTime.exactly(nowMs));
+  }
+
+  public CatalogTransaction(CatalogReader reader, ClusterTime time) {
     this.reader = reader;
-    this.nowMs = nowMs;
-    this.audit = AuditRecord.newBuilder().setTimeMs(nowMs);
+    this.time = time;
+    this.audit = AuditRecord.newBuilder().setTimeMs(time.nowMs());
   }
 
   public long nowMs() {
-    return nowMs;
+    return time.nowMs();
+  }
+
+  public ClusterTime time() {
+    return time;
   }
 
   /** The change's audit record, which is logged even if the change is rejected. */

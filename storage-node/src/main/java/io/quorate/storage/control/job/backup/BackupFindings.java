@@ -58,7 +58,7 @@ public final class BackupFindings {
   }
 
   public static Optional<Finding> sharedStore(long otherWriteAtMs, long intervalMs, long nowMs) {
-    if (nowMs - otherWriteAtMs > intervalMs + OTHER_WRITER_MS) {
+    if (Math.abs(nowMs - otherWriteAtMs) > intervalMs + OTHER_WRITER_MS) {
       return Optional.empty();
     }
     return Optional.of(

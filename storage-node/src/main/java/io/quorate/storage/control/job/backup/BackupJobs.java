@@ -16,6 +16,7 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.job.BackupJob;
 import io.quorate.proto.job.Job;
+import io.quorate.storage.control.admin.tenant.TenantLifecycle;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
@@ -210,7 +211,7 @@ public final class BackupJobs implements JobKind {
 
   private static void remove(BackupWork.Builder work, CatalogTransaction catalog) {
     restored(work, catalog)
-        .map(tenant -> tenant.toBuilder().setRemoveAtMs(catalog.nowMs()).build())
+        .map(tenant -> TenantLifecycle.deleted(tenant, 0, catalog))
         .forEach(catalog::put);
   }
 }

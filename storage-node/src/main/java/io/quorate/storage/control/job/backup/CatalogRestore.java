@@ -127,10 +127,10 @@ final class CatalogRestore {
         .forEach(next::addAllowedGroups);
     // A tenant must not be purged while it is being restored.
     if (tenant.getRemoveAtMs() > 0) {
-      next.setRemoveAtMs(catalog.nowMs() + GRACE_MS);
+      next.clearGraceMs().setRemoveAtMs(catalog.time().latestMs() + GRACE_MS);
     }
     if (tenant.getExpiresAtMs() > 0) {
-      next.setExpiresAtMs(catalog.nowMs() + GRACE_MS);
+      next.setExpiresAtMs(catalog.time().latestMs() + GRACE_MS);
     }
     TenantRecord restored = next.build();
     catalog.put(row.getName(), restored);

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.client.PeerCalls;
+import io.quorate.storage.platform.clock.ClusterTime;
 import io.quorate.storage.platform.identity.CopyOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +49,10 @@ public final class OriginGossip {
     if (!reply.isDone()) {
       return;
     }
-    merge(reply.join());
+    NodeStatus status = reply.join();
+    if (status.hasCopyBeganAtMs()) {
+      merge(status.getCopyBeganAtMs());
+    }
     List<String> others = Memberships.without(Memberships.nodeIds(view), nodeId);
     if (others.isEmpty()
         || origin.beganAtMs() <= view.getCluster().getCreatedAtMs()
@@ -68,11 +72,16 @@ public final class OriginGossip {
                 });
   }
 
-  private void merge(NodeStatus status) {
+  /** An origin in the future would exempt all backups from retention. */
+  public void correct(ClusterTime time) {
+    if (time.isFuture(origin.beganAtMs())) {
+      merge(time.latestMs());
+    }
+  }
+
+  private void merge(long beganAtMs) {
     try {
-      if (status.hasCopyBeganAtMs()) {
-        origin.merge(status.getCopyBeganAtMs());
-      }
+      origin.merge(beganAtMs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -112,10 +112,10 @@ public final class RestorePreviews implements Service {
 
   private CompletionStage<RestoreDifferences> preview(PreviewRestoreRequest request) {
     CatalogView view = feed.require();
-    var unused = new Leaders(view, groups).led(CatalogKeys.GROUP);
+    Group meta = new Leaders(view, groups).led(CatalogKeys.GROUP);
     BackupWork work = work(request, view);
     Budget budget = budgets.begin(request.getTenantId(), CatalogKeys.GROUP, BUDGET_MS);
-    long nowMs = System.currentTimeMillis();
+    long nowMs = meta.clock().wallMs();
     return CompletableFuture.supplyAsync(() -> start.preview(work, nowMs, view, budget), threads)
         .orTimeout(BUDGET_MS, TimeUnit.MILLISECONDS)
         .thenCompose(

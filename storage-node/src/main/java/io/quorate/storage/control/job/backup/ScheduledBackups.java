@@ -26,6 +26,7 @@ import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.TaskBackoff;
 import io.quorate.storage.control.job.TaskBackoff.PlannedChange;
+import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class ScheduledBackups {
   }
 
   /**
-   * The next scheduled backup that is due, by the wall clock, while fewer than {@code parallel}
+   * The next scheduled backup that is due, by the cluster time, while fewer than {@code parallel}
    * backups and restores run. A gap in the archive also triggers one, since point-in-time restores
    * after the gap need a new backup. The gap is recorded first, because only the leader that found
    * it reports it.
@@ -70,7 +71,9 @@ public final class ScheduledBackups {
     NodeStates states = context.states();
     CatalogView view = tenants.view();
     long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
-    if (states.archiveGapAtMs() > gapAtMs) {
+    // A gap that is dated in the future would be recorded and corrected in turn.
+    if (states.archiveGapAtMs() > gapAtMs
+        && states.archiveGapAtMs() <= context.nowMs() + ClusterTime.MAX_SKEW_MS) {
       return Optional.of(
           CatalogChange.newBuilder()
               .setRecordArchiveGap(

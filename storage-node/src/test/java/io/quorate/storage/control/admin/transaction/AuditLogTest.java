@@ -250,4 +250,19 @@ class AuditLogTest {
 
     assertThat(log(CLUSTER)).extracting(AuditRecord::getTimeMs).containsOnly(MapCatalog.NOW_MS);
   }
+
+  @Test
+  void timesAndPruningContinueAfterAClockWasAhead() throws Exception {
+    nowMs += 9_000 * DAY_MS;
+    record(STAFF, "", "ahead");
+    nowMs -= 9_000 * DAY_MS;
+    record(STAFF, "", "corrected");
+    assertThat(log(CLUSTER).get(1).getTimeMs()).isEqualTo(nowMs);
+    assertThat(head(CLUSTER).getTimeResetsList()).containsExactly(2L);
+
+    nowMs += 4_000 * DAY_MS;
+    record(STAFF, "", "late");
+    assertThat(log(CLUSTER)).extracting(AuditRecord::getTarget).containsExactly("late");
+    assertWhole(CLUSTER);
+  }
 }

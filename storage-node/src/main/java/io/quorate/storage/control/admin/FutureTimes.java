@@ -1,0 +1,134 @@
+package io.quorate.storage.control.admin;
+
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.SigningKeyRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.SigningPeriods;
+import io.quorate.storage.control.admin.access.RestoredCopies;
+import io.quorate.storage.control.admin.tenant.BackupSchedules;
+import io.quorate.storage.control.admin.tenant.TenantLifecycle;
+import io.quorate.storage.control.admin.transaction.CatalogReader;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.data.command.Command.CatalogUpdate;
+import io.quorate.storage.platform.clock.ClusterTime;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Corrects the times in the catalog that only a clock that was ahead can have stored, so that
+ * nothing waits for them. A period begins again in full, so no correction deletes anything early.
+ * Pure.
+ */
+public final class FutureTimes {
+  private static final int MAX_TENANTS_AT_ONCE = 100;
+
+  private final CatalogTransaction catalog;
+  private final ClusterTime time;
+
+  /** By cron expression and time zone, which many schedules share. */
+  private final Map<List<String>, Long> nextRuns = new HashMap<>();
+
+  private FutureTimes(CatalogReader reader, ClusterTime time) {
+    this.catalog = new CatalogTransaction(reader, time);
+    this.time = time;
+  }
+
+  /**
+   * The next corrections; empty if none is needed.
+   *
+   * @param view selects the records, which are then read again under guards
+   */
+  public static Optional<CatalogUpdate> plan(
+      CatalogReader reader, CatalogView view, ClusterTime time) {
+    FutureTimes repair = new FutureTimes(reader, time);
+    repair.tenants(view);
+    repair.groups(view);
+    repair.archiveGap();
+    repair.signingKeys(view);
+    return Optional.of(repair.catalog.toCommand()).filter(change -> !change.mutations().isEmpty());
+  }
+
+  private void tenants(CatalogView view) {
+    view.getTenantsList().stream()
+        .filter(tenant -> !corrected(tenant).equals(tenant))
+        .limit(MAX_TENANTS_AT_ONCE)
+        .flatMap(tenant -> catalog.findTenant(tenant.getName()).stream())
+        .forEach(tenant -> catalog.put(corrected(tenant)));
+  }
+
+  private void groups(CatalogView view) {
+    for (GroupRecord group : view.getGroupsList()) {
+      if (group.hasBackupSchedule()
+          && !corrected(group.getBackupSchedule()).equals(group.getBackupSchedule())) {
+        var unused = BackupSchedules.update("", group.getGroupId(), this::corrected, catalog);
+      }
+    }
+  }
+
+  private TenantRecord corrected(TenantRecord tenant) {
+    long graceMs = tenant.hasGraceMs() ? tenant.getGraceMs() : TenantLifecycle.LONGEST_GRACE_MS;
+    TenantRecord.Builder next =
+        tenant.toBuilder()
+            .setCreatedAtMs(within(0, tenant.getCreatedAtMs()))
+            .setLastBackupAtMs(within(0, tenant.getLastBackupAtMs()))
+            .setRemoveAtMs(within(graceMs, tenant.getRemoveAtMs()))
+            .setExpiresAtMs(within(RestoredCopies.KEPT_MS, tenant.getExpiresAtMs()));
+    if (tenant.hasBackupSchedule()) {
+      next.setBackupSchedule(corrected(tenant.getBackupSchedule()));
+    }
+    return next.build();
+  }
+
+  private BackupSchedule corrected(BackupSchedule schedule) {
+    // The previous leader may have been slightly ahead, and have made the run that is due now.
+    long nextMs =
+        nextRuns.computeIfAbsent(
+            List.of(schedule.getCron(), schedule.getTimeZone()),
+            key -> BackupSchedules.nextRunMs(schedule, time.nowMs() + ClusterTime.MAX_SKEW_MS));
+    return schedule.toBuilder()
+        .setNextAtMs(Math.min(schedule.getNextAtMs(), nextMs))
+        .setLastAtMs(within(0, schedule.getLastAtMs()))
+        .build();
+  }
+
+  /** Limits the end of a period that has already begun. */
+  private long within(long periodMs, long endMs) {
+    return time.isFuture(endMs - periodMs) ? time.latestMs() + periodMs : endMs;
+  }
+
+  /** The gap is put after the corrected backups, since their order is unknown. */
+  private void archiveGap() {
+    ClusterRecord.Builder cluster = catalog.cluster().toBuilder();
+    if (time.isFuture(cluster.getBackupStore().getArchiveGapAtMs())) {
+      cluster.getBackupStoreBuilder().setArchiveGapAtMs(time.latestMs() + 1);
+      catalog.put(CatalogKeys.CLUSTER, cluster.build());
+    }
+  }
+
+  /** A key from the future blocks all rotations. Such keys begin to sign now, in their order. */
+  private void signingKeys(CatalogView view) {
+    List<String> names =
+        view.getSigningKeysList().stream()
+            .filter(key -> time.isFuture(key.getCreatedAtMs()))
+            .sorted(Comparator.comparingLong(SigningPeriods::beginMs))
+            .map(key -> CatalogKeys.signingKey(key.getKeyId()))
+            .toList();
+    for (String name : names) {
+      long beginMs = time.latestMs() + names.indexOf(name);
+      catalog
+          .get(name, SigningKeyRecord.parser())
+          .ifPresent(
+              key ->
+                  catalog.put(
+                      name,
+                      key.toBuilder().setCreatedAtMs(beginMs).setSignsFromMs(beginMs).build()));
+    }
+  }
+}
