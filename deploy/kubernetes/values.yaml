@@ -37,6 +37,8 @@ gateways:
   replicas: 2
   # With the type LoadBalancer or NodePort, "externalTrafficPolicy: Local" keeps the clients' addresses, by which sign-ins are throttled.
   service: {type: ClusterIP, port: 8443, externalTrafficPolicy: "", annotations: {}}
+  # CIDR blocks of the ingress controllers or HTTP load balancers whose X-Forwarded-For counts. It becomes auth.trusted_proxies.
+  trustedProxies: []
   # Whether the service has a port for etcd's API too: docs/ETCD.md
   etcd: {enabled: false, port: 2379}
   # 128 MB for each event loop: see config.

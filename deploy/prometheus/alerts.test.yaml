@@ -89,6 +89,30 @@ tests:
             exp_annotations:
               summary: 'Raft group g1 serves neither reads nor writes'
               runbook: docs/OPERATIONS.md#a-majority-is-lost
+  # All replicas of g1 are lost. g2 was removed, which n3 has missed.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate-nodes",instance="n1"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="meta",instance="n1"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="meta",instance="n2"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="meta",instance="n3"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="g1",instance="n1"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="g1",instance="n2"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="g1",instance="n3"}', values: '1x20'}
+      - {series: 'quorate_catalog_group{group="g2",instance="n1"}', values: '1x5 stale'}
+      - {series: 'quorate_catalog_group{group="g2",instance="n2"}', values: '1x5 stale'}
+      - {series: 'quorate_catalog_group{group="g2",instance="n3"}', values: '1x20'}
+      - {series: 'quorate_group_has_leader{group="meta",instance="n1"}', values: '1x20'}
+      - {series: 'quorate_group_has_leader{group="g1",instance="n4"}', values: '1x5 stale'}
+      - {series: 'quorate_group_has_leader{group="g2",instance="n1"}', values: '1x5 stale'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateGroupWithoutLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g1}
+            exp_annotations:
+              summary: 'Raft group g1 serves neither reads nor writes'
+              runbook: docs/OPERATIONS.md#a-majority-is-lost
   # All nodes with g1 are lost; g2 has moved; cluster b was taken down.
   - interval: 1m
     input_series:
@@ -252,7 +276,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
-              summary: 'The certificate of n1 expires in 23h 45m 0s'
+              summary: 'The certificate chain of n1 expires in 23h 45m 0s'
               runbook: docs/ACCESS.md#renew-certificates
   - interval: 1m
     input_series:

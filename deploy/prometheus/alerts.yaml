@@ -34,13 +34,18 @@ groups:
           summary: 'Prometheus finds no process of {{ $labels.job }}'
           runbook: docs/OPERATIONS.md#what-is-wrong
       - alert: QuorateGroupWithoutLeader
-        # Only nodes with a replica export the metric: when all of them are lost, it is known of the last day. A cluster without
-        # targets was taken down.
+        # A group counts if at least half of the nodes have it in their catalogs, since a node that is cut off still lists a removed
+        # group. If no node reports a catalog, the groups of the last day count. A cluster without targets was taken down.
         expr: |
-          max by (cluster, namespace, group) (quorate_group_has_leader) == 0
-          or max by (cluster, namespace, group) (max_over_time(quorate_group_has_leader[1d]))
-          unless max by (cluster, namespace, group) (quorate_group_has_leader)
-          and on (cluster, namespace) up{job=~"quorate.*"}
+          (
+            count by (cluster, namespace, group) (quorate_catalog_group)
+            >= on (cluster, namespace) group_left count by (cluster, namespace) (quorate_catalog_group{group="meta"}) / 2
+            or (
+              max by (cluster, namespace, group) (quorate_group_has_leader)
+              or max by (cluster, namespace, group) (max_over_time(quorate_group_has_leader[1d]))
+              and on (cluster, namespace) up{job=~"quorate.*"}
+            ) unless on (cluster, namespace) quorate_catalog_group
+          ) unless on (cluster, namespace, group) quorate_group_has_leader == 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -133,7 +138,7 @@ groups:
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: 'The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
+          summary: 'The certificate chain of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
           runbook: docs/ACCESS.md#renew-certificates
       - alert: QuorateCertificateRejected
         expr: 'quorate_tls_files_refused == 1'

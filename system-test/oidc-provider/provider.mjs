@@ -20,13 +20,13 @@ const provider = new Provider(`https://localhost:${server.address().port}`, {
   ],
   jwks: { keys: [privateKey.export({ format: 'jwk' })] },
   cookies: { keys: ['test'] },
-  claims: { profile: ['name', 'groups'] },
+  claims: { profile: ['name', 'preferred_username', 'groups'] },
   conformIdTokenClaims: false,
   pkce: { required: () => true },
   // The built-in pages load fonts from the internet.
   features: { devInteractions: { enabled: false } },
   renderError: (context, error) => (context.body = error),
-  findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, name: sub.split('+')[0], groups: sub.split('+').slice(1) }) }),
+  findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, name: sub.split('+')[0], preferred_username: sub.startsWith('u-17+') ? 'hedy' : undefined, groups: sub.split('+').slice(1) }) }),
 });
 
 /** The claims that are changed in the ID tokens of these users. All but the forged one are signed again. */

@@ -33,6 +33,9 @@ data:
     {{- if .Values.gateways.issuerCaSecret }}
     {{- $_ := mergeOverwrite $config (dict "auth" (dict "issuer_ca" "/etc/quorate-issuer-ca/ca.crt")) }}
     {{- end }}
+    {{- with .Values.gateways.trustedProxies }}
+    {{- $_ := mergeOverwrite $config (dict "auth" (dict "trusted_proxies" .)) }}
+    {{- end }}
     {{- toYaml (mergeOverwrite $config .Values.gateways.config) | nindent 4 }}
 ---
 apiVersion: v1
@@ -72,6 +75,9 @@ spec:
         app.kubernetes.io/component: gateway
       annotations:
         quorate/config: {{ toJson .Values.gateways.config | sha256sum }}
+        {{- with .Values.gateways.trustedProxies }}
+        quorate/trusted-proxies: {{ toJson . | sha256sum }}
+        {{- end }}
         {{- with .Values.gateways.annotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

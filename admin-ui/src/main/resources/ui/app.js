@@ -8,6 +8,7 @@ import { ROOT } from './api/address.js';
 import { clock, switchZone, zone } from './components/format.js';
 import { icon, mark } from './components/icons.js';
 import { Live } from './api/live.js';
+import { withName } from './api/names.js';
 import { pagesFor } from './shell/pages.js';
 import { badge, face, skeleton } from './components/parts.js';
 import { secretDialog } from './shell/secret.js';
@@ -285,8 +286,9 @@ class App extends LitElement {
 
   userMenu() {
     const user = this.session.user;
+    const who = withName(user?.subject ?? '', this.session.displayName);
     return html`<div class="user">
-      <span class="who">${user?.subject}<span class="tenant">@${user?.tenant}</span></span>
+      <span class="who" title=${who}><span>${who}</span><span class="tenant">@${user?.tenant}</span></span>
       ${
         this.session.tenants.length > 1
           ? html`<button class="quiet small" @click=${() => (this.switchesTenant = true)}>Switch tenant…</button>`

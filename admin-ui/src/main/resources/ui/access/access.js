@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { request } from '../api/api.js';
 import { quoted } from '../api/commands.js';
+import { withName } from '../api/names.js';
 import { grantText } from '../api/rights.js';
 import { plainAction } from '../components/actions.js';
 import { count, dateTime } from '../components/format.js';
@@ -356,7 +357,7 @@ class Access extends Page {
         [
           'User',
           (user) =>
-            html`${user.username}${user.service_account ? html`<small class="sub">Service account</small>` : nothing}`,
+            html`${withName(user.username, user.display_name)}${user.service_account ? html`<small class="sub">Service account</small>` : nothing}`,
         ],
         [
           'Roles',
@@ -391,7 +392,7 @@ class Access extends Page {
           required
           pattern="[^:]+:.+"
           placeholder="${this.grants[0].issuer}:NAME"
-          title="The issuer's name, a colon, and the user's name"
+          title="The issuer's name, a colon, and the user's id, as the sessions show it"
           autocomplete="off"
           autocapitalize="none"
           spellcheck="false"
@@ -445,7 +446,7 @@ class Access extends Page {
     const list = table(
       'sessions',
       [
-        ['User', (one) => html`${one.username}${one.current ? ' (you)' : ''}`],
+        ['User', (one) => html`${withName(one.username, one.display_name)}${one.current ? ' (you)' : ''}`],
         ['Address', (one) => one.address ?? '–'],
         ['Last seen', (one) => (one.renewed_at ? dateTime(one.renewed_at) : '–')],
         ['Actions', (one) => this.changing(this.sessionActions(one)), 'actions'],

@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT, navigate } from '../api/address.js';
 import { exchange, request } from '../api/api.js';
+import { withName } from '../api/names.js';
 import { download } from '../components/download.js';
 import { count, dateTime, zonedTime } from '../components/format.js';
 import { icon } from '../components/icons.js';
@@ -202,7 +203,7 @@ class Audit extends Page {
           'User',
           ({ actor }) =>
             html`<span class="name"
-              >${actor.subject ? `${actor.tenant}/${actor.subject}` : (actor.address ?? 'unknown')}</span
+              >${actor.subject ? withName(`${actor.tenant}/${actor.subject}`, actor.display_name) : (actor.address ?? 'unknown')}</span
             >`,
         ],
         [

@@ -3,7 +3,8 @@
 
 import { ROOT } from './address.js';
 import { ApiError, asApiError, onExpired, request } from './api.js';
-import { finishSignOn } from './sign-on.js';
+import { clearNames } from './names.js';
+import { finishSignOn, requireLogin } from './sign-on.js';
 
 /** @typedef {Reply<'POST', '/ui/session'>} SignedIn */
 /** @typedef {Pick<SignedIn, 'subject' | 'tenant' | 'roles' | 'cluster'>} User */
@@ -44,6 +45,8 @@ export class Session extends EventTarget {
     this.isDisplaced = false;
     /** The tenants that a user of single sign-on can switch to. @type {string[]} */
     this.tenants = [];
+    /** What the provider calls a user of single sign-on. */
+    this.displayName = '';
     /** The renewal of a revoked cookie that is in flight. @type {Promise<SignedIn> | null} */
     this.renewal = null;
     onExpired((sentAt) => this.renewInPlace(sentAt));
@@ -70,6 +73,7 @@ export class Session extends EventTarget {
       this.known = true;
       this.user = answer.signed_in ? answer : null;
       this.tenants = (answer.signed_in && answer.tenants) || [];
+      this.displayName = (answer.signed_in && answer.display_name) || '';
       if (answer.signed_in) {
         // This depends on the browser's clock, so an early refresh gets the exact lifetime.
         this.lifetimeMs = Date.parse(answer.expires_at) - Date.now();
@@ -110,7 +114,10 @@ export class Session extends EventTarget {
     if (!this.issuer()) return;
     try {
       const answer = await request('GET', '/ui/session');
-      if (answer.signed_in && answer.tenants) this.tenants = answer.tenants;
+      if (answer.signed_in && answer.tenants && answer.subject === this.user?.subject) {
+        this.tenants = answer.tenants;
+        this.displayName = answer.display_name ?? '';
+      }
     } catch (failure) {
       asApiError(failure); // The list stays as it is, and the next refresh reads it again.
     }
@@ -195,6 +202,10 @@ export class Session extends EventTarget {
 
   async signOut() {
     await request('DELETE', '/ui/session');
+    const issuer = this.issuer();
+    if (issuer) requireLogin(issuer);
+    clearNames();
+    this.displayName = '';
     clearTimeout(this.timer);
     this.user = null;
     this.expired = false;

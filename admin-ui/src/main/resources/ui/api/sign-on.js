@@ -3,9 +3,10 @@
 // the verifier.
 
 import { ROOT } from './address.js';
-import { ApiError, request } from './api.js';
+import { ApiError, asApiError, request } from './api.js';
 
 const PENDING_KEY = 'quorate.sign-on';
+const LOGIN_KEY = 'quorate.require-login.';
 const CALLBACK = `${ROOT}/ui/callback`;
 
 /** @type {{issuer: string, tenant?: string, verifier: string, state: string, page: string} | null} */
@@ -18,6 +19,14 @@ if (response) {
   history.replaceState(null, '', pending?.page ?? `${ROOT}/ui/`);
 }
 
+/**
+ * Makes the provider show its login page at the next sign-in. Its own session would sign the same account in again.
+ * @param {string} issuer
+ */
+export function requireLogin(issuer) {
+  localStorage.setItem(LOGIN_KEY + issuer, 'yes');
+}
+
 /** Leaves the page for the provider. @param {string} issuer @param {string} [tenant] */
 export async function startSignOn(issuer, tenant) {
   const started = await request('POST', '/v1/auth/sso/start', { issuer, redirect_uri: location.origin + CALLBACK });
@@ -26,7 +35,7 @@ export async function startSignOn(issuer, tenant) {
     PENDING_KEY,
     JSON.stringify({ issuer, tenant, verifier: started.code_verifier, state: started.state, page }),
   );
-  location.assign(started.url);
+  location.assign(started.url + (localStorage.getItem(LOGIN_KEY + issuer) ? '&prompt=login' : ''));
 }
 
 /** Starts and returns the session if the provider has just redirected here, and otherwise returns null. */
@@ -38,9 +47,11 @@ export async function finishSignOn() {
     throw new ApiError(401, 'unauthenticated', 'That response belongs to another sign-in. Sign in again.', '');
   }
   if (error) {
+    requireLogin(pending.issuer);
     throw new ApiError(401, 'unauthenticated', `The provider has rejected the sign-in: ${reason ?? error}`, '');
   }
   const { issuer, tenant, verifier } = pending;
+  localStorage.removeItem(LOGIN_KEY + issuer);
   return request('POST', '/ui/session/sso', {
     issuer,
     tenant,
@@ -49,6 +60,9 @@ export async function finishSignOn() {
     iss,
     code_verifier: verifier,
     redirect_uri: location.origin + CALLBACK,
+  }).catch((failure) => {
+    if (tenantChoices(asApiError(failure)).length === 0) requireLogin(issuer);
+    throw failure;
   });
 }
 

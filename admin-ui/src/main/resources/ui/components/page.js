@@ -4,6 +4,7 @@
 
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { asApiError, isPassing, request } from '../api/api.js';
+import { nameViews } from '../api/names.js';
 import { jobWarning, restoredState } from './format.js';
 import { icon } from './icons.js';
 import { refusal, skeleton } from './parts.js';
@@ -39,6 +40,8 @@ export class Page extends LitElement {
     /** @type {Action | null} */
     this.action = null;
     this.outcome = '';
+    /** The last outcome that had a warning. */
+    this.warned = '';
     /** The running job that the outcome is about; staff see its progress in the overview. @type {Api['Job'] | null} */
     this.followed = null;
     /** Of jobs, until the next action. @type {string[]} */
@@ -56,11 +59,13 @@ export class Page extends LitElement {
 
   connectedCallback() {
     super.connectedCallback();
+    nameViews.add(this);
     if (this.refreshMs > 0) this.timer = setInterval(() => this.refresh(), this.refreshMs);
   }
 
   disconnectedCallback() {
     super.disconnectedCallback();
+    nameViews.delete(this);
     clearInterval(this.timer);
   }
 
@@ -137,6 +142,7 @@ export class Page extends LitElement {
       const text = answer.state === 'cancelled' ? `Job ${answer.job_id} cancelled` : done;
       this.outcome = `${typeof text === 'function' ? text(answer) : text}.${restoredState(answer)}${jobWarning(answer)}`;
       if (advice && answer.state === 'ok') this.outcome = `${this.outcome} ${advice(answer)}`.trim();
+      if (jobWarning(answer)) this.warned = this.outcome;
     }
     await this.load();
     return answer;
@@ -151,11 +157,12 @@ export class Page extends LitElement {
   /** What the page has to say about what was done last. */
   notices() {
     const progress = this.followed && !this.overview ? progressBar(this.followed) : nothing;
+    const hasWarning = this.outcome === this.warned;
     return html`<div role="status">
         ${
           this.outcome
-            ? html`<p class="notice ${this.followed ? 'off' : 'ok'}">
-                ${icon(this.followed ? 'clock' : 'check')}<span>${this.outcome}${progress}</span>
+            ? html`<p class="notice ${this.followed ? 'off' : hasWarning ? 'warn' : 'ok'}">
+                ${icon(this.followed ? 'clock' : hasWarning ? 'warn' : 'check')}<span>${this.outcome}${progress}</span>
               </p>`
             : nothing
         }

@@ -4,6 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { bytesOf, differs, escaped, label, textOf, visibleText } from '../api/bytes.js';
+import { userText } from '../api/names.js';
 import { bytes, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { authorText } from './author.js';
@@ -88,6 +89,6 @@ function expiry({ record, expiresAt }) {
 function lastChange({ modified_at: at, modified_by: author }) {
   if (!at) return html`<span title="An earlier release wrote this key">–</span>`;
   return html`<q-relative-time .at=${Date.parse(at)}></q-relative-time>${
-      author ? html` <span title=${authorText(author)}>by ${author.user}</span>` : nothing
+      author ? html` <span title=${authorText(author)}>by ${userText(author.user ?? '')}</span>` : nothing
     }`;
 }

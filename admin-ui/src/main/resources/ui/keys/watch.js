@@ -4,6 +4,7 @@
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { ApiError } from '../api/api.js';
 import { bytesOf, escaped, label } from '../api/bytes.js';
+import { nameViews } from '../api/names.js';
 import { clock, count } from '../components/format.js';
 import { refusal } from '../components/parts.js';
 import { byAuthor } from './author.js';
@@ -58,8 +59,14 @@ class Watch extends LitElement {
     this.start();
   }
 
+  connectedCallback() {
+    super.connectedCallback();
+    nameViews.add(this);
+  }
+
   disconnectedCallback() {
     super.disconnectedCallback();
+    nameViews.delete(this);
     this.reading?.abort();
   }
 

@@ -6,6 +6,8 @@ import io.quorate.client.admin.KeyGrant;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,7 @@ public final class Auth {
    *
    * @param grants the keys that all of the caller's roles allow; empty without a custom role
    * @param tenants the tenants of a session of single sign-on, with its own; otherwise empty
+   * @param displayName what the provider of single sign-on calls the user; never an identity
    */
   public record Identity(
       String subject,
@@ -34,10 +37,22 @@ public final class Auth {
       List<String> roles,
       @Nullable String expiresAt,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<KeyGrant> grants,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> tenants) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> tenants,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String displayName) {
     public Identity {
       grants = grants == null ? List.of() : List.copyOf(grants);
       tenants = tenants == null ? List.of() : List.copyOf(tenants);
+    }
+
+    /** Creates an identity without a display name. */
+    public Identity(
+        String subject,
+        String tenant,
+        List<String> roles,
+        @Nullable String expiresAt,
+        List<KeyGrant> grants,
+        List<String> tenants) {
+      this(subject, tenant, roles, expiresAt, grants, tenants, null);
     }
 
     /** Creates an identity without single sign-on. */
@@ -126,7 +141,7 @@ public final class Auth {
 
   /** Prepares a sign-in through an identity provider, with a choice of the flow and the tenant. */
   public SignOn signOn(String issuer) {
-    return new SignOn(this, transport, issuer, Map.of());
+    return new SignOn(this, transport, issuer, Map.of(), false);
   }
 
   /**
@@ -179,6 +194,19 @@ public final class Auth {
     return transport.await(
         HttpCall.get("/v1/auth/whoami"),
         ResponseDecoder.ofBody(body -> Json.read(body, Identity.class)));
+  }
+
+  /**
+   * Returns what an issuer calls a user of the caller's tenant, such as an author. That name is not
+   * unique.
+   */
+  public Optional<String> displayName(String username) {
+    return transport.await(
+        HttpCall.get(
+            "/v1/auth/display-name?user="
+                + URLEncoder.encode(username, StandardCharsets.UTF_8).replace("+", "%20")),
+        ResponseDecoder.ofBody(
+            body -> Optional.ofNullable(Json.object(body).path("display_name").textValue())));
   }
 
   /**

@@ -21,10 +21,13 @@ public final class SignOn {
   /** What a client must add to its interval when the provider says so (RFC 8628, 3.5). */
   private static final int SLOW_DOWN_SECONDS = 5;
 
+  private static final int MAX_BACKOFF_SECONDS = 30;
+
   private final Auth auth;
   private final Transport transport;
   private final String issuer;
   private final Map<String, Object> tenantChoice;
+  private final boolean reauthenticates;
 
   /**
    * A new session.
@@ -52,21 +55,35 @@ public final class SignOn {
       long expiresIn,
       long interval) {}
 
-  SignOn(Auth auth, Transport transport, String issuer, Map<String, Object> tenantChoice) {
+  SignOn(
+      Auth auth,
+      Transport transport,
+      String issuer,
+      Map<String, Object> tenantChoice,
+      boolean reauthenticates) {
     this.auth = auth;
     this.transport = transport;
     this.issuer = issuer;
     this.tenantChoice = tenantChoice;
+    this.reauthenticates = reauthenticates;
   }
 
   /** Signs in to this tenant. By default, the user must have access to only one. */
   public SignOn tenant(String name) {
-    return new SignOn(auth, transport, issuer, Map.of("tenant", name));
+    return new SignOn(auth, transport, issuer, Map.of("tenant", name), reauthenticates);
   }
 
   /** Signs in to one of the user's tenants. The result names the others. */
   public SignOn anyTenant() {
-    return new SignOn(auth, transport, issuer, Map.of("any_tenant", true));
+    return new SignOn(auth, transport, issuer, Map.of("any_tenant", true), reauthenticates);
+  }
+
+  /**
+   * Makes the provider show its login page even if the browser has a session there. The device flow
+   * has no such option.
+   */
+  public SignOn reauthenticate() {
+    return new SignOn(auth, transport, issuer, tenantChoice, true);
   }
 
   /** Signs in with a browser that the provider redirects to this program. */
@@ -75,7 +92,8 @@ public final class SignOn {
     body.put("issuer", issuer);
     body.put("redirect_uri", redirect.toString());
     CodeStarted started = start("/v1/auth/sso/start", body, CodeStarted.class);
-    Map<String, String> response = browser.signIn(URI.create(started.url()), started.state());
+    URI url = URI.create(started.url() + (reauthenticates ? "&prompt=login" : ""));
+    Map<String, String> response = browser.signIn(url, started.state());
     if (response.containsKey("error")) {
       throw ErrorCode.UNAUTHENTICATED.error(
           "the provider has rejected the sign-in: "
@@ -110,20 +128,42 @@ public final class SignOn {
     body.put("issuer", issuer);
     body.put("device_code", started.deviceCode());
     body.put("code_verifier", started.codeVerifier());
+    return poll(started, body);
+  }
+
+  /**
+   * Polls until the code expires, and backs off while the gateway or the provider is unavailable
+   * (RFC 8628, 3.5).
+   */
+  private Result poll(DeviceStarted started, Object body) throws InterruptedException {
     long startNanos = System.nanoTime();
     long intervalSeconds = Math.max(1, started.interval());
+    long pauseSeconds = intervalSeconds;
+    QuorateException outage = null;
     while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(started.expiresIn())) {
-      TimeUnit.SECONDS.sleep(intervalSeconds);
-      JsonNode response = finish("/v1/auth/sso/device/finish", body);
-      if (!response.has("status")) {
-        return result(response);
-      }
-      if (response.path("status").asText().equals("slow_down")) {
-        intervalSeconds += SLOW_DOWN_SECONDS;
+      TimeUnit.SECONDS.sleep(pauseSeconds);
+      try {
+        JsonNode response = finish("/v1/auth/sso/device/finish", body);
+        if (!response.has("status")) {
+          return result(response);
+        }
+        if (response.path("status").asText().equals("slow_down")) {
+          intervalSeconds += SLOW_DOWN_SECONDS;
+        }
+        outage = null;
+        pauseSeconds = intervalSeconds;
+      } catch (QuorateException e) {
+        if (!e.code().isTransient()) {
+          throw e;
+        }
+        outage = e;
+        pauseSeconds = Math.max(intervalSeconds, Math.min(2 * pauseSeconds, MAX_BACKOFF_SECONDS));
       }
     }
-    throw ErrorCode.UNAUTHENTICATED.error(
-        "the code has expired before it was confirmed; sign in again");
+    throw outage != null
+        ? outage.prefixed("the code has expired while polls were failing: ")
+        : ErrorCode.UNAUTHENTICATED.error(
+            "the code has expired before it was confirmed; sign in again");
   }
 
   private <T> T start(String path, Object body, Class<T> type) {

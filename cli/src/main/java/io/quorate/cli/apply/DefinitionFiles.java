@@ -52,7 +52,8 @@ final class DefinitionFiles {
   static DefinitionFiles read(List<Path> arguments, Shell shell) throws IOException {
     DefinitionFiles files = new DefinitionFiles();
     for (Path argument : arguments) {
-      for (Path file : Files.isDirectory(argument) ? below(argument) : List.of(argument)) {
+      for (Path file :
+          Files.isDirectory(argument) ? files.below(argument, arguments) : List.of(argument)) {
         try {
           files.add(Shell.isStream(file) ? "the input" : file.toString(), shell.readText(file));
         } catch (IOException e) {
@@ -69,13 +70,34 @@ final class DefinitionFiles {
   }
 
   /** Hidden files and directories belong to editors, git and mounted ConfigMaps. */
-  private static List<Path> below(Path directory) throws IOException {
+  private List<Path> below(Path directory, List<Path> arguments) throws IOException {
+    List<Path> visible;
     try (Stream<Path> all = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
-      return all.filter(file -> !("/" + directory.relativize(file)).contains("/."))
-          .filter(file -> file.toString().matches("(?i).*\\.ya?ml") && !Files.isDirectory(file))
-          .sorted()
-          .toList();
+      visible =
+          all.filter(
+                  file ->
+                      !("/" + directory.relativize(file)).contains("/.")
+                          && !Files.isDirectory(file))
+              .sorted()
+              .toList();
     }
+    visible.stream()
+        .filter(file -> file.toString().matches("(?i).*\\.json"))
+        .filter(
+            file ->
+                arguments.stream()
+                    .noneMatch(
+                        named ->
+                            named
+                                .toAbsolutePath()
+                                .normalize()
+                                .equals(file.toAbsolutePath().normalize())))
+        .forEach(
+            file ->
+                warnings.add(
+                    file
+                        + " is skipped, so --prune removes what only it defines; name it with -f, or rename it to .yaml"));
+    return visible.stream().filter(file -> file.toString().matches("(?i).*\\.ya?ml")).toList();
   }
 
   /** Adds a file, whose errors {@link #requireValid} reports. */

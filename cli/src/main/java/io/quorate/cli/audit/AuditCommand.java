@@ -8,6 +8,7 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Audit;
@@ -100,7 +101,9 @@ public final class AuditCommand extends CommandGroup {
     String address = Objects.requireNonNullElse(actor.address(), "");
     return actor.subject() == null
         ? address
-        : actor.tenant() + "/" + actor.subject() + (address.isEmpty() ? "" : "@" + address);
+        : RecordFormatter.user(
+            actor.tenant() + "/" + actor.subject() + (address.isEmpty() ? "" : "@" + address),
+            actor.displayName());
   }
 
   @Command(

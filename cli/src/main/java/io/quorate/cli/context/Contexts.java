@@ -59,6 +59,18 @@ record Contexts(
     return others.size() == 1 ? Optional.of(others.get(0)) : chosen;
   }
 
+  /** Whether an issuer's user has contexts at a gateway, and has logged out of all of them. */
+  boolean isSignedOut(String url, String issuer) {
+    List<Context> own =
+        all.stream()
+            .filter(
+                context ->
+                    url.equals(context.url())
+                        && String.valueOf(context.username()).startsWith(issuer + ":"))
+            .toList();
+    return !own.isEmpty() && own.stream().allMatch(context -> context.tokens() == null);
+  }
+
   /** Returns a copy with the context added, replacing any of the same name. */
   Contexts with(Context context) {
     List<Context> changed = new ArrayList<>(all);

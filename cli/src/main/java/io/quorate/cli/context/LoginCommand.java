@@ -5,6 +5,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Auth;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SignOn;
@@ -140,6 +141,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     QuorateClient client = ConnectionOptions.build(server, caFile, store, TIMEOUT);
     Tokens tokens;
     String userName = user;
+    String displayName = null;
     if (apiKeyFile != null || signOn.isChosen) {
       tokens =
           apiKeyFile != null
@@ -148,6 +150,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       Auth.Identity identity = client.auth().whoami();
       tenantName = identity.tenant();
       userName = identity.subject();
+      displayName = identity.displayName();
     } else {
       tokens = signIn(client.auth(), tenantName);
     }
@@ -161,7 +164,8 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     Contexts unused = file.update(contexts -> contexts.with(context).using(context));
     shell.say(
         "signed in to %s as %s of tenant %s; context %s"
-            .formatted(address, userName, tenantName, contextName));
+            .formatted(
+                address, RecordFormatter.user(userName, displayName), tenantName, contextName));
     if (before != null && !before.equals(contextName)) {
       shell.say("This is the current context now. To change back: quorate context use " + before);
     }
@@ -173,7 +177,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       throws IOException, InterruptedException {
     String named = tenant != null ? tenant : shell.variable("QUORATE_TENANT").orElse(null);
     boolean prompts = named == null && TenantPrompt.isPossible(shell);
-    SignOn.Result first = signOn.signIn(shell, client.auth(), named, prompts);
+    SignOn.Result first = signOn.signIn(shell, client, named, prompts);
     return prompts ? new TenantPrompt(shell, client, store).choose(first) : first.tokens();
   }
 

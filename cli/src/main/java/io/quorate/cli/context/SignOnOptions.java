@@ -3,7 +3,9 @@ package io.quorate.cli.context;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.client.Auth;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.SignOn;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.net.URI;
 import java.util.List;
@@ -20,6 +22,11 @@ final class SignOnOptions {
       names = "--device",
       description = "With --sso: show a code to enter in a browser on any machine.")
   boolean byDevice;
+
+  @Option(
+      names = "--reauthenticate",
+      description = "With --sso: show the provider's login page, as after a logout.")
+  boolean reauthenticates;
 
   @Option(
       names = "--issuer",
@@ -45,15 +52,26 @@ final class SignOnOptions {
     UsageChecks.check(isChosen || issuer == null, "--issuer needs --sso");
     UsageChecks.check(isChosen || !byDevice, "--device needs --sso");
     UsageChecks.check(
+        !reauthenticates || (isChosen && !byDevice),
+        "--reauthenticate needs --sso without --device");
+    UsageChecks.check(
         host.equals("127.0.0.1") || host.equals("localhost"),
         "--sso-host must be 127.0.0.1 or localhost");
     UsageChecks.check("--sso-port", port, 1, 65_535);
   }
 
   /** Signs in through the named issuer, or else through the only one. */
-  SignOn.Result signIn(Shell shell, Auth auth, @Nullable String tenant, boolean isAnyTenant)
+  SignOn.Result signIn(
+      Shell shell, QuorateClient client, @Nullable String tenant, boolean isAnyTenant)
       throws InterruptedException {
-    SignOn plain = auth.signOn(issuer == null ? onlyIssuer(auth) : issuer);
+    Auth auth = client.auth();
+    String name = issuer == null ? onlyIssuer(auth) : issuer;
+    boolean showsLogin =
+        reauthenticates
+            || new ContextFile(shell.configDirectory())
+                .read()
+                .isSignedOut(client.server().toString(), name);
+    SignOn plain = showsLogin ? auth.signOn(name).reauthenticate() : auth.signOn(name);
     SignOn signOn = tenant != null ? plain.tenant(tenant) : isAnyTenant ? plain.anyTenant() : plain;
     try {
       return byDevice
@@ -62,6 +80,9 @@ final class SignOnOptions {
               URI.create("http://" + host + ":" + port + LoopbackSignOn.PATH),
               new LoopbackSignOn(shell, port));
     } catch (QuorateException e) {
+      if (e.code() == ErrorCode.UNAUTHENTICATED && !byDevice && !showsLogin) {
+        shell.say("To choose another account, run the command again with --reauthenticate.");
+      }
       throw e.field().equals(Optional.of("tenant"))
           ? e.code().error(e.detail() + "; run the command again with --tenant", e)
           : e;

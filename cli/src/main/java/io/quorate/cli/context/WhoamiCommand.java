@@ -22,7 +22,10 @@ public final class WhoamiCommand extends ResultCommand {
         who,
         unused ->
             "%s of tenant %s (%s)"
-                    .formatted(who.subject(), who.tenant(), String.join(", ", who.roles()))
+                    .formatted(
+                        RecordFormatter.user(who.subject(), who.displayName()),
+                        who.tenant(),
+                        String.join(", ", who.roles()))
                 + who.grants().stream()
                     .map(grant -> "\n  " + RecordFormatter.grant(grant.info()))
                     .collect(Collectors.joining())

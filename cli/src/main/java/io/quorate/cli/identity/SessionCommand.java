@@ -32,7 +32,8 @@ public final class SessionCommand extends CommandGroup {
             .text("SESSION", session -> session.id() + (session.current() ? " (this one)" : ""))
             .text("ADDRESS", SessionInfo::address)
             .text("SINCE", SessionInfo::createdAt)
-            .text("RENEWED", SessionInfo::renewedAt);
+            .text("RENEWED", SessionInfo::renewedAt)
+            .text("DISPLAY NAME", SessionInfo::displayName);
     options.print(table, tenant.identities(options).sessions(user));
   }
 

@@ -6,6 +6,7 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Identities;
 import io.quorate.client.admin.UserInfo;
@@ -105,7 +106,8 @@ public final class UserCommand extends CommandGroup {
             .text("USER", UserInfo::username)
             .text("ROLES", user -> roles(user, ","))
             .text("STATE", UserCommand::state)
-            .text("CREATED", UserInfo::createdAt);
+            .text("CREATED", UserInfo::createdAt)
+            .text("DISPLAY NAME", UserInfo::displayName);
     options.print(table, tenant.identities(options).users());
   }
 
@@ -202,6 +204,9 @@ public final class UserCommand extends CommandGroup {
 
   private void show(ResultOptions options, UserInfo user) {
     options.print(user, UserCommand::text);
+    if (user.warning() != null) {
+      shell.say("warning: " + user.warning());
+    }
     if (user.oneTimePassword() != null) {
       if (shell.out().checkError()) {
         throw CliException.error(
@@ -219,7 +224,11 @@ public final class UserCommand extends CommandGroup {
     return user.oneTimePassword() != null
         ? user.oneTimePassword()
         : "%s of tenant %s (%s), %s"
-            .formatted(user.username(), user.tenant(), roles(user, ", "), state(user));
+            .formatted(
+                RecordFormatter.user(user.username(), user.displayName()),
+                user.tenant(),
+                roles(user, ", "),
+                state(user));
   }
 
   private static String roles(UserInfo user, String separator) {

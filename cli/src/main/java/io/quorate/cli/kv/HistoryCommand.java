@@ -9,6 +9,7 @@ import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Browse;
+import io.quorate.client.QuorateClient;
 import io.quorate.proto.op.Modification;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,15 +30,6 @@ import picocli.CommandLine.Option;
       "  quorate kv history greeting --limit 2 --json"
     })
 final class HistoryCommand extends KeyCommand {
-  private static final Table<HistoryRow> VERSIONS =
-      Table.<HistoryRow>of(HistoryCommand::json)
-          .number("ROW", HistoryRow::number)
-          .number("REVISION", row -> row.entry().revision())
-          .text("KEPT BY", row -> row.entry().isKept() ? "rule" : "window")
-          .text("AUTHOR", row -> RecordFormatter.author(row.entry().author()))
-          .text("TIME", row -> Objects.toString(row.entry().time(), "-"))
-          .text("TYPE", row -> type(row.entry()) + (row.hasEnded() ? ", ended" : ""))
-          .text("VALUE", row -> value(row.entry()));
 
   @Option(
       names = "--limit",
@@ -48,9 +40,10 @@ final class HistoryCommand extends KeyCommand {
   @Override
   public Integer call() {
     UsageChecks.check("--limit", limit, 1, Long.MAX_VALUE);
-    Stream<HistoryRow> history = HistoryRow.of(client().browse(), keys.bytes(key));
+    QuorateClient client = client();
+    Stream<HistoryRow> history = HistoryRow.of(client.browse(), keys.bytes(key));
     LongAdder listed = new LongAdder();
-    try (RowWriter<HistoryRow> rows = rows(VERSIONS)) {
+    try (RowWriter<HistoryRow> rows = rows(table(new AuthorColumn(client.auth(), shell)))) {
       history
           .limit(limit)
           .takeWhile(row -> !shell.out().checkError())
@@ -64,6 +57,17 @@ final class HistoryCommand extends KeyCommand {
       shell.say("The history has no version of this key.");
     }
     return ExitCode.OK;
+  }
+
+  private static Table<HistoryRow> table(AuthorColumn authors) {
+    return Table.<HistoryRow>of(HistoryCommand::json)
+        .number("ROW", HistoryRow::number)
+        .number("REVISION", row -> row.entry().revision())
+        .text("KEPT BY", row -> row.entry().isKept() ? "rule" : "window")
+        .text("AUTHOR", row -> authors.format(row.entry().author()))
+        .text("TIME", row -> Objects.toString(row.entry().time(), "-"))
+        .text("TYPE", row -> type(row.entry()) + (row.hasEnded() ? ", ended" : ""))
+        .text("VALUE", row -> value(row.entry()));
   }
 
   private static String type(Browse.HistoryEntry entry) {

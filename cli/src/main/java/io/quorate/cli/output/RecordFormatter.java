@@ -80,6 +80,13 @@ public final class RecordFormatter {
     return json;
   }
 
+  /**
+   * Formats a user's id, with the display name if there is one, such as {@code corp:1234 [ada]}.
+   */
+  public static String user(String id, @Nullable String displayName) {
+    return displayName == null ? id : id + " [" + displayName + "]";
+  }
+
   /** Formats an author, such as {@code ada (job 12)}; a dash if it is not known. */
   public static String author(@Nullable Author author) {
     if (author == null) {

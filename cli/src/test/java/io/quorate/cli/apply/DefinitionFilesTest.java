@@ -3,10 +3,17 @@ package io.quorate.cli.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.Shell;
 import io.quorate.client.admin.TenantDefinition;
 import io.quorate.proto.error.QuorateException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -251,5 +258,17 @@ final class DefinitionFilesTest {
             "- keep_versions for all keys: 2",
             "~ keep_versions for prefix config/: 10 -> 3",
             "+ keep_versions for prefix x/: 0");
+  }
+
+  @Test
+  void aSkippedJsonFileIsNamed(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("a.yaml"), "tenants: {name: a}");
+    Path json = Files.writeString(directory.resolve("b.json"), "{\"tenants\":[{\"name\":\"b\"}]}");
+    Shell shell = new Shell(Map.of(), InputStream.nullInputStream(), System.out, System.err, "");
+    assertThat(DefinitionFiles.read(List.of(directory), shell).warnings())
+        .singleElement()
+        .asString()
+        .contains(json + " is skipped");
+    assertThat(DefinitionFiles.read(List.of(directory, json), shell).warnings()).isEmpty();
   }
 }

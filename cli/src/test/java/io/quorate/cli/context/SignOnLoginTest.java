@@ -39,6 +39,7 @@ final class SignOnLoginTest {
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
   private final AtomicInteger pendingPolls = new AtomicInteger();
+  private final AtomicInteger failingPolls = new AtomicInteger();
   private volatile boolean isEarlierVersion;
 
   @BeforeEach
@@ -59,6 +60,10 @@ final class SignOnLoginTest {
       String token = exchange.getRequestHeaders().getOrDefault("Authorization", List.of("")).get(0);
       String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
       requests.add(path + " " + token + " " + body);
+      if (path.equals("sso/device/finish") && failingPolls.getAndDecrement() > 0) {
+        exchange.sendResponseHeaders(502, -1);
+        return;
+      }
       String json = response(path, token.replace("Bearer ", ""), body);
       int status = json.contains("'detail'") ? 400 : json.contains("pending") ? 202 : 200;
       byte[] bytes = json.replace('\'', '"').replace('`', '\'').getBytes(UTF_8);
@@ -124,6 +129,14 @@ final class SignOnLoginTest {
   }
 
   @Test
+  void theDeviceFlowOutlastsARestartBehindAProxy() {
+    failingPolls.set(1);
+    Cli.Result login = login("", "", "--device", "--tenant", "shop");
+    assertThat(login.code()).as(login.err()).isZero();
+    assertThat(requestsTo("sso/device/finish")).hasSize(2);
+  }
+
+  @Test
   void choosingAnotherTenantSwitchesAndEndsTheFirstSession() {
     Cli.Result login = login("012", "typo\nshop\n", "--device");
     assertThat(login.err()).contains("Your tenants: acme, shop", "of tenant shop");
@@ -174,6 +187,20 @@ final class SignOnLoginTest {
 
   @Test
   void theRedirectCanUseLocalhost() throws Exception {
+    assertThat(loginAtLocalhost()).contains("again with --device", "of tenant shop");
+  }
+
+  @Test
+  void onlyTheLoginAfterALogoutShowsTheLoginPage() throws Exception {
+    assertThat(loginAtLocalhost()).doesNotContain("prompt=login");
+    assertThat(new Cli(home).run("logout").code()).isZero();
+    assertThat(loginAtLocalhost()).contains("&prompt=login");
+    assertThat(loginAtLocalhost()).doesNotContain("prompt=login");
+  }
+
+  /** Returns the command's messages. */
+  private String loginAtLocalhost() throws Exception {
+    requests.clear();
     String port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = Integer.toString(free.getLocalPort());
@@ -185,8 +212,9 @@ final class SignOnLoginTest {
     while (!login.isDone() && !opens(URI.create(redirect + "?code=c&state=s"))) {
       TimeUnit.MILLISECONDS.sleep(20);
     }
-    assertThat(login.get().err()).contains("again with --device", "of tenant shop");
+
     assertThat(requestsTo("sso/start")).singleElement().asString().contains(redirect);
+    return login.get().err();
   }
 
   private static boolean opens(URI url) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorate.gateway.auth;
 
+import io.quorate.gateway.http.TrustedProxies;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.proto.access.TokenClaims;
 import io.quorate.proto.secret.MasterKeySource;
@@ -12,6 +13,7 @@ import io.quorate.proto.secret.MasterKeySource;
  * @param wrongPasswords allowed per user and address before throttling; see {@link SignInThrottle}
  * @param issuers the hosts from which external issuers' keys may be fetched
  * @param masterKeys the keys that encrypt the token signing keys in the catalog
+ * @param proxies those that may report the address of a client
  */
 public record AuthConfig(
     int loginWorkers,
@@ -19,7 +21,8 @@ public record AuthConfig(
     int wrongPasswords,
     IssuerAccess issuers,
     MasterKeySource masterKeys,
-    TokenLifetimes lifetimes) {
+    TokenLifetimes lifetimes,
+    TrustedProxies proxies) {
   /**
    * How long access tokens and password sessions last. Both can only be shortened, since the nodes
    * keep revocations and signing keys for the longest times.
@@ -31,5 +34,12 @@ public record AuthConfig(
   }
 
   public static final AuthConfig DEFAULTS =
-      new AuthConfig(2, 64, 10, IssuerAccess.NONE, MasterKeySource.NONE, TokenLifetimes.LONGEST);
+      new AuthConfig(
+          2,
+          64,
+          10,
+          IssuerAccess.NONE,
+          MasterKeySource.NONE,
+          TokenLifetimes.LONGEST,
+          TrustedProxies.NONE);
 }

@@ -11,8 +11,10 @@ import io.quorate.gateway.auth.SessionTokens.Issued;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.catalog.DisplayNameReader;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.JsonResponse;
+import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.SingleSignOn;
@@ -41,6 +43,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +109,7 @@ public final class AuthRoutes implements RouteModule {
     router.post("/v1/auth/password").handler(this::changePassword);
     router.post("/v1/auth/logout").handler(this::logout);
     router.get("/v1/auth/whoami").handler(this::whoami);
+    router.get("/v1/auth/display-name").handler(this::displayName);
     router.get("/.well-known/jwks.json").handler(this::jwks);
     signOn.mount(router);
     signIn.switches().mount(router, access);
@@ -233,6 +237,21 @@ public final class AuthRoutes implements RouteModule {
       identity.put("grants", grants);
     }
     send(context, signIn.switches().withTenants(caller, identity));
+  }
+
+  private void displayName(RoutingContext context) {
+    Principal caller = access.caller(context.request());
+    String user =
+        required("user", RawQuery.parse(context.request().uri(), Set.of("user")).text("user"));
+    send(
+        context,
+        new DisplayNameReader(signIn.catalog(), caller.tenantId())
+            .of(user)
+            .map(
+                found ->
+                    found
+                        .map(name -> JsonObject.of("display_name", name))
+                        .orElseGet(JsonObject::new)));
   }
 
   private static void addGrants(JsonArray grants, boolean isRead, KeyRanges keys) {

@@ -29,7 +29,10 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
         .compose(
             known ->
                 journal
-                    .accepted(origin.actor(known.tenant().getName(), known.username()))
+                    .accepted(
+                        origin.actor(known.tenant().getName(), known.username()).toBuilder()
+                            .setDisplayName(known.displayName())
+                            .build())
                     .map(noted -> session(known, check)));
   }
 

@@ -13,9 +13,9 @@ import java.util.Map;
  * exempts addresses from which the user has signed in before, which the catalog records. Unknown
  * users are counted like known ones. Attempts in flight do not count.
  *
- * <p>Each gateway counts on its own, so N gateways allow N times the attempts. Behind a proxy, all
- * clients share one address, so its limit exempts the users that this gateway has signed in from
- * there. Thread-safe; one per process.
+ * <p>Each gateway counts on its own, so N gateways allow N times the attempts. Behind an untrusted
+ * proxy, all clients share one address, so its limit exempts the users that this gateway has signed
+ * in from there. Thread-safe; one per process.
  */
 public final class SignInThrottle {
   private static final long PAUSE_MS = 30_000;

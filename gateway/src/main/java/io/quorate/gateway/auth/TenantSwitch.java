@@ -139,8 +139,8 @@ record TenantSwitch(CatalogClient catalog, SessionTokens tokens) {
   }
 
   /**
-   * Adds {@code tenants} to the description of a user of single sign-on. Only this list needs the
-   * catalog's leader, so it is omitted while the catalog has no leader.
+   * Adds {@code tenants} and {@code display_name} to the description of a user of single sign-on.
+   * Only these need the catalog's leader, so they are omitted while the catalog has no leader.
    */
   Future<JsonObject> withTenants(Principal caller, JsonObject description) {
     if (!ExternalAccess.isUser(caller.subject())) {
@@ -152,11 +152,15 @@ record TenantSwitch(CatalogClient catalog, SessionTokens tokens) {
         .onFailure(
             failure -> log.debug("tenants of a session not listed error={}", failure.getMessage()))
         .otherwise(Optional.empty())
-        .map(
-            session ->
-                session
-                    .map(known -> description.put("tenants", new JsonArray(tenants(known))))
-                    .orElse(description));
+        .map(session -> session.map(known -> describe(known, description)).orElse(description));
+  }
+
+  private JsonObject describe(SessionRecord session, JsonObject description) {
+    String name = session.getExternal().getDisplayName();
+    if (!name.isEmpty()) {
+      description.put("display_name", name);
+    }
+    return description.put("tenants", new JsonArray(tenants(session)));
   }
 
   private List<String> tenants(SessionRecord session) {

@@ -10,7 +10,7 @@ import io.vertx.ext.web.RoutingContext;
 /**
  * Client address and request id of a request, authenticated or not, for the audit log.
  *
- * @param address the client's, without its port; that of a proxy, if there is one
+ * @param address the client's, without its port; that of its proxy, unless the proxy is trusted
  */
 public record RequestOrigin(String address, String requestId) {
 

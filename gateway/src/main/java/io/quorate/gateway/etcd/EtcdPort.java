@@ -121,6 +121,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
   @Override
   public void handle(HttpServerRequest request) {
     Exchange exchange = new Exchange(request, CorrelationId.next());
+    exchange.preventCaching();
     String path = Objects.requireNonNullElse(request.path(), "");
     if (GrpcRequests.isCall(request)) {
       serve(exchange, byGrpcPath.get(path), path.equals(AUTHENTICATE));

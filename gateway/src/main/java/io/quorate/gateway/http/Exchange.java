@@ -9,6 +9,7 @@ import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -71,6 +72,16 @@ public final class Exchange {
   public boolean open() {
     HttpServerResponse response = request.response();
     return !response.ended() && !response.closed();
+  }
+
+  /**
+   * Keeps the response to a read out of caches, unless its route sets the header again (RFC 9111,
+   * 4.2.2).
+   */
+  public void preventCaching() {
+    if (HttpMethod.GET.equals(request.method()) || HttpMethod.HEAD.equals(request.method())) {
+      response().putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
+    }
   }
 
   /** Discards the request body as it arrives, also if the response is delayed. */

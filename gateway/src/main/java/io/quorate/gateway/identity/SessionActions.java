@@ -66,6 +66,7 @@ record SessionActions(TenantRecords records) {
   }
 
   private static SessionInfo info(SessionRecord session, String ownId) {
+    String displayName = session.getExternal().getDisplayName();
     return new SessionInfo(
         session.getSessionId(),
         session.getUsername(),
@@ -73,6 +74,7 @@ record SessionActions(TenantRecords records) {
         Timestamps.orNull(session.getCreatedAtMs()),
         Timestamps.orNull(session.getRenewedAtMs()),
         Timestamps.orNull(session.getEndsAtMs()),
-        session.getSessionId().equals(ownId));
+        session.getSessionId().equals(ownId),
+        displayName.isEmpty() ? null : displayName);
   }
 }

@@ -16,6 +16,7 @@ import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.auth.NewPassword;
 import io.quorate.gateway.auth.PasswordVerifier;
+import io.quorate.gateway.catalog.DisplayNameReader;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteUserRequest;
 import io.quorate.internal.v1.IdentityChange;
@@ -60,12 +61,19 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
   private Future<Page<UserInfo>> list(Call<ListUsers> call) {
     ListUsers request = call.request();
     TenantRecord tenant = records.tenantOf(call, request.tenant());
-    return records.page(
-        CatalogKeys.users(tenant.getTenantId()),
-        UserRecord.parser(),
-        request.limit(),
-        request.pageToken(),
-        users -> users.map(user -> info(tenant, user, null)));
+    return new DisplayNameReader(records.client(), tenant.getTenantId())
+        .all()
+        .compose(
+            names ->
+                records.page(
+                    CatalogKeys.users(tenant.getTenantId()),
+                    UserRecord.parser(),
+                    request.limit(),
+                    request.pageToken(),
+                    users ->
+                        users.map(
+                            user ->
+                                info(tenant, user, null, names.get(user.getUsername()), null))));
   }
 
   private List<TenantGrant> grants(Call<ListGrants> call) {
@@ -91,7 +99,11 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         .client()
         .user(tenant.getName(), call.request().user())
         .map(user -> user.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such user")))
-        .map(user -> info(tenant, user, null));
+        .compose(
+            user ->
+                new DisplayNameReader(records.client(), tenant.getTenantId())
+                    .of(user.getUsername())
+                    .map(name -> info(tenant, user, null, name.orElse(null), null)));
   }
 
   private Future<UserInfo> create(Call<CreateUser> call) {
@@ -134,9 +146,22 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
       update.setDisabled(request.disabled());
     }
     TenantRecord tenant = records.tenantOf(call, request.tenant());
-    return records
-        .change(call, tenant, IdentityChange.newBuilder().setUpdateUser(update))
-        .map(changed -> info(tenant, changed.getUser(), null));
+    Future<BlockCheck.Result> checked =
+        update.getDisabled() && ExternalAccess.isUser(request.user())
+            ? new BlockCheck(records.client(), tenant.getTenantId()).of(request.user())
+            : Future.succeededFuture(BlockCheck.Result.NONE);
+    return checked.compose(
+        check ->
+            records
+                .change(call, tenant, IdentityChange.newBuilder().setUpdateUser(update))
+                .map(
+                    changed ->
+                        info(
+                            tenant,
+                            changed.getUser(),
+                            null,
+                            check.displayName(),
+                            check.warning())));
   }
 
   private Future<UserInfo> resetPassword(Call<ResetPassword> call) {
@@ -155,6 +180,15 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
    * Converts a user without its hash. Only the response that creates a one-time password has it.
    */
   private static UserInfo info(TenantRecord tenant, UserRecord user, @Nullable String oneTime) {
+    return info(tenant, user, oneTime, null, null);
+  }
+
+  private static UserInfo info(
+      TenantRecord tenant,
+      UserRecord user,
+      @Nullable String oneTime,
+      @Nullable String displayName,
+      @Nullable String warning) {
     return new UserInfo(
         user.getUsername(),
         tenant.getName(),
@@ -164,6 +198,8 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         Timestamps.orNull(user.getCreatedAtMs()),
         Timestamps.orNull(user.getPasswordSetAtMs()),
         Timestamps.orNull(user.getOneTimeUntilMs()),
-        oneTime);
+        oneTime,
+        displayName,
+        warning);
   }
 }

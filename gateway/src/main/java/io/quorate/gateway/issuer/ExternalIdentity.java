@@ -9,10 +9,15 @@ import java.util.List;
  * A user authenticated by an external issuer, with the tenant and roles granted here.
  *
  * @param username {@code issuer:name}, so that it can't collide with a local user
+ * @param displayName empty if there is none
  * @param expiresAtSeconds expiry of the external token, which tokens issued for it must not outlive
  */
 public record ExternalIdentity(
-    TenantRecord tenant, String username, List<Grant> grants, long expiresAtSeconds) {
+    TenantRecord tenant,
+    String username,
+    String displayName,
+    List<Grant> grants,
+    long expiresAtSeconds) {
   public List<String> roles() {
     return ExternalAccess.roles(grants);
   }

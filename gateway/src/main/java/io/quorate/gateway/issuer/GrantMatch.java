@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The grants of an issuer that match a user's claims. Matching takes one hash lookup for each
@@ -25,9 +26,12 @@ final class GrantMatch {
   /** The limit of {@code sub} (OpenID Connect Core, 2). */
   static final int MAX_NAME_LENGTH = 255;
 
+  private static final int MAX_DISPLAY_CODE_POINTS = 64;
+
   private final IssuerRecord issuer;
   private final Claims claims;
   private final String username;
+  private final String displayName;
   private final List<Grant> grants = new ArrayList<>();
   private final List<ExternalIdentity> identities = new ArrayList<>();
 
@@ -42,7 +46,9 @@ final class GrantMatch {
   GrantMatch(IssuerRecord issuer, Claims claims, TenantDirectory tenants, long expiresAtSeconds) {
     this.issuer = issuer;
     this.claims = claims;
-    this.username = issuer.getName() + ":" + name(issuer.getUsernameClaim(), claims);
+    String name = name(issuer.getUsernameClaim(), claims);
+    this.username = issuer.getName() + ":" + name;
+    this.displayName = displayName(name, claims);
     Map<Integer, List<Grant>> byTenant = new HashMap<>();
     for (Grant grant : issuer.getGrantsList()) {
       if (values.computeIfAbsent(grant.getClaim(), claims::texts).contains(grant.getValue())) {
@@ -55,7 +61,11 @@ final class GrantMatch {
       if (tenant.isPresent() && tenant.get().getRemoveAtMs() == 0) {
         identities.add(
             new ExternalIdentity(
-                tenant.get(), username, List.copyOf(granted.getValue()), expiresAtSeconds));
+                tenant.get(),
+                username,
+                displayName,
+                List.copyOf(granted.getValue()),
+                expiresAtSeconds));
       }
     }
     identities.sort(Comparator.comparing(identity -> identity.tenant().getName()));
@@ -82,6 +92,24 @@ final class GrantMatch {
             && name.chars().noneMatch(Character::isISOControl),
         "the claim %s must have 1 to %s printable characters".formatted(claim, MAX_NAME_LENGTH));
     return name;
+  }
+
+  /** A name for people to read (Core, 5.1); empty if it would only repeat the user's id. */
+  private static String displayName(String id, Claims claims) {
+    return Stream.of("preferred_username", "email", "name")
+        .flatMap(claim -> claims.value(claim).stream())
+        .filter(String.class::isInstance)
+        .map(value -> ProviderRejection.printable((String) value).strip())
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .filter(name -> !name.equals(id))
+        .map(
+            name ->
+                name.codePoints()
+                    .limit(MAX_DISPLAY_CODE_POINTS)
+                    .mapToObj(Character::toString)
+                    .collect(Collectors.joining()))
+        .orElse("");
   }
 
   /** The names of the tenants in which the user has a role, sorted. */
@@ -115,6 +143,7 @@ final class GrantMatch {
     return ExternalSession.newBuilder()
         .setIssuer(issuer.getName())
         .setUrl(issuer.getUrl())
+        .setDisplayName(displayName)
         .setAudience(issuer.getAudience())
         .addAllClaims(
             grants.stream()

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -39,6 +40,7 @@ final class GuardedFetch {
   private static final int HTTPS_PORT = 443;
   private static final int DEADLINE_MS = 5_000;
   private static final int MAX_ADDRESSES = 4;
+  private static final String JWT = "application/jwt";
 
   /** Resolves a host's name, and may block. */
   interface Resolver {
@@ -85,19 +87,34 @@ final class GuardedFetch {
    * Fetches a JSON object. A rejected URL or response fails with an IOException for the operator.
    */
   Future<JsonObject> get(String text) {
-    return fetch(text, HttpClientRequest::send, Set.of(200));
+    return fetch(text, HttpClientRequest::send, Set.of(200), (response, body) -> json(body));
   }
 
-  /** Fetches a JSON object with an access token. */
-  Future<JsonObject> get(String text, String accessToken) {
+  /**
+   * Fetches claims with an access token.
+   *
+   * @param verify returns the claims of a response that is a JWT
+   */
+  Future<JsonObject> get(
+      String text, String accessToken, Function<String, Future<JsonObject>> verify) {
     // Netty's error for an invalid header would quote the token.
     if (!accessToken.chars().allMatch(c -> c > ' ' && c <= '~')) {
       return Future.failedFuture(new IOException("the access token is not valid in a header"));
     }
     return fetch(
         text,
-        request -> request.putHeader("Authorization", "Bearer " + accessToken).send(),
-        Set.of(200));
+        request ->
+            request
+                .putHeader("Authorization", "Bearer " + accessToken)
+                .putHeader("Accept", "application/json, " + JWT)
+                .send(),
+        Set.of(200),
+        (response, body) -> isJwt(response) ? verify.apply(body.toString().strip()) : json(body));
+  }
+
+  private static boolean isJwt(HttpClientResponse response) {
+    String type = response.getHeader("Content-Type");
+    return type != null && type.split(";", 2)[0].strip().equalsIgnoreCase(JWT);
   }
 
   /** Posts a form of OAuth, whose rejection is a JSON object too. */
@@ -112,13 +129,15 @@ final class GuardedFetch {
               .send(form);
         },
         // Google reports a pending device code with 428.
-        Set.of(200, 400, 401, 403, 428, 429));
+        Set.of(200, 400, 401, 403, 428, 429),
+        (response, body) -> json(body));
   }
 
   private Future<JsonObject> fetch(
       String text,
       Function<HttpClientRequest, Future<HttpClientResponse>> send,
-      Set<Integer> statuses) {
+      Set<Integer> statuses,
+      BiFunction<HttpClientResponse, Buffer, Future<JsonObject>> decode) {
     URI url;
     try {
       url = URI.create(text);
@@ -145,7 +164,7 @@ final class GuardedFetch {
                 .compose(
                     response ->
                         body(response, statuses)
-                            .compose(GuardedFetch::json)
+                            .compose(body -> decode.apply(response, body))
                             .compose(json -> requireOutcome(response.statusCode(), json)))
                 .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
                 .onFailure(failed -> request.reset()));

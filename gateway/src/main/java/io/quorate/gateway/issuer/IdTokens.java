@@ -83,7 +83,7 @@ record IdTokens(
   }
 
   /** Requests UserInfo (OpenID Connect Core, 5.3) if the token lacks a claim that matters here. */
-  private static Future<Map<String, Object>> userInfo(
+  private Future<Map<String, Object>> userInfo(
       ProviderClient provider, Map<String, Object> token, JsonObject response) {
     IssuerRecord issuer = provider.issuer();
     Claims known = new Claims(token);
@@ -101,11 +101,25 @@ record IdTokens(
     }
     return provider
         .fetch()
-        .get(url, accessToken)
+        .get(url, accessToken, jwt -> signedUserInfo(issuer, jwt))
         .compose(
             info ->
                 info.getValue("sub") instanceof String subject && subject.equals(token.get("sub"))
                     ? Future.succeededFuture(info.getMap())
                     : Future.failedFuture(new IOException("its sub differs from the ID token's")));
+  }
+
+  /** Verifies a signed response of UserInfo (Core, 5.3.2), which has no expiry. */
+  private Future<JsonObject> signedUserInfo(IssuerRecord issuer, String jwt) {
+    SignedToken info = SignedToken.parse(jwt, GuardedFetch.MAX_BYTES).orElse(null);
+    if (info == null) {
+      return Future.failedFuture(
+          new IOException("it is not a signed JWT; turn its encryption off at the provider"));
+    }
+    if (!issuer.getUrl().equals(info.claims().get("iss"))
+        || !TokenChecks.isFor(issuer, info.claims())) {
+      return Future.failedFuture(new IOException("its iss or aud differs from the ID token's"));
+    }
+    return exchange.keysOf(issuer).verify(info, true).map(signed -> new JsonObject(info.claims()));
   }
 }

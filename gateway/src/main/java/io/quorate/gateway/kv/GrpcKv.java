@@ -84,7 +84,7 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
 
   private Future<TxnResponse> txn(GrpcCall<TxnResponse> call, TxnRequest request) {
     Principal caller = call.caller();
-    SocketAddress remote = call.exchange().request().connection().remoteAddress();
+    SocketAddress remote = call.exchange().request().remoteAddress();
     RequestKey requestKey = RequestKey.of(caller, request.getRequestId());
     return transactions
         .commit(caller, remote, requestKey, TxnMessages.read(request), call.deadlineNanos())

@@ -83,6 +83,7 @@ public final class KeyPolls {
    */
   Future<ReadResult> await(Exchange exchange, Principal caller, byte[] key, String wait) {
     long waitMs = Lifetimes.waitMs(wait, maxWaitMs);
+    Preconditions.checkPoll(exchange.request().headers());
     int tenantId = caller.tenantId();
     int weight = 1 + key.length / KEY_BYTES_PER_POLL;
     admit(tenantId, weight);

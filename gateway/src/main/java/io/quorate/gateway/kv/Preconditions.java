@@ -20,6 +20,8 @@ import io.vertx.core.json.JsonObject;
 final class Preconditions {
   private static final String IF_MATCH = "If-Match";
   private static final String IF_NONE_MATCH = "If-None-Match";
+  private static final String FOREIGN_TAG =
+      " has a tag that is not a revision; if a proxy rewrites the ETag, send only its number";
 
   /** The result of evaluating a GET's preconditions against an existing record. */
   enum Verdict {
@@ -89,6 +91,22 @@ final class Preconditions {
     ofRead(headers, EntityTags.NO_REVISION);
   }
 
+  /**
+   * Rejects a long poll whose tag matches no revision: it would return at once, and its client's
+   * loop would spin.
+   */
+  static void checkPoll(MultiMap headers) {
+    if (hasForeignTag(headers, IF_NONE_MATCH)) {
+      throw invalid(IF_NONE_MATCH, IF_NONE_MATCH + FOREIGN_TAG);
+    }
+  }
+
+  private static boolean hasForeignTag(MultiMap headers, String name) {
+    return headers.contains(name)
+        && EntityTags.parse(name, headers.getAll(name)).tags().stream()
+            .anyMatch(tag -> tag.revision() == EntityTags.NO_REVISION);
+  }
+
   /** Responds that the precondition failed, with the key's current revision. */
   static void refuse(Exchange exchange, Outcome.ConditionFailed failed) {
     String ifMatch = exchange.request().getHeader(HttpHeaders.IF_MATCH);
@@ -96,7 +114,10 @@ final class Preconditions {
     exchange.problem(
         ErrorCode.PRECONDITION_FAILED,
         Refusals.of(failed).detail()
-            + (hasWeakTag ? "; weak entity tags never match: send If-Match without W/" : ""),
+            + (hasWeakTag ? "; weak entity tags never match: send If-Match without W/" : "")
+            + (hasForeignTag(exchange.request().headers(), IF_MATCH)
+                ? "; " + IF_MATCH + FOREIGN_TAG
+                : ""),
         new JsonObject().put("current_revision", failed.modRevision()));
   }
 

@@ -24,6 +24,7 @@ public record Problem(ErrorCode code, String detail, JsonObject extra) {
     }
     response.setStatusCode(code.httpStatus());
     response.putHeader(HttpHeaders.CONTENT_TYPE, "application/problem+json");
+    response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     if (code.httpStatus() == 401 && !response.headers().contains(CHALLENGE_HEADER)) {
       response.putHeader(CHALLENGE_HEADER, BEARER_CHALLENGE);
     }

@@ -3,6 +3,7 @@ package io.quorate.gateway.server;
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.etcd.EtcdConfig;
+import io.quorate.gateway.http.TrustedProxies;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.trace.Collector;
@@ -142,6 +143,9 @@ public final class GatewayConfigFile {
         Setting.number("auth.wrong_passwords", AUTH.wrongPasswords(), 1, 1_000_000)
             .means("Wrong passwords for a user from one address before it must wait"),
         Setting.text(
+            "auth.trusted_proxies[]",
+            "CIDR blocks of the proxies whose `X-Forwarded-For` gives a client's address; default: none"),
+        Setting.text(
             "auth.issuer_hosts[]",
             "Hosts that keys of other issuers of tokens may be fetched from"),
         Setting.flag("auth.issuer_private_addresses", "Whether issuers may have private addresses"),
@@ -243,6 +247,16 @@ public final class GatewayConfigFile {
             settings.text("auth.issuer_proxy").map(text -> settings.address("auth.issuer_proxy"))),
         settings.masterKeys(),
         new AuthConfig.TokenLifetimes(
-            settings.integer("auth.access_token_ms"), settings.integer("auth.session_ms")));
+            settings.integer("auth.access_token_ms"), settings.integer("auth.session_ms")),
+        proxies(settings));
+  }
+
+  private static TrustedProxies proxies(Settings settings) {
+    List<String> blocks = settings.list("auth.trusted_proxies");
+    try {
+      return TrustedProxies.of(blocks);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("auth.trusted_proxies: " + e.getMessage(), e);
+    }
   }
 }

@@ -182,7 +182,7 @@ final class GatewayVerticle extends VerticleBase {
               AnonymousResetLimit.install(connection);
               opened(connection, admission);
             },
-            door)
+            request -> door.handle(config.auth().proxies().resolve(request)))
         .onSuccess(bound -> certificates.follow(bound, options));
   }
 
@@ -222,7 +222,7 @@ final class GatewayVerticle extends VerticleBase {
             },
             request -> {
               if (!InvalidRequests.rejectsFraming(request)) {
-                port.handle(request);
+                port.handle(shared.config().auth().proxies().resolve(request));
               }
             })
         .recover(failure -> PortGuard.notBound("etcd.listen", config.listen(), failure))

@@ -7,6 +7,7 @@ import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.HeadRequest;
+import io.quorate.gateway.kv.KvRoutes;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.CorrelationId;
@@ -102,6 +103,10 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     Ending ending = new Ending(request, route, System.nanoTime());
     response.endHandler(ending);
     Exchange exchange = new Exchange(request, requestId);
+    // The read of a key is the hot path, and sets the header itself.
+    if (!path.startsWith(KvRoutes.ROOT)) {
+      exchange.preventCaching();
+    }
     if (isCall && grpc.isAnonymous(path)) {
       serveCall(exchange, ending);
       return;

@@ -8,6 +8,7 @@ import io.quorate.gateway.fake.FakeIdentity;
 import io.quorate.gateway.fake.MovableClock;
 import io.quorate.gateway.fake.RoutedServer;
 import io.quorate.gateway.http.RouteModule;
+import io.quorate.gateway.http.TrustedProxies;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.issuer.TestIssuer;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -101,7 +102,8 @@ final class ExternalSignInTest {
                     Optional.empty(),
                     Optional.empty()),
                 MasterKeySource.NONE,
-                AuthConfig.TokenLifetimes.LONGEST),
+                AuthConfig.TokenLifetimes.LONGEST,
+                TrustedProxies.NONE),
             access,
             clock,
             metrics);

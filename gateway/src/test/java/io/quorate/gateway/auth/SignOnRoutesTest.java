@@ -10,6 +10,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.fake.FakeIdentity;
 import io.quorate.gateway.fake.MovableClock;
 import io.quorate.gateway.fake.RoutedServer;
+import io.quorate.gateway.http.TrustedProxies;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.issuer.TestIssuer;
 import io.quorate.gateway.issuer.TestSignOn;
@@ -107,7 +108,13 @@ final class SignOnRoutesTest {
                 new PasswordVerifier(vertx, 1, 1, metrics),
                 new SignInThrottle(10, clock),
                 new AuthConfig(
-                    1, 1, 10, access, MasterKeySource.NONE, AuthConfig.TokenLifetimes.LONGEST),
+                    1,
+                    1,
+                    10,
+                    access,
+                    MasterKeySource.NONE,
+                    AuthConfig.TokenLifetimes.LONGEST,
+                    TrustedProxies.NONE),
                 new Access(BearerTokenTest.authenticator(catalogs, clock, metrics)),
                 clock,
                 metrics));
@@ -483,5 +490,45 @@ final class SignOnRoutesTest {
   void theIdTokenOfADeviceCodeIsChecked() throws Exception {
     provider.claims.put("aud", "other");
     assertRejected(post("sso/device/finish", startDevice()), "another client");
+  }
+
+  @Test
+  void signedUserInfoCountsOnlyIfItIsVerified() throws Exception {
+    provider.claims = json("{}");
+    JsonObject info =
+        json("{'sub':'ada','aud':'quorate','groups':['devs']}").put("iss", issuer.url());
+    String genuine = issuer.token(info);
+    provider.signedUserInfo = genuine;
+    assertSignedIn(signOn());
+
+    for (String claim : List.of("sub", "aud", "iss")) {
+      provider.signedUserInfo = issuer.token(info.copy().put(claim, "other"));
+      assertRejected(signOn(), "UserInfo can't be read");
+    }
+    String other = provider.signedUserInfo;
+    provider.signedUserInfo =
+        genuine.substring(0, genuine.lastIndexOf('.')) + other.substring(other.lastIndexOf('.'));
+    assertRejected(signOn(), "UserInfo can't be read");
+  }
+
+  @Test
+  void aDisplayNameIsPrintableAndShortAndNoIdentity() throws Exception {
+    provider.claims.put("preferred_username", "boss\n" + "x".repeat(100));
+    assertSignedIn(signOn());
+    assertThat(
+            identity
+                .changes()
+                .get(0)
+                .getIdentity()
+                .getStartSession()
+                .getExternal()
+                .getDisplayName())
+        .isEqualTo("boss " + "x".repeat(59));
+  }
+
+  @Test
+  void anUnverifiedAddressIsNoDisplayName() throws Exception {
+    assertSignedIn(exchange("{'groups':['devs'],'email':'boss@example.com','name':'Ada L.'}"));
+    assertThat(audited.remove().getActor().getDisplayName()).isEqualTo("Ada L.");
   }
 }

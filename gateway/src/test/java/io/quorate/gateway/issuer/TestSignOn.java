@@ -23,6 +23,9 @@ public final class TestSignOn {
 
   public volatile JsonObject userInfo = JsonObject.of("sub", "ada");
 
+  /** If it is not empty, UserInfo returns this JWT. */
+  public volatile String signedUserInfo = "";
+
   /** If it is not empty, the token endpoint returns it. */
   public volatile JsonObject error = new JsonObject();
 
@@ -60,6 +63,13 @@ public final class TestSignOn {
   }
 
   void handle(HttpServerRequest request, String body) {
+    if (request.path().equals("/oauth/userinfo") && !signedUserInfo.isEmpty()) {
+      request
+          .response()
+          .putHeader("Content-Type", "application/jwt;charset=UTF-8")
+          .end(signedUserInfo);
+      return;
+    }
     String authorization = request.getHeader("Authorization");
     JsonObject response =
         switch (request.path()) {

@@ -40,6 +40,20 @@ final class KeyPollTest {
   }
 
   @Test
+  void aTagThatAProxyHasRewrittenIsRejected() {
+    long revision = put("1");
+    String tag = "\"" + revision + "-gzip\"";
+    Answer poll = get("20s", "If-None-Match: " + tag);
+    assertThat(poll.status()).isEqualTo(400);
+    assertThat(poll.text()).contains("a proxy rewrites");
+    assertThat(send("PUT", KEY, EdgeFixture.OWNER, "2", "If-Match: " + tag).text())
+        .contains("precondition_failed", "a proxy rewrites");
+    assertThat(send("GET", KEY, EdgeFixture.OWNER, null, "If-None-Match: " + tag).status())
+        .isEqualTo(200);
+    assertThat(get("0", "If-None-Match: W/\"" + revision + '"').status()).isEqualTo(304);
+  }
+
+  @Test
   void aPutEndsTheWait() throws Exception {
     CompletableFuture<Answer> poll =
         waiting(EdgeFixture.READER, "If-None-Match: \"" + put("1") + '"');

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,5 +34,15 @@ public record AuditEntry(
       @Nullable String tenant,
       @Nullable String subject,
       @Nullable String address,
-      @Nullable String requestId) {}
+      @Nullable String requestId,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String displayName) {
+    /** Creates an actor without a display name. */
+    public Actor(
+        @Nullable String tenant,
+        @Nullable String subject,
+        @Nullable String address,
+        @Nullable String requestId) {
+      this(tenant, subject, address, requestId, null);
+    }
+  }
 }

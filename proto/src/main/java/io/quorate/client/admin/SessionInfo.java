@@ -1,8 +1,9 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/** A session of a password login. */
+/** A session of a password login or of single sign-on. */
 public record SessionInfo(
     String id,
     String username,
@@ -10,4 +11,19 @@ public record SessionInfo(
     @Schema(format = "date-time") @Nullable String createdAt,
     @Schema(format = "date-time") @Nullable String renewedAt,
     @Schema(format = "date-time") @Nullable String endsAt,
-    @Schema("Whether it is the caller's own") boolean current) {}
+    @Schema("Whether it is the caller's own") boolean current,
+    @Schema("What the issuer calls the user. It is not unique, and users may be able to choose it")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable String displayName) {
+  /** Creates a session without a display name. */
+  public SessionInfo(
+      String id,
+      String username,
+      @Nullable String address,
+      @Nullable String createdAt,
+      @Nullable String renewedAt,
+      @Nullable String endsAt,
+      boolean current) {
+    this(id, username, address, createdAt, renewedAt, endsAt, current, null);
+  }
+}

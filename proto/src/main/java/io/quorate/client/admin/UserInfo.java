@@ -21,10 +21,41 @@ public record UserInfo(
             "To be passed on to the user, who must choose another one by `POST /v1/auth/password`;"
                 + " shown once")
         @JsonInclude(JsonInclude.Include.NON_NULL)
-        @Nullable String oneTimePassword) {
+        @Nullable String oneTimePassword,
+    @Schema("What the issuer calls the user. It is not unique, and users may be able to choose it")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable String displayName,
+    @Schema("Why the block that was just set may miss the intended person")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable String warning) {
 
   public UserInfo {
     roles = Lists.copyOrEmpty(roles);
+  }
+
+  /** Creates a user without a display name and without a warning. */
+  public UserInfo(
+      String username,
+      String tenant,
+      List<String> roles,
+      boolean disabled,
+      boolean serviceAccount,
+      @Nullable String createdAt,
+      @Nullable String passwordSetAt,
+      @Nullable String oneTimePasswordUntil,
+      @Nullable String oneTimePassword) {
+    this(
+        username,
+        tenant,
+        roles,
+        disabled,
+        serviceAccount,
+        createdAt,
+        passwordSetAt,
+        oneTimePasswordUntil,
+        oneTimePassword,
+        null,
+        null);
   }
 
   /** Secrets stay out of logs. */

@@ -15,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
@@ -56,8 +57,11 @@ record Credentials(
         certificate, keys, files.ca().map(file -> trust(file.toString(), contents.ca())));
   }
 
-  Instant expiresAt() {
-    return certificate.getNotAfter().toInstant();
+  /** The certificate that expires first, of the chain and its authority. */
+  X509Certificate firstToExpire() {
+    return ChainExpiry.first(
+        List.of(keys.getCertificateChain(anyAlias(keys))),
+        trust.map(trusted -> List.of(trusted.getAcceptedIssuers())).orElse(List.of()));
   }
 
   private static void requirePresent(String file, Buffer content) {

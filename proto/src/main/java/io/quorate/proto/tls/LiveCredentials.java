@@ -10,6 +10,7 @@ import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TCPSSLOptions;
 import io.vertx.core.net.TrustOptions;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,12 +56,24 @@ public final class LiveCredentials {
           "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
   /**
-   * The validity period of the certificate in use, and the last reload error.
+   * The validity period of the certificate that expires first, of the chain in use and its
+   * authority, and the last reload error.
    *
-   * @param expiresAt when the certificate in use expires
+   * @param authority that certificate's subject; null if it is the process's own
    * @param refusal why the files' current content was rejected; null if it was not
    */
-  public record State(Instant issuedAt, Instant expiresAt, @Nullable String refusal) {
+  public record State(
+      Instant issuedAt, Instant expiresAt, @Nullable String refusal, @Nullable String authority) {
+    /** Creates the state of a certificate that expires before its authorities. */
+    public State(Instant issuedAt, Instant expiresAt, @Nullable String refusal) {
+      this(issuedAt, expiresAt, refusal, null);
+    }
+
+    /** The expiry for a message, with the authority that causes it. */
+    public String expiry() {
+      return expiresAt
+          + (authority == null ? "" : ", when the authority " + authority + " expires");
+    }
 
     /** Whether rotation is overdue: less than a fifth of the certificate's lifetime is left. */
     public boolean endsSoon(Instant now) {
@@ -186,7 +199,7 @@ public final class LiveCredentials {
     PemContents contents = PemContents.read(files);
     if (contents.equals(inUse)) {
       seen = contents;
-      state = new State(state.issuedAt(), state.expiresAt(), null);
+      state = new State(state.issuedAt(), state.expiresAt(), null, state.authority());
       return false;
     }
     if (!contents.equals(seen)) {
@@ -224,18 +237,22 @@ public final class LiveCredentials {
             server
                 .updateSSLOptions(options, true)
                 .onFailure(e -> log.error("a server's TLS sessions did not end", e)));
-    log.info("a new certificate is in use until {}", state.expiresAt());
+    log.info("a new certificate is in use until {}", state.expiry());
     return true;
   }
 
   private void reject(String reason, Instant retryAt) {
     log.error("the old certificate stays in use until {}: {}", state.expiresAt(), reason);
-    state = new State(state.issuedAt(), state.expiresAt(), reason);
+    state = new State(state.issuedAt(), state.expiresAt(), reason, state.authority());
     loadAt = retryAt;
   }
 
   private static State stateOf(Credentials credentials) {
+    X509Certificate first = credentials.firstToExpire();
     return new State(
-        credentials.certificate().getNotBefore().toInstant(), credentials.expiresAt(), null);
+        first.getNotBefore().toInstant(),
+        first.getNotAfter().toInstant(),
+        null,
+        first.equals(credentials.certificate()) ? null : first.getSubjectX500Principal().getName());
   }
 }

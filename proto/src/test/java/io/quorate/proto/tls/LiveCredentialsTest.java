@@ -18,6 +18,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Certificates of two authorities that don't know each other, each for node n1 on this machine. */
 class LiveCredentialsTest {
@@ -50,6 +53,28 @@ class LiveCredentialsTest {
     int port = serve(credentials);
     assertThat(get(client(credentials, new HttpClientOptions()), port))
         .isEqualTo("HTTP_2 TLSv1.3 " + Optional.of(n1()));
+  }
+
+  /**
+   * The leaf outlasts the intermediate. The short-lived root has the name and the key of the other
+   * one.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "chain-ca, CN=middle",
+    "chain-short-ca, CN=root",
+    "chain-short-ca chain-ca, CN=middle",
+    "one-ca chain-short-ca, CN=root"
+  })
+  void aChainEndsWithItsEarliestExpiry(String authorities, String first) throws Exception {
+    install("chain-leaf", "chain-ca");
+    Files.writeString(file("ca"), "");
+    for (String name : authorities.split(" ", -1)) {
+      Files.write(file("ca"), resource(name + ".pem").readAllBytes(), StandardOpenOption.APPEND);
+    }
+    assertThat(open().state().expiry())
+        .startsWith(first.equals("CN=root") ? "2054-" : "2081-")
+        .contains(first);
   }
 
   @Test

@@ -63,6 +63,7 @@ final class StatusWiring {
     metrics.bindErasures(eraser);
     metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindTenants(process.feed::current);
+    var unused = process.feed.subscribe(metrics.bindGroups());
     metrics.bindBackups(
         process.feed::current, backups.archiver()::lagSeconds, process.clock::nowMs);
 

@@ -1,5 +1,6 @@
 package io.quorate.proto.access;
 
+import io.quorate.internal.v1.DisplayNameBucket;
 import io.quorate.internal.v1.ExternalSession;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.IssuerRecord.Grant;
@@ -112,5 +113,14 @@ public final class ExternalAccess {
   private static String id(String name) {
     return Base64.getUrlEncoder()
         .encodeToString(Arrays.copyOf(Sha256.of(name.getBytes(StandardCharsets.UTF_8)), ID_BYTES));
+  }
+
+  /** A user's display name; empty if the bucket has none. */
+  public static String displayName(DisplayNameBucket bucket, String username) {
+    return bucket.getEntriesList().stream()
+        .filter(entry -> entry.getUsername().equals(username))
+        .map(DisplayNameBucket.Entry::getDisplayName)
+        .findFirst()
+        .orElse("");
   }
 }

@@ -46,6 +46,7 @@ public final class AuditLine {
       Actor actor = record.getActor();
       unlessEmpty(json, "tenant", actor.getTenant());
       unlessEmpty(json, "subject", actor.getSubject());
+      unlessEmpty(json, "display_name", actor.getDisplayName());
       unlessEmpty(json, "address", actor.getAddress());
       unlessEmpty(json, "request_id", actor.getRequestId());
       json.writeEndObject();
@@ -111,6 +112,7 @@ public final class AuditLine {
                   Actor.newBuilder()
                       .setTenant(actor.path("tenant").asText())
                       .setSubject(actor.path("subject").asText())
+                      .setDisplayName(actor.path("display_name").asText())
                       .setAddress(actor.path("address").asText())
                       .setRequestId(actor.path("request_id").asText()))
               .setAction(json.path("action").asText())

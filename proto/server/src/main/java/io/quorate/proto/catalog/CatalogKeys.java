@@ -41,6 +41,8 @@ public final class CatalogKeys {
 
   public static final String SESSIONS = "session/";
   private static final String SESSION_ALLOWANCES = "session-allowance/";
+  private static final String DISPLAY_NAMES = "display-name/";
+  private static final int DISPLAY_NAME_BUCKETS = 256;
   public static final String API_KEYS = "api-key/";
 
   /** The highest tenant id ever assigned. */
@@ -180,6 +182,20 @@ public final class CatalogKeys {
     return SESSION_ALLOWANCES + padded(10, tenantId) + "/";
   }
 
+  /** The prefix of a tenant's buckets of display names. */
+  public static String displayNames(int tenantId) {
+    return DISPLAY_NAMES + padded(10, tenantId) + "/";
+  }
+
+  /**
+   * The key of the bucket for a user's display name. The Java specification fixes a string's hash
+   * code.
+   */
+  public static String displayNames(int tenantId, String username) {
+    return displayNames(tenantId)
+        + padded(3, Math.floorMod(username.hashCode(), DISPLAY_NAME_BUCKETS));
+  }
+
   /** The prefix of a tenant's API keys. */
   public static String apiKeys(int tenantId) {
     return API_KEYS + padded(10, tenantId) + "/";
@@ -209,6 +225,7 @@ public final class CatalogKeys {
         roles(tenantId),
         sessions(tenantId),
         sessionAllowances(tenantId),
+        displayNames(tenantId),
         apiKeys(tenantId),
         auditLines(tenantId),
         scheduledBackups(tenantId),

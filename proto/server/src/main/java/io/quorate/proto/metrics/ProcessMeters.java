@@ -39,7 +39,8 @@ public final class ProcessMeters {
     Gauge.builder(
             "quorate_tls_certificate_expiry_seconds",
             () -> tls.state().expiresAt().getEpochSecond())
-        .description("When the certificate in use ends, in seconds since 1970")
+        .description(
+            "Earliest expiry of the certificate in use, its chain and its authority, in seconds since 1970")
         .tags(tags)
         .register(registry);
     Gauge.builder("quorate_tls_files_refused", () -> tls.state().refusal() == null ? 0 : 1)

@@ -82,7 +82,7 @@ public record NodeFindings(
       findings.add(
           Findings.warning(
               "certificate_ends_soon",
-              "This node's certificate ends at " + state.expiresAt() + ".",
+              "This node's certificate ends at " + state.expiry() + ".",
               "Replace its files; they are taken within seconds. No other process talks to a node"
                   + " whose certificate has expired."));
     }

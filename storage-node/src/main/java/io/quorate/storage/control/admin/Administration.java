@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.control.admin.access.DisplayNames;
 import io.quorate.storage.control.admin.access.IdentityChanges;
 import io.quorate.storage.control.admin.access.Issuers;
 import io.quorate.storage.control.admin.access.RoleChanges;
@@ -65,7 +66,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           new CatalogTransaction(reader, time).toCommand(), planned.answer(), planned.refusal());
     }
     CatalogTransaction catalog = new CatalogTransaction(reader, time);
-    AuditRecord.Builder audit = catalog.audit().setActor(change.getActor());
+    AuditRecord.Builder audit =
+        catalog.audit().setActor(DisplayNames.named(change.getActor(), reader));
     try {
       CatalogChanged answer = apply(change, catalog);
       AuditLog.append(catalog, audit.getResult().isEmpty() ? audit.setResult("ok") : audit);
@@ -84,11 +86,12 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
     long nowMs = time.nowMs();
     CatalogTransaction catalog = new CatalogTransaction(reader, time);
     for (AuditEvent event : events.getEventsList()) {
+      DisplayNames.learn(event, catalog);
       AuditLog.append(
           catalog,
           AuditRecord.newBuilder()
               .setTimeMs(event.getTimeMs() == 0 ? nowMs : Math.min(event.getTimeMs(), nowMs))
-              .setActor(event.getActor())
+              .setActor(DisplayNames.named(event.getActor(), reader))
               .setAction(event.getAction())
               .setTarget(event.getTarget())
               .setTenant(event.getTenant())

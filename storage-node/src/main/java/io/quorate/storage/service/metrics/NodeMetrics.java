@@ -3,6 +3,8 @@ package io.quorate.storage.service.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.quorate.internal.v1.CatalogView;
@@ -16,6 +18,7 @@ import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -85,6 +88,23 @@ public final class NodeMetrics implements AutoCloseable {
                 .flatMap(view -> view.getTenantsList().stream())
                 .filter(tenant -> LostShards.isDamaged(tenant) && tenant.getRemoveAtMs() == 0)
                 .count());
+  }
+
+  /**
+   * Returns a listener that exports the catalog's groups, by which an alert tells a lost group from
+   * a removed one.
+   */
+  public Consumer<CatalogView> bindGroups() {
+    MultiGauge groups =
+        MultiGauge.builder("quorate_catalog_group")
+            .description("1 for each group in this node's catalog")
+            .register(registry);
+    return view ->
+        groups.register(
+            view.getGroupsList().stream()
+                .<MultiGauge.Row<?>>map(
+                    group -> MultiGauge.Row.of(Tags.of("group", group.getGroupId()), () -> 1))
+                .toList());
   }
 
   /** Adds the meters of the memory budget. */

@@ -108,7 +108,7 @@ public final class NodeReadiness {
 
   private static String detail(LiveCredentials credentials) {
     LiveCredentials.State state = credentials.state();
-    StringBuilder text = new StringBuilder("good until " + state.expiresAt());
+    StringBuilder text = new StringBuilder("good until " + state.expiry());
     if (state.refusal() != null) {
       text.append("; the new files: ").append(state.refusal());
     }

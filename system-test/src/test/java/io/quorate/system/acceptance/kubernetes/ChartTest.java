@@ -177,6 +177,21 @@ final class ChartTest {
   }
 
   @Test
+  void aChangeOfTheTrustedProxiesRestartsTheGateways() {
+    Chart chart = Chart.render(Map.of("gateways.trustedProxies[0]", "10.0.5.0/24"));
+    String file = tree(chart, "ConfigMap", "quorate-gateway").at("/data/gateway.yaml").asText();
+    assertThat(
+            new ObjectMapper()
+                .<JsonNode>valueToTree(new Yaml().load(file))
+                .at("/auth/trusted_proxies/0")
+                .asText())
+        .isEqualTo("10.0.5.0/24");
+    assertThat(tree(chart, "Deployment", "quorate-gateway").at("/spec/template"))
+        .isNotEqualTo(
+            tree(Chart.render(Map.of()), "Deployment", "quorate-gateway").at("/spec/template"));
+  }
+
+  @Test
   void gatewaysFindTheFilesForTheirIssuersInMountedSecrets() {
     Chart chart =
         Chart.render(

@@ -196,6 +196,36 @@ final class SingleSignOnIT {
     assertThat(staff("session list --tenant system")).doesNotContain("corp:bo");
   }
 
+  @Test
+  void aDisplayNameStandsBesideTheId() {
+    signOn("/ui/access", "u-17+leads");
+    screen.waitForText("hedy (corp:u-17)@search");
+    screen.waitForText("hedy (corp:u-17) (you)");
+    screen.page.getByLabel("Single sign-on user").fill("corp:hedy");
+    screen.button("Disable this user…").click();
+    screen.page.locator("dialog button:text-is('Disable corp:hedy')").click();
+    screen.waitForText("hedy is the display name of corp:u-17");
+    assertThat(screen.shoot("display-names").axe()).isEmpty();
+    screen.open("/ui/audit").waitForText("hedy (search/corp:u-17)");
+    assertThat(send("PUT", "/v1/kv/signed", "1")).doesNotContain("code");
+    screen.open("/ui/keys").waitForText("by hedy (corp:u-17)");
+    assertThat(send("DELETE", "/v1/kv/signed", null)).doesNotContain("code");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ida+dev, true", "guest+sales, false"})
+  void theProviderShowsItsLoginPageAfterASignOutOrARejection(String login, boolean isAccepted) {
+    signOn("/ui/", login);
+    if (isAccepted) {
+      screen.button("Sign out").click();
+    } else {
+      screen.waitForText("no grant gives");
+    }
+    screen.button("Sign in with corp").click();
+    screen.page.getByLabel("Login").waitFor();
+    assertThat(screen.page.url()).startsWith(issuerUrl);
+  }
+
   private void switchTo(String tenant) {
     screen.button("Switch tenant…").click();
     screen.page.locator("select[name=tenant]").selectOption(tenant);

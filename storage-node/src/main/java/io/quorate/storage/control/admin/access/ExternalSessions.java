@@ -83,6 +83,7 @@ final class ExternalSessions {
       throw Identity.unauthenticated();
     }
     SessionLimit.admit(identity, session);
+    DisplayNames.learn(session, identity.catalog());
     return session;
   }
 

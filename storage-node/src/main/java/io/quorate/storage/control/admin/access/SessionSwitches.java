@@ -64,6 +64,7 @@ final class SessionSwitches {
       throw denied();
     }
     SessionLimit.admit(to, second);
+    DisplayNames.learn(second, catalog);
     link(first, second, catalog);
     // A rejection is logged where the user is known, and a success as a sign-in to the new tenant.
     to.auditAs("session.start", "user/" + username);

@@ -54,6 +54,9 @@ final class SignOnFixture {
   private final Administration rules = new Administration(600_000, MasterKeySource.NONE, 2);
   private int ids;
 
+  /** What the provider calls the users who sign on from now on. */
+  String displayName = "";
+
   SignOnFixture() {
     catalog.put(
         CatalogKeys.CLUSTER,
@@ -125,6 +128,7 @@ final class SignOnFixture {
             .getStartSessionBuilder()
             .getExternalBuilder()
             .setIssuer("corp")
+            .setDisplayName(displayName)
             .setUrl(CORP.getUrl())
             .setAudience(CORP.getAudience());
     for (String group : groups) {

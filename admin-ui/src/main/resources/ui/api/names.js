@@ -1,0 +1,41 @@
+// @ts-check
+// Display names of issuers' users. People can choose them, so a name is never shown without its id.
+
+import { asApiError, request } from './api.js';
+
+const MAX_NAMES = 1_000;
+const RETRY_MS = 30_000;
+
+/** Undefined while it is being read, and for a user without one. @type {Map<string, string | undefined>} */
+const known = new Map();
+
+/** The elements that render again when a name arrives. @type {Set<{requestUpdate: () => void}>} */
+export const nameViews = new Set();
+
+/** @param {string} id @param {string | null} [name] */
+export function withName(id, name) {
+  return name ? `${name} (${id})` : id;
+}
+
+/** A user of the session's tenant, with the name once that has arrived. @param {string} id */
+export function userText(id) {
+  if (id.includes(':') && !known.has(id) && known.size < MAX_NAMES) lookUp(id);
+  return withName(id, known.get(id));
+}
+
+/** Call it at a sign-out, because the next session can be another tenant's. */
+export function clearNames() {
+  known.clear();
+}
+
+/** @param {string} id */
+async function lookUp(id) {
+  known.set(id, undefined);
+  try {
+    known.set(id, (await request('GET', `/v1/auth/display-name?user=${encodeURIComponent(id)}`)).display_name);
+    for (const view of nameViews) view.requestUpdate();
+  } catch (failure) {
+    asApiError(failure); // The id is shown alone.
+    setTimeout(() => known.delete(id), RETRY_MS);
+  }
+}
