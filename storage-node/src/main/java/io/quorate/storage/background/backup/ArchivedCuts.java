@@ -92,10 +92,11 @@ final class ArchivedCuts {
 
   /**
    * Returns the last cut of a branch that passes a test, in the order of the log, not of clocks.
+   * The test also gets the cuts that exclude a restored tenant.
    */
   Optional<CutSpan> newest(List<Segment> branch, CutTest isUsable) throws IOException {
     for (int i = branch.size() - 1; i >= 0; i--) {
-      List<CutSpan> spans = read(branch.get(i));
+      List<CutSpan> spans = readWithExclusions(branch.get(i));
       Collections.reverse(spans);
       for (CutSpan span : spans) {
         if (isUsable.test(span.cut())) {
@@ -141,6 +142,15 @@ final class ArchivedCuts {
    * backup.
    */
   private List<CutSpan> read(Segment segment) throws IOException {
+    return readWithExclusions(segment).stream().filter(span -> isWhole(span.cut())).toList();
+  }
+
+  /** Whether a cut has only whole transactions of the restored tenants. */
+  static boolean isWhole(Cut cut) {
+    return cut.getExcludedTenantsCount() == 0;
+  }
+
+  private List<CutSpan> readWithExclusions(Segment segment) throws IOException {
 
     List<CutSpan> spans = new ArrayList<>();
     for (Row row : archive.changesOf(ChangeArchive.cutKey(), segment).values()) {

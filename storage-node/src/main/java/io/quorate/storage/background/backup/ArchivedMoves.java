@@ -54,9 +54,9 @@ final class ArchivedMoves {
 
   /**
    * A recorded cut with only the groups that have the keys, and with the moves that lead there. It
-   * is empty if it lacks such a group, excludes a restored tenant, or is older than the backup. In
-   * the restore of a cluster, new tenants can be in any group, so the cut keeps all groups, and
-   * gets the catalog's point.
+   * is empty if it lacks such a group, or is older than the backup. It lists excluded tenants only
+   * if the restore needs one of them, and can then not be restored. In the restore of a cluster,
+   * new tenants can be in any group, so the cut keeps all groups, and gets the catalog's point.
    */
   Optional<Cut> narrow(CutRecord record, Segment segment) throws IOException {
     Cut all = record.getCut();
@@ -98,8 +98,10 @@ final class ArchivedMoves {
       }
       cut.putGroups(owner.getKey(), point);
     }
-    return Optional.of(cut.build())
-        .filter(narrowed -> !mayTear(all.getExcludedTenantsList(), narrowed));
+    if (mayTear(all.getExcludedTenantsList(), cut.clearExcludedTenants().build())) {
+      cut.addAllExcludedTenants(all.getExcludedTenantsList());
+    }
+    return Optional.of(cut.build());
   }
 
   /** The keys of one group have whole parts of transactions, unless some have since moved away. */

@@ -53,7 +53,7 @@ public record PointInTime(
     return store.access(
         () -> {
           ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
-          Optional<Cut> cut = ms == LATEST ? latest(cuts) : at(cuts, ms);
+          Optional<Cut> cut = ms == LATEST ? latest(cuts, true) : at(cuts, ms);
           return cut.isPresent()
               ? new Target(verified(cut.get(), ms, tenantId), true)
               : new Target(
@@ -72,7 +72,7 @@ public record PointInTime(
           () -> {
             ArchivedCuts cuts = new ArchivedCuts(store, backup, tenantId);
             return cuts.chain().isBroken()
-                || latest(cuts).filter(cut -> cut.getAtMs() >= ms).isPresent();
+                || latest(cuts, false).filter(cut -> cut.getAtMs() >= ms).isPresent();
           });
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.ARCHIVE_INCOMPLETE) {
@@ -147,8 +147,13 @@ public record PointInTime(
     return Optional.of(last);
   }
 
-  /** Returns empty for an earlier version's backup, if no archived cut follows it. */
-  private Optional<Cut> latest(ArchivedCuts cuts) throws IOException {
+  /**
+   * Returns empty for an earlier version's backup, if no archived cut follows it.
+   *
+   * @param mustBeCurrent whether to fail if the archive has later writes, which a stuck transaction
+   *     makes unusable
+   */
+  private Optional<Cut> latest(ArchivedCuts cuts, boolean mustBeCurrent) throws IOException {
     if (cuts.chain().isTruncated()) {
       throw tooFar();
     }
@@ -157,7 +162,13 @@ public record PointInTime(
       var unused = cuts.chain().searchEarlier();
     }
     List<Segment> segments = own.isEmpty() ? cuts.chain().newestBranch() : own;
-    Optional<ArchivedCuts.CutSpan> span = newestArchived(cuts, segments);
+    Optional<ArchivedCuts.CutSpan> newest = newestArchived(cuts, segments, cut -> true);
+    Optional<Cut> torn =
+        newest
+            .map(found -> reachedAt(found.cut(), found.untilMs()))
+            .filter(cut -> !ArchivedCuts.isWhole(cut));
+    Optional<ArchivedCuts.CutSpan> span =
+        torn.isEmpty() ? newest : newestArchived(cuts, segments, ArchivedCuts::isWhole);
     if (span.isPresent() && own.isEmpty()) {
       cuts.requireNoRival(span.get());
     }
@@ -170,16 +181,26 @@ public record PointInTime(
     if (segments.isEmpty() || (own.isEmpty() && cuts.chain().isBroken())) {
       throw notArchivedAfter(cuts.chain(), reached.getAtMs());
     }
+    if (mustBeCurrent
+        && torn.isPresent()
+        && Math.abs(torn.get().getAtMs() - reached.getAtMs()) > PRECISION_MS) {
+      throw ErrorCode.ARCHIVE_INCOMPLETE.error(
+          "the archive has no consistent state after %s, because a committed transaction had not reached all its groups: choose that time to restore without the later writes, or retry when the cluster is healthy"
+              .formatted(Instant.ofEpochMilli(reached.getAtMs())));
+    }
     return Optional.of(reached);
   }
 
   /** Groups archive at different moments, so the newest cuts may be ahead of some of them. */
-  private Optional<ArchivedCuts.CutSpan> newestArchived(ArchivedCuts cuts, List<Segment> branch)
-      throws IOException {
+  private Optional<ArchivedCuts.CutSpan> newestArchived(
+      ArchivedCuts cuts, List<Segment> branch, ArchivedCuts.CutTest isWanted) throws IOException {
     ArchiveReplay replay = new ArchiveReplay(store, backup);
     return cuts.newest(
         branch,
         cut -> {
+          if (!isWanted.test(cut)) {
+            return false;
+          }
           List<ArchivedChanges> incomplete = replay.incomplete(cut);
           for (ArchivedChanges changes : incomplete) {
             if (changes.chain().isBroken() || changes.chain().isTruncated()) {

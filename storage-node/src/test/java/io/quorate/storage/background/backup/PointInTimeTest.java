@@ -138,6 +138,22 @@ class PointInTimeTest {
   }
 
   @Test
+  void latestDoesNotSilentlyDropTheWritesOfAnExcludedTenant() {
+    cluster.put("g1", "a");
+    cluster.excluded = List.of(GroupHarness.TENANT);
+    List.of("b", "c", "d").forEach(value -> cluster.put("g1", value));
+    cluster.archive();
+
+    assertRefused(PointInTime.LATEST, "after " + Instant.ofEpochMilli(START + 1_500));
+    assertThat(restored(START + 1_500)).isEqualTo("[a] at 1500");
+
+    cluster.excluded = List.of();
+    cluster.put("g1", "e");
+    cluster.archive();
+    assertThat(restored(PointInTime.LATEST)).startsWith("[a, b, c, d, e]");
+  }
+
+  @Test
   void aTimeIsTheLastCutAtOrBeforeIt() {
     cluster.put("g1", "a");
     cluster.archive();
