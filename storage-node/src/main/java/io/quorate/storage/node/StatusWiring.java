@@ -92,6 +92,7 @@ final class StatusWiring {
         new StatusService(
             config,
             process.startedAtMs,
+            process.clock,
             replicas,
             findings,
             probes,

@@ -188,7 +188,7 @@ public final class StorageNode {
             local.replicas,
             controller.deletions,
             controller.cuts.cuts(),
-            process.clock::nowMs,
+            process.clock::tokenTimeMs,
             process.memory,
             process.registry),
         new HealthService(this::readiness),

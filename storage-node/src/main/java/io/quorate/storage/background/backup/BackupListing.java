@@ -2,8 +2,12 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.client.admin.BackupInfo;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -58,7 +62,38 @@ final class BackupListing {
         found.pollLast();
       }
     }
-    return List.copyOf(found);
+    return byHistory(List.copyOf(found), Instant.now());
+  }
+
+  /**
+   * Puts a backup that is dated in the future behind the later jobs of its cluster. Otherwise dates
+   * decide, because copies of a cluster repeat job ids.
+   */
+  private static List<BackupInfo> byHistory(List<BackupInfo> backups, Instant now) {
+    if (backups.isEmpty() || !createdAt(backups.get(0)).isAfter(now)) {
+      return backups;
+    }
+    List<BackupInfo> ordered = new ArrayList<>(backups);
+    ordered.sort(Comparator.comparingLong(BackupListing::jobId).reversed());
+    Map<String, Instant> nextByCluster = new HashMap<>();
+    Map<String, Instant> dates = new HashMap<>();
+    for (BackupInfo backup : ordered) {
+      Instant date = createdAt(backup);
+      if (date.isAfter(now)) {
+        date = nextByCluster.getOrDefault(backup.clusterId(), now);
+      }
+      nextByCluster.put(backup.clusterId(), date);
+      dates.put(backup.backupId(), date);
+    }
+    ordered.sort(
+        Comparator.comparing(
+            backup -> Objects.requireNonNull(dates.get(backup.backupId())),
+            Comparator.reverseOrder()));
+    return List.copyOf(ordered);
+  }
+
+  private static long jobId(BackupInfo backup) {
+    return BackupId.parse(backup.backupId()).map(BackupId::jobId).orElse(0L);
   }
 
   private static Instant createdAt(BackupInfo backup) {

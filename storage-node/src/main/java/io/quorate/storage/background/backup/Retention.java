@@ -29,7 +29,7 @@ final class Retention {
 
   /**
    * Returns the backups that no rule keeps, although clocks may be or have been wrong. Rules that
-   * need dates keep everything while the time is in doubt.
+   * need dates keep all backups since the earliest possible time, and everything after a step back.
    *
    * @param backups newest first, by the cluster's history
    */
@@ -41,8 +41,17 @@ final class Retention {
         && rules.getKeepMonths() == 0) {
       return backups.stream().skip(rules.getKeep()).toList();
     }
-    if (time.latestMs() - time.earliestMs() > MAX_DOUBT_MS) {
+    if (!time.isKnown() || time.latestMs() - time.nowMs() > MAX_DOUBT_MS) {
       return List.of();
+    }
+    if (time.nowMs() - time.earliestMs() > MAX_DOUBT_MS) {
+      // On a machine that sleeps every night, the doubt never ends.
+      int first = backups.size();
+      while (first > 0 && backups.get(first - 1).getCreatedAtMs() <= time.earliestMs()) {
+        first--;
+      }
+      return expired(
+          backups.subList(first, backups.size()), rules, ClusterTime.exactly(time.earliestMs()));
     }
     // Of two dates that contradict the history, either may be the wrong one.
     Instant now = Instant.ofEpochMilli(time.earliestMs());

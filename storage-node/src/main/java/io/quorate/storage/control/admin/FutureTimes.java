@@ -4,6 +4,8 @@ import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -19,7 +21,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Corrects the times in the catalog that only a clock that was ahead can have stored, so that
@@ -50,6 +54,7 @@ public final class FutureTimes {
     FutureTimes repair = new FutureTimes(reader, time);
     repair.tenants(view);
     repair.groups(view);
+    repair.handovers(view);
     repair.archiveGap();
     repair.signingKeys(view);
     return Optional.of(repair.catalog.toCommand()).filter(change -> !change.mutations().isEmpty());
@@ -69,6 +74,38 @@ public final class FutureTimes {
           && !corrected(group.getBackupSchedule()).equals(group.getBackupSchedule())) {
         var unused = BackupSchedules.update("", group.getGroupId(), this::corrected, catalog);
       }
+    }
+  }
+
+  /** Reads of a past time would go to a former owner until the date of its handover. */
+  private void handovers(CatalogView view) {
+    // A tenant's routes can be large, so each update corrects one tenant.
+    view.getRoutesList().stream()
+        .filter(this::hasFutureHandover)
+        .findFirst()
+        .ifPresent(route -> redate(catalog.routes(route.getTenantId())));
+  }
+
+  private boolean hasFutureHandover(ShardRangeRecord route) {
+    return route.getHandoversList().stream().anyMatch(move -> time.isFuture(move.getAtMs()));
+  }
+
+  /** A handover is no later than the tenant's next one. That of a recovery has no date. */
+  private void redate(List<ShardRangeRecord> routes) {
+    NavigableMap<Long, Long> datesByEpoch = new TreeMap<>();
+    routes.stream()
+        .flatMap(route -> route.getHandoversList().stream())
+        .filter(move -> move.getAtMs() > 0 && !time.isFuture(move.getAtMs()))
+        .forEach(move -> datesByEpoch.put(move.getEpoch(), move.getAtMs()));
+    for (ShardRangeRecord route : routes.stream().filter(this::hasFutureHandover).toList()) {
+      ShardRangeRecord.Builder next = route.toBuilder();
+      for (Handover.Builder move : next.getHandoversBuilderList()) {
+        if (time.isFuture(move.getAtMs())) {
+          Map.Entry<Long, Long> later = datesByEpoch.ceilingEntry(move.getEpoch());
+          move.setAtMs(later == null ? time.latestMs() : later.getValue());
+        }
+      }
+      catalog.put(CatalogKeys.route(route.getTenantId(), route.getFirstShard()), next.build());
     }
   }
 

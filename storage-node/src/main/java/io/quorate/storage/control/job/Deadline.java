@@ -8,9 +8,10 @@ public sealed interface Deadline {
   record WithoutProgress() implements Deadline {}
 
   /**
-   * The wall clock has passed a time, whatever the progress.
+   * A period has passed by the cluster time, whatever the progress. Its start may come from a clock
+   * that was ahead, so it also ends when it has elapsed without progress.
    *
    * @param error of the job that misses it
    */
-  record At(long atMs, String error) implements Deadline {}
+  record At(long sinceMs, long periodMs, String error) implements Deadline {}
 }

@@ -126,12 +126,15 @@ public final class JobRunner {
 
   /** The job's error, if it has missed the deadline. */
   private Optional<String> missed(Deadline deadline, JobRecord job, long nowMs) {
+    long stalledMs =
+        Optional.ofNullable(progress.get(job.getJobId())).map(Progress::stalledMs).orElse(0L);
     if (deadline instanceof Deadline.At fixed) {
-      return Optional.of(fixed.error()).filter(error -> nowMs > fixed.atMs());
+      return Optional.of(fixed.error())
+          .filter(error -> Math.max(nowMs - fixed.sinceMs(), stalledMs) > fixed.periodMs());
     }
-    return Optional.ofNullable(progress.get(job.getJobId()))
-        .filter(last -> last.stalledMs() > deadlineMs)
-        .map(last -> "the job has made no progress for " + TimeSpan.words(deadlineMs));
+    return stalledMs > deadlineMs
+        ? Optional.of("the job has made no progress for " + TimeSpan.words(deadlineMs))
+        : Optional.empty();
   }
 
   /** The longest time for which a running job has made no progress. */

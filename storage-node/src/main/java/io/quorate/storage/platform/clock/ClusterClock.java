@@ -42,7 +42,7 @@ public final class ClusterClock {
   private final LongSupplier wallMs;
   private final LongSupplier monotonicMs;
   private final FormerTimes former = new FormerTimes();
-  private @Nullable PendingJump pending;
+  private volatile @Nullable PendingJump pending;
   private volatile boolean isSet;
   private volatile State state;
 
@@ -59,6 +59,20 @@ public final class ClusterClock {
 
   public long nowMs() {
     return nowMs(state, monotonicMs.getAsLong());
+  }
+
+  /**
+   * The time for checks of tokens, which follows a step of the majority at once. Gateways issue
+   * tokens by their wall clocks, also in the first minute after the machines have slept.
+   */
+  public long tokenTimeMs() {
+    PendingJump jump = pending;
+    return jump == null ? nowMs() : monotonicMs.getAsLong() + jump.offsetMs();
+  }
+
+  /** The largest step that was followed and is still in doubt; negative if back, 0 if none. */
+  public synchronized long doubtedStepMs() {
+    return isSet ? former.largestStepMs(state.offsetMs()) : 0;
   }
 
   private long nowMs(State known, long atMs) {

@@ -1,6 +1,7 @@
 package io.quorate.storage.platform.clock;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -77,6 +78,17 @@ final class FormerTimes {
 
   void expire(long monotonicMs) {
     times.removeIf(time -> time.untilMs() <= monotonicMs);
+  }
+
+  /** The largest step to an offset that is in doubt, or 0. A later time after a restart is none. */
+  long largestStepMs(long offsetMs) {
+    return times.stream()
+        .filter(time -> !time.isRefuted())
+        .map(Former::offset)
+        .filter(from -> from.leastMs() == from.mostMs() || from.leastMs() > offsetMs)
+        .map(from -> offsetMs - from.leastMs())
+        .max(Comparator.comparingLong(Math::abs))
+        .orElse(0L);
   }
 
   LongStream offsets() {

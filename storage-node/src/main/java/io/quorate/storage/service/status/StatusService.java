@@ -18,6 +18,7 @@ import io.quorate.storage.control.job.move.MoveDrivers;
 import io.quorate.storage.data.replica.Replica;
 import io.quorate.storage.data.replica.ReplicaState;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.ClusterClock;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.identity.SoftwareVersion;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 public record StatusService(
     NodeConfig config,
     long startedAtMs,
+    ClusterClock clock,
     Replicas replicas,
     NodeFindings findings,
     ReadProbes probes,
@@ -95,6 +97,7 @@ public record StatusService(
       status.putAllConfiguration(config.settings());
     }
     findings.addTo(status);
+    ClockFinding.of(clock).ifPresent(status::addFindings);
     eraser.finding().ifPresent(status::addFindings);
     backups.addTo(status, request);
     status.addAllCopies(moves.progress()).addAllFindings(jobs.findings());

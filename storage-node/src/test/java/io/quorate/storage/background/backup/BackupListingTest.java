@@ -49,6 +49,15 @@ final class BackupListingTest {
     assertThat(newest("system", 10)).containsExactly(ofGroup);
   }
 
+  @Test
+  void aBackupFromTheFutureIsListedInTheOrderOfTheJobs() {
+    BackupInfo first = add("acme", "acme", 1);
+    BackupInfo misdated = add("acme", "acme", 5_000_000, 2);
+    BackupInfo last = add("acme", "acme", 3);
+
+    assertThat(newest("", 10)).containsExactly(last, misdated, first);
+  }
+
   private List<BackupInfo> newest(String tenant, int limit) {
     return BackupListing.newest(
         List.copyOf(stored.keySet()),
@@ -61,9 +70,14 @@ final class BackupListingTest {
   }
 
   private BackupInfo add(String name, String tenant, int hour) {
+    return add(name, tenant, hour, hour);
+  }
+
+  private BackupInfo add(String name, String tenant, int hour, long jobId) {
     Instant at = Instant.EPOCH.plus(Duration.ofHours(hour));
     String id =
-        BackupId.of(name, at.toEpochMilli(), "3f9a1c", hour, Optional.of(Cut.getDefaultInstance()));
+        BackupId.of(
+            name, at.toEpochMilli(), "3f9a1c", jobId, Optional.of(Cut.getDefaultInstance()));
     BackupInfo backup =
         new BackupInfo(
             BackupInfo.FORMAT,

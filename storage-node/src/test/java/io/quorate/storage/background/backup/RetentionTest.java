@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
@@ -85,5 +86,26 @@ class RetentionTest {
         .isEqualTo(backups.stream().skip(4).map(ScheduledBackup::getBackupId).toList());
     assertThat(Retention.expired(backups, rules, new ClusterTime(nowMs, 2 * nowMs, 2 * nowMs)))
         .isEmpty();
+  }
+
+  @Test
+  void aMachineThatSleepsEveryNightStillDeletesOldBackups() {
+    long dayMs = 86_400_000;
+    List<ScheduledBackup> made =
+        Stream.of(100, 99, 98, 97, 90)
+            .map(
+                day ->
+                    ScheduledBackup.newBuilder()
+                        .setBackupId("b" + day)
+                        .setCreatedAtMs(day * dayMs)
+                        .build())
+            .toList();
+    BackupSchedule rules =
+        BackupSchedule.newBuilder().setKeep(1).setKeepWithinMs(2 * dayMs).build();
+
+    assertThat(
+            Retention.expired(made, rules, new ClusterTime(98 * dayMs, 100 * dayMs, 100 * dayMs)))
+        .extracting(ScheduledBackup::getBackupId)
+        .containsExactly("b90");
   }
 }

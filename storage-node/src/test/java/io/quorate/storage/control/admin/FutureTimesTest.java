@@ -6,6 +6,8 @@ import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -54,6 +56,7 @@ class FutureTimesTest {
     return CatalogView.newBuilder()
         .setCluster(read.cluster())
         .addAllTenants(read.tenants())
+        .addAllRoutes(read.routes(3))
         .addAllSigningKeys(read.list(CatalogKeys.SIGNING_KEYS, 9, SigningKeyRecord.parser()))
         .build();
   }
@@ -83,5 +86,20 @@ class FutureTimesTest {
             TenantLifecycle.deleted(tenant, 7 * DAY, new CatalogTransaction(catalog, time))
                 .getRemoveAtMs())
         .isEqualTo(AHEAD + 7 * DAY);
+  }
+
+  @Test
+  void handoversAreCorrectedInTheirOrder() {
+    ShardRangeRecord.Builder route = ShardRangeRecord.newBuilder().setTenantId(3);
+    route.addHandoversBuilder().setEpoch(1).setAtMs(AHEAD);
+    route.addHandoversBuilder().setEpoch(2).setAtMs(NOW - 1);
+    route.addHandoversBuilder().setEpoch(3).setAtMs(AHEAD);
+    catalog.put(CatalogKeys.route(3, 0), route.build());
+
+    assertThat(repair(ClusterTime.exactly(NOW))).isTrue();
+
+    assertThat(view().getRoutes(0).getHandoversList())
+        .extracting(Handover::getAtMs)
+        .containsExactly(NOW - 1, NOW - 1, NOW);
   }
 }

@@ -271,4 +271,15 @@ final class JobRunnerTest {
     assertThat(new CatalogTransaction(cluster.catalog.records, 0).tenant("copy").getSuspended())
         .isTrue();
   }
+
+  @Test
+  void aJobThatBeganWhileTheClockWasAheadStillHasItsDeadline() {
+    cluster.catalog.nowMs += 1_000 * HOUR_MS;
+    long jobId = beginStuck(Start.REVERT);
+    cluster.catalog.nowMs -= 1_000 * HOUR_MS;
+
+    cluster.run(HOUR_MS + 1, 1);
+
+    assertThat(cluster.job(jobId).getError()).contains("waited an hour");
+  }
 }

@@ -109,4 +109,22 @@ class ClusterClockTest {
     run(0, 3, 0, 0);
     assertErrors(0, 0, YEAR);
   }
+
+  @Test
+  void tokensFollowAMajorityAtOnceButNoSingleClock() {
+    run(0, 3, YEAR, 0, 0);
+    assertThat(clock.tokenTimeMs()).isEqualTo(START);
+
+    run(0, 3, YEAR, YEAR, YEAR);
+    assertThat(clock.tokenTimeMs()).isEqualTo(START + YEAR);
+  }
+
+  @Test
+  void aDowntimeIsNoStep() {
+    run(0, 1, 0);
+    restartWith(YEAR);
+    run(0, 1, YEAR);
+
+    assertThat(clock.doubtedStepMs()).isZero();
+  }
 }

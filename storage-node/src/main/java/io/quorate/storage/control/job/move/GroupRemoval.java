@@ -153,7 +153,8 @@ final class GroupRemoval {
    */
   static Deadline deadline(MoveWork work) {
     return new Deadline.At(
-        work.getEmptiedAtMs() + DEADLINE_MS,
+        work.getEmptiedAtMs(),
+        DEADLINE_MS,
         "the group has no shards, but has waited an hour for its archive, another job or the recovery of a group; check quorate cluster health, and remove it again");
   }
 

@@ -289,7 +289,8 @@ public final class Reverts implements JobKind {
         job.getRevert().getWriting()
             ? Deadline.WITHOUT_PROGRESS
             : new Deadline.At(
-                job.getStartedAtMs() + MAX_PREPARATION_MS,
+                job.getStartedAtMs(),
+                MAX_PREPARATION_MS,
                 "it waited an hour for the groups " + groupIds));
   }
 
