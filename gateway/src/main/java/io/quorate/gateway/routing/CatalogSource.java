@@ -3,6 +3,7 @@ package io.quorate.gateway.routing;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -45,6 +46,11 @@ public interface CatalogSource {
 
   /** Throws UNAVAILABLE if the catalog is older than the operator allows. */
   default void requireUnexpired() {}
+
+  /** The catalog's age, if this source tracks it. */
+  default Optional<CatalogAge> age() {
+    return Optional.empty();
+  }
 
   /** Reports a stale epoch or an unknown leader, which triggers a catalog refresh. */
   void suspectStale();

@@ -23,6 +23,7 @@ import io.vertx.grpc.client.GrpcClientResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +112,11 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   public boolean expired() {
     Published now = published;
     return now != null && age.isExpired(now.view());
+  }
+
+  @Override
+  public Optional<CatalogAge> age() {
+    return Optional.of(age);
   }
 
   @Override

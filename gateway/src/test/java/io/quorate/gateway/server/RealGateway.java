@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.batch.BatchLimits;
+import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.HostPort;
@@ -22,13 +23,22 @@ public final class RealGateway {
    * @param secret of the cluster
    */
   public static Gateway of(Vertx vertx, String secret, List<HostPort> nodes) {
+    return of(vertx, secret, nodes, 0, Optional.empty());
+  }
+
+  static Gateway of(
+      Vertx vertx,
+      String secret,
+      List<HostPort> nodes,
+      long maxCatalogAgeMs,
+      Optional<EtcdConfig> etcd) {
     HostPort anyPort = new HostPort("127.0.0.1", 0);
     GatewayConfig config =
         new GatewayConfig(
             "test",
             anyPort,
             anyPort,
-            0,
+            maxCatalogAgeMs,
             nodes,
             GatewayConfig.Tls.NONE,
             new UpstreamOptions(secret, Optional.empty(), 1_000, 1_000),
@@ -47,7 +57,7 @@ public final class RealGateway {
             true,
             Map.of(),
             GatewayConfig.Telemetry.NONE,
-            Optional.empty());
+            etcd);
     return new Gateway(vertx, config, new Modules(vertx, config), List.of());
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.gateway.admin.health;
 
 import static io.quorate.gateway.admin.action.NodeFanOut.DEADLINE_MS;
 
+import io.quorate.client.admin.Finding;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
@@ -18,6 +19,8 @@ import io.vertx.core.Vertx;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -113,7 +116,7 @@ public final class ClusterProbe {
       return round(catalogs, nodes);
     }
     ask(catalog, nodes)
-        .map(observation -> ClusterView.assess(observation, nodes.brokenLinks()))
+        .map(observation -> ClusterView.assess(observation, ownFindings(catalogs, nodes)))
         .onSuccess(
             view -> {
               if (latest.get() == mine) { // A newer round may have finished first.
@@ -127,6 +130,15 @@ public final class ClusterProbe {
               mine.result.handle(ended);
             });
     return mine.result.future();
+  }
+
+  private static List<Finding> ownFindings(CatalogSource catalogs, NodeClient nodes) {
+    List<Finding> findings = new ArrayList<>(LinkAssessment.ofGateway(nodes.brokenLinks()));
+    catalogs
+        .age()
+        .flatMap(age -> CatalogAssessment.assess(age, catalogs.current()))
+        .ifPresent(findings::add);
+    return findings;
   }
 
   private Future<ClusterObservation> ask(CatalogView catalog, NodeClient nodes) {

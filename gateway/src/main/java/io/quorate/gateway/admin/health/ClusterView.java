@@ -17,7 +17,6 @@ import io.quorate.proto.job.ObservedJobs;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -44,13 +43,11 @@ public record ClusterView(
   private static final int MAX_NAMED = 6;
 
   public static ClusterView assess(ClusterObservation observation) {
-    return assess(observation, Map.of());
+    return assess(observation, List.of());
   }
 
-  /**
-   * The view of a gateway that reaches some nodes only through relays, which are given by node id.
-   */
-  static ClusterView assess(ClusterObservation observation, Map<String, String> relays) {
+  /** The view of a gateway that has these findings about itself. */
+  static ClusterView assess(ClusterObservation observation, List<Finding> ofGateway) {
     CatalogView catalog = observation.catalog();
     List<NodeInfo> nodes =
         catalog.getNodesList().stream()
@@ -66,7 +63,7 @@ public record ClusterView(
         catalog.getJobsList().stream().map(job -> Job.of(job).info(observed)).toList();
     TreeSet<String> versions = new TreeSet<>(OLDEST_FIRST);
     nodes.stream().map(NodeInfo::version).filter(v -> !v.isEmpty()).forEach(versions::add);
-    List<Finding> findings = findings(observation, relays, nodes, groups, versions);
+    List<Finding> findings = findings(observation, ofGateway, nodes, groups, versions);
     String state = state(nodes, groups, findings).id();
     String checkedAt = observation.at().toString();
     ClusterInfo cluster =
@@ -151,13 +148,13 @@ public record ClusterView(
 
   private static List<Finding> findings(
       ClusterObservation observation,
-      Map<String, String> relays,
+      List<Finding> ofGateway,
       List<NodeInfo> nodes,
       List<GroupInfo> groups,
       TreeSet<String> versions) {
     FindingCollector findings = new FindingCollector();
-    findings.addAll(RootCauses.of(nodes, groups, LinkAssessment.betweenNodes(observation)));
-    findings.addAll(LinkAssessment.ofGateway(relays));
+    findings.addAll(
+        RootCauses.of(nodes, groups, LinkAssessment.betweenNodes(observation), ofGateway));
     if (versions.size() > 1) {
       List<String> outdated =
           nodes.stream()

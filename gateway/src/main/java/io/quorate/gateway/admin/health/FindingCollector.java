@@ -39,7 +39,7 @@ final class FindingCollector {
     return all.stream().sorted(WORST_FIRST).toList();
   }
 
-  private static boolean stopsCatalog(Finding finding) {
+  static boolean stopsCatalog(Finding finding) {
     return finding.code().equals("no_quorum") && finding.subject().equals(CatalogKeys.GROUP);
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.proto.health.GroupMembers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ import java.util.Set;
  * <p>Equal findings of several groups are merged. A replica that is down is explained by its node's
  * finding, by a broken link to its leader, or else by its own most specific one, and so is the
  * voter that its group lacks. A lost quorum remains a finding of its own, because it has a remedy
- * of its own.
+ * of its own. If it is that of {@code meta}, it explains the stale catalogs.
  */
 final class RootCauses {
   /** Findings that any replica that is down can have. Each explains those after it. */
@@ -44,10 +45,14 @@ final class RootCauses {
   private RootCauses() {}
 
   static List<Finding> of(
-      List<NodeInfo> nodes, List<GroupInfo> groups, Map<List<String>, Finding> links) {
+      List<NodeInfo> nodes,
+      List<GroupInfo> groups,
+      Map<List<String>, Finding> links,
+      List<Finding> ofGateway) {
     RootCauses all = new RootCauses();
     nodes.forEach(all::addNode);
     links.forEach(all::addLink);
+    ofGateway.forEach(finding -> all.causes.put(finding.message(), new Cause(finding)));
     groups.forEach(all::addGroup);
     return all.causes.values().stream().map(Cause::finding).toList();
   }
@@ -88,8 +93,22 @@ final class RootCauses {
     for (Finding finding : open) {
       if (isExplained && MISSING_VOTER.contains(finding.code())) {
         absences.forEach(cause -> cause.orElseThrow().addConsequence(group, finding));
+      } else if (FindingCollector.stopsCatalog(finding)) {
+        explainStaleCatalogs(group, merge(group, finding));
       } else {
         merge(group, finding);
+      }
+    }
+  }
+
+  /** An error remains, because the lost quorum does not say that a gateway rejects its clients. */
+  private void explainStaleCatalogs(GroupInfo meta, Cause lostQuorum) {
+    for (Iterator<Cause> others = causes.values().iterator(); others.hasNext(); ) {
+      Finding other = others.next().finding();
+      if (other.code().equals(CatalogAssessment.STALE)
+          && other.severity().equals(FindingCollector.WARNING)) {
+        lostQuorum.addConsequence(meta, other);
+        others.remove();
       }
     }
   }

@@ -6,10 +6,17 @@ import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.MovableClock;
 import io.quorate.gateway.fake.TestCatalogs;
 import io.quorate.gateway.fake.TestCluster;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ClusterProbeTest {
   @Test
@@ -45,6 +52,38 @@ final class ClusterProbeTest {
               .await();
       assertThat(view.observation().nodes().get("n3"))
           .isEqualTo(new NodeAnswer.Silent("node n7 replies at its address"));
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  private record AgedCatalog(CatalogView current, Optional<CatalogAge> age)
+      implements CatalogSource {
+    @Override
+    public void suspectStale() {}
+  }
+
+  @ParameterizedTest
+  @CsvSource({"14, 9, ''", "14, 11, warning", "14, 31, error", "13, 31, ''"})
+  void aGatewayReportsItsOwnStaleCatalog(int formatLevel, int ageSeconds, String severity) {
+    TestCluster cluster = new TestCluster(3);
+    CatalogView.Builder catalog = cluster.catalog().toBuilder();
+    catalog.getClusterBuilder().setFormatLevel(formatLevel);
+    CatalogAge age = new CatalogAge(30_000, () -> ageSeconds * 1_000_000_000L);
+    age.confirm(0);
+    Vertx vertx = Vertx.vertx();
+    try {
+      ClusterView view =
+          new ClusterProbe(vertx, new MovableClock())
+              .view(new AgedCatalog(catalog.build(), Optional.of(age)), new FakeNodes(cluster))
+              .await();
+
+      assertThat(
+              view.health().findings().stream()
+                  .filter(finding -> finding.code().equals("catalog_stale"))
+                  .map(finding -> finding.severity())
+                  .collect(Collectors.joining()))
+          .isEqualTo(severity);
     } finally {
       vertx.close().await();
     }

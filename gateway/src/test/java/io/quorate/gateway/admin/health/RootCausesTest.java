@@ -76,7 +76,11 @@ final class RootCausesTest {
   @Test
   void slowNodesWhoseIdsContainThoseOfGroupsStayApart() {
     assertThat(
-            RootCauses.of(List.of(), List.of(lagging("g1", "pg1"), lagging("g2", "pg2")), Map.of()))
+            RootCauses.of(
+                List.of(),
+                List.of(lagging("g1", "pg1"), lagging("g2", "pg2")),
+                Map.of(),
+                List.of()))
         .extracting(Finding::subject)
         .containsExactly("g1@pg1", "g2@pg2");
   }
@@ -150,7 +154,10 @@ final class RootCausesTest {
 
   @Test
   void aGatewayNamesItsOwnBrokenLink() {
-    assertThat(ClusterView.assess(cluster.observe(), Map.of("n2", "n3")).health().findings())
+    assertThat(
+            ClusterView.assess(cluster.observe(), LinkAssessment.ofGateway(Map.of("n2", "n3")))
+                .health()
+                .findings())
         .singleElement()
         .extracting(Finding::message)
         .asString()
@@ -169,5 +176,18 @@ final class RootCausesTest {
     assertThat(cluster.silence("n2").view().health().findings())
         .extracting(Finding::message)
         .contains("The followers in g1 name n2 as their leader, but this gateway can't reach it");
+  }
+
+  @Test
+  void aLostMetaExplainsStaleCatalogs() {
+    cluster.node(
+        "n1", node -> node.addFindings(error("catalog_stale").toBuilder().setSeverity("warning")));
+    assertThat(only().code()).isEqualTo("catalog_stale");
+
+    List<Finding> findings = cluster.silence("n2", "n3").view().health().findings();
+
+    assertThat(findings).extracting(Finding::code).doesNotContain("catalog_stale");
+    assertThat(findings.get(0).subject()).isEqualTo("meta");
+    assertThat(findings.get(0).consequences()).containsExactly("catalog_stale");
   }
 }

@@ -21,6 +21,9 @@ public final class CatalogAge {
   /** The time within which changes reach all servers. */
   public static final long PROMISED_MS = 5_000;
 
+  /** The age above which health reports it: longer than an election and a change of the source. */
+  private static final long REPORTED_MS = 10_000;
+
   /**
    * Smaller gains are ignored, so that two nodes that follow each other gain nothing from the drift
    * of their clocks.
@@ -74,6 +77,11 @@ public final class CatalogAge {
   /** Whether all nodes send confirmations. Until then, a current catalog can seem old. */
   public static boolean isReliableIn(CatalogView view) {
     return FormatLevel.LONG_RUNNING.isActiveIn(view);
+  }
+
+  /** Whether the catalog is old enough for a finding. */
+  public boolean needsFinding(CatalogView view) {
+    return isExpired(view) || (ms() > REPORTED_MS && isReliableIn(view));
   }
 
   /** Whether the catalog is older than the operator allows. */

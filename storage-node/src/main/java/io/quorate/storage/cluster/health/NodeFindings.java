@@ -19,8 +19,6 @@ public record NodeFindings(
     CatalogFeed feed,
     DiskSpace disk,
     Optional<LiveCredentials> tls) {
-  /** Longer than an election and a change of the source take. */
-  private static final long STALE_CATALOG_MS = 10_000;
 
   /** Adds the findings, and the facts that they are based on, to the node's status. */
   public void addTo(NodeStatus.Builder status) {
@@ -52,10 +50,7 @@ public record NodeFindings(
   private Optional<Finding> staleCatalog() {
     CatalogAge age = feed.age();
     return feed.current()
-        .filter(
-            view ->
-                CatalogAge.isReliableIn(view)
-                    && (age.ms() > STALE_CATALOG_MS || age.isExpired(view)))
+        .filter(age::needsFinding)
         .map(
             view ->
                 Findings.warning(
