@@ -5,7 +5,6 @@ import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +21,7 @@ final class DroppedTrailers extends Http2ConnectionAdapter {
 
   private final Http2Connection.Listener vertx;
 
-  private DroppedTrailers(Http2Connection.Listener vertx) {
+  DroppedTrailers(Http2Connection.Listener vertx) {
     this.vertx = vertx;
   }
 
@@ -38,7 +37,9 @@ final class DroppedTrailers extends Http2ConnectionAdapter {
     try {
       vertx.onStreamClosed(stream);
     } catch (NullPointerException e) {
-      if (Stream.of(e.getStackTrace()).limit(1).noneMatch(DroppedTrailers::cancelsWrite)) {
+      // HotSpot omits the stack trace of an exception that compiled code throws often.
+      StackTraceElement[] frames = e.getStackTrace();
+      if (frames.length > 0 && !cancelsWrite(frames[0])) {
         throw e;
       }
       log.debug("stream closed before its trailers were sent stream={}", stream.id());
