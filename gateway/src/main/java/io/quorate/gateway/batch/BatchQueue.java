@@ -1,20 +1,18 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.proto.fair.FairQueue;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Limits;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Operations pending for the next batch to a group: a fair queue between tenants, by cost. It is
+ * Operations pending for the next batch to a group: a fair queue between tenants, by work. It is
  * bounded for backpressure: when it is full it sheds load, dropping the newest operation of the
  * tenant with the most pending. On its event loop only.
  */
 final class BatchQueue<O, R> {
-  /** Fixed cost of an operation, in bytes, so that small operations are not free. */
-  private static final long OPERATION_COST = 1 << 10;
-
-  private static final long TURN_COST = 8 * OPERATION_COST;
+  private static final long QUANTUM = 8L * Work.OPERATION;
 
   /** Limit on a batch's estimated response size, since other operations wait behind it. */
   private static final long BATCH_RESPONSE_BYTES = 1 << 20;
@@ -22,16 +20,12 @@ final class BatchQueue<O, R> {
   private final BatchLimits limits;
   private final BatchCoalescer.Member coalescer;
   private final FairQueue<PendingOperation<O, R>> waiting =
-      new FairQueue<>(TURN_COST, BatchQueue::costOf);
+      new FairQueue<>(QUANTUM, pending -> pending.work);
   private long bytes;
 
   BatchQueue(BatchLimits limits, BatchCoalescer.Member coalescer) {
     this.limits = limits;
     this.coalescer = coalescer;
-  }
-
-  private static long costOf(PendingOperation<?, ?> pending) {
-    return OPERATION_COST + pending.bytes + pending.responseBytes;
   }
 
   int size() {
@@ -47,7 +41,7 @@ final class BatchQueue<O, R> {
   List<PendingOperation<O, R>> add(PendingOperation<O, R> pending) {
     List<PendingOperation<O, R>> shed = new ArrayList<>(0);
     while (isFull(pending)) {
-      PendingOperation<O, R> displaced = waiting.displace(pending.tenantId, costOf(pending));
+      PendingOperation<O, R> displaced = waiting.displace(pending.line(), pending.work);
       if (displaced == null) {
         shed.add(pending);
         return shed;
@@ -55,7 +49,11 @@ final class BatchQueue<O, R> {
       left(displaced);
       shed.add(displaced);
     }
-    waiting.add(pending.tenantId, pending);
+    if (pending.isRenewal()) {
+      waiting.addUrgent(pending.line(), pending);
+    } else {
+      waiting.add(pending.line(), pending);
+    }
     entered(pending);
     return shed;
   }
@@ -70,7 +68,7 @@ final class BatchQueue<O, R> {
     for (int i = operations.size() - 1; i >= 0; i--) {
       PendingOperation<O, R> pending = operations.get(i);
       if (!pending.done()) {
-        waiting.putBack(pending.tenantId, pending);
+        waiting.putBack(pending.line(), pending);
         entered(pending);
       }
     }
@@ -92,21 +90,24 @@ final class BatchQueue<O, R> {
   }
 
   /** Removes the operations of the next batch. */
-  List<PendingOperation<O, R>> take(int maxOperations) {
+  List<PendingOperation<O, R>> take(int maxOperations, long maxWork) {
     List<PendingOperation<O, R>> taken = new ArrayList<>(Math.min(waiting.size(), maxOperations));
     long takenBytes = 0;
+    long work = 0;
     long responseBytes = 0;
     PendingOperation<O, R> next = waiting.peek();
     while (next != null
         && taken.size() < maxOperations
         && (taken.isEmpty()
             || (takenBytes + next.bytes <= Limits.MAX_REQUEST_BYTES
+                && work + next.work <= maxWork
                 && responseBytes + next.responseBytes <= BATCH_RESPONSE_BYTES))) {
       waiting.poll();
       left(next);
       if (!next.done() && next.requireWanted()) {
         taken.add(next);
         takenBytes += next.bytes;
+        work += next.work;
         responseBytes += next.responseBytes;
       }
       next = waiting.peek();

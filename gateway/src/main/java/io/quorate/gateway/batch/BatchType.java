@@ -3,6 +3,7 @@ package io.quorate.gateway.batch;
 import io.quorate.gateway.metrics.BatchKind;
 import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.routing.RoutingTable;
@@ -48,6 +49,11 @@ interface BatchType<O, R> {
 
   /** Estimated size of an operation in a batch. */
   int bytesOf(O operation);
+
+  long estimate(WorkEstimates estimates, O operation);
+
+  /** Records the work that a node has reported. */
+  void correct(WorkEstimates estimates, O operation, long work);
 
   Buffer encode(String groupId, List<PendingOperation<O, R>> operations, RoutingTable table);
 

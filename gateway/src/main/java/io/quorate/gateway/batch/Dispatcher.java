@@ -8,6 +8,7 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Cut;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
@@ -65,6 +66,7 @@ public final class Dispatcher {
             metrics,
             slow,
             traces,
+            new WorkEstimates(),
             new BatchCoalescer(),
             new BatchCoalescer());
     this.batchers = new GroupBatchers(shared);
@@ -389,6 +391,7 @@ public final class Dispatcher {
         tenantId,
         type.bytesOf(operation) + contextBytes,
         batchers.sizes(type).expected(tenantId),
+        type.estimate(shared.estimates(), operation),
         timer().nanoTime(),
         deadlineNanos,
         shared.traces().current(),

@@ -10,8 +10,10 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.grpc.GroupLeader;
 import io.quorate.proto.routing.GroupRoute;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation that must wait at the leader, for a lock or for a two-phase commit, is sent in a
  * frame of its own, which does not count as a batch in flight. So it delays no other operation.
  *
+ * <p>A batcher of one tenant has what {@link GroupSharing} keeps out of the common frames.
+ *
  * <p>On its event loop only.
  */
 final class GroupBatcher<O, R> {
@@ -51,6 +55,7 @@ final class GroupBatcher<O, R> {
       GatewayMetrics metrics,
       SlowLog slow,
       Traces traces,
+      WorkEstimates estimates,
       BatchCoalescer writes,
       BatchCoalescer reads) {
     /** Scans and large values are slow, so they get their own coalescer: gets must not wait. */
@@ -94,6 +99,8 @@ final class GroupBatcher<O, R> {
   private final Shared shared;
   private final LoopTimer timer;
   private final GroupLeader leader;
+  private final GroupSharing sharing;
+  private final boolean isOfOneTenant;
   private final ResponseSizes responseSizes;
   private final Rerouter<O, R> rerouter;
   private final BatchQueue<O, R> queue;
@@ -107,6 +114,7 @@ final class GroupBatcher<O, R> {
   private int reportedWaiting;
   private int attempt;
   private int replica;
+  private long lastFrameNanos;
   private boolean pumpDue;
   private boolean pausing;
   private boolean backingOff;
@@ -117,6 +125,8 @@ final class GroupBatcher<O, R> {
       BatchType<O, R> type,
       Shared shared,
       GroupLeader leader,
+      GroupSharing sharing,
+      boolean isOfOneTenant,
       ResponseSizes responseSizes,
       Rerouter<O, R> rerouter) {
     this.group = group;
@@ -125,9 +135,12 @@ final class GroupBatcher<O, R> {
     this.shared = shared;
     this.timer = shared.timer();
     this.leader = leader;
+    this.sharing = sharing;
+    this.isOfOneTenant = isOfOneTenant;
     this.responseSizes = responseSizes;
     this.rerouter = rerouter;
-    this.coalescer = shared.coalescer(traits).join(this::pumpSoon);
+    this.coalescer =
+        (isOfOneTenant ? new BatchCoalescer() : shared.coalescer(traits)).join(this::pumpSoon);
     this.queue = new BatchQueue<>(shared.limits(), coalescer);
   }
 
@@ -150,6 +163,11 @@ final class GroupBatcher<O, R> {
 
   boolean idle() {
     return queue.size() == 0 && inFlight.isEmpty() && waiting.isEmpty();
+  }
+
+  /** Whether it belongs to a tenant that has nothing pending. */
+  boolean isDisposable() {
+    return isOfOneTenant && idle() && reportedWaiting == 0;
   }
 
   /** Releases an idle batcher. */
@@ -210,17 +228,34 @@ final class GroupBatcher<O, R> {
   private void pump() {
     pumpDue = false;
     while (maySend() && !pause()) {
+      List<PendingOperation<O, R>> taken =
+          queue.take(traits.maxOperations(), sharing.frameWork(isOfOneTenant));
+      shedLate(taken);
       List<PendingOperation<O, R>> operations =
-          WriteOrder.sendable(queue.take(traits.maxOperations()), timer, rerouter::resubmit);
+          WriteOrder.sendable(taken, timer, rerouter::resubmit);
       if (!operations.isEmpty()) {
         send(operations);
       }
     }
   }
 
+  /**
+   * Rejects what has spent most of its time in the queue, and would probably miss its deadline.
+   * Under overload, the group would otherwise work only for callers that have given up.
+   */
+  private void shedLate(List<PendingOperation<O, R>> taken) {
+    long now = timer.nanoTime();
+    for (PendingOperation<O, R> pending : taken) {
+      if (pending.deadlineNanos - now < Math.min(3 * lastFrameNanos, now - pending.queuedNanos)) {
+        expire(pending);
+      }
+    }
+    taken.removeIf(PendingOperation::done);
+  }
+
   /** Whether to linger; if so, a timer triggers the send. */
   private boolean pause() {
-    long nanos = traits.isAlone() ? 0 : coalescer.pauseNanos(timer.nanoTime());
+    long nanos = traits.isAlone() || isOfOneTenant ? 0 : coalescer.pauseNanos(timer.nanoTime());
     if (nanos > 0 && !pausing) {
       pausing = true;
       timer.scheduleNanos(
@@ -249,8 +284,17 @@ final class GroupBatcher<O, R> {
     Buffer bytes = type.encode(group.groupId(), operations, shared.routing().table());
     shared.metrics().batch(traits.batchKind(), operations.size(), bytes.length());
     long timeoutMs = Math.max(1, (latest - now) / 1_000_000);
+    if (isOfOneTenant) {
+      // The first operation is the oldest, and must learn in time that nothing was applied.
+      long leftMs = (operations.get(0).deadlineNanos - now) / 1_000_000;
+      bytes =
+          Buffer.buffer(
+                  WriteFrames.writePatience((int) Math.max(1, leftMs / 2), new ByteWriter(8))
+                      .toByteArray())
+              .appendBuffer(bytes);
+    }
     Future<Buffer> call =
-        traits.isLarge()
+        traits.isLarge() || (isOfOneTenant && !traits.writes())
             ? shared.nodes().callAside(frame.nodeId(), traits.method(), bytes, timeoutMs)
             : shared.nodes().call(frame.nodeId(), traits.method(), bytes, timeoutMs);
     call.onComplete(response -> completed(frame, response.result(), response.cause()));
@@ -336,7 +380,26 @@ final class GroupBatcher<O, R> {
       failed(frame, failed.code(), failed.detail(), failed.leaderId());
     } else if (reply instanceof Reply.Results<R> results) {
       recordTimes(frame, null, results.times());
+      recordWork(frame, results.work());
       succeeded(frame, results.results());
+    }
+  }
+
+  private void recordWork(Frame<O, R> frame, @Nullable WorkReport report) {
+    if (!frame.waits()) {
+      lastFrameNanos = timer.nanoTime() - frame.sentNanos();
+    }
+    if (report == null) {
+      return;
+    }
+    // A follower sees only stale reads, so it can't know that a tenant is alone.
+    if (report.isShared() || !traits.anyReplica()) {
+      sharing.reported(report.isShared() && shared.routing().table().hasPatientFrames());
+    }
+    for (int i = 0; i < report.work().length; i++) {
+      if (report.work()[i] > 0) {
+        type.correct(shared.estimates(), frame.operations().get(i).operation, report.work()[i]);
+      }
     }
   }
 

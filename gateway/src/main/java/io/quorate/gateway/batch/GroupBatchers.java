@@ -23,7 +23,10 @@ final class GroupBatchers {
 
   private static final class Group {
     final GroupLeader leader = new GroupLeader();
-    final Map<BatchType<?, ?>, GroupBatcher<?, ?>> batchers = new LinkedHashMap<>();
+    final GroupSharing sharing = new GroupSharing();
+
+    /** The common batchers by their types, and those of one tenant by their flows. */
+    final Map<Object, GroupBatcher<?, ?>> batchers = new LinkedHashMap<>();
 
     boolean idle() {
       return batchers.values().stream().allMatch(GroupBatcher::idle);
@@ -57,13 +60,21 @@ final class GroupBatchers {
   @SuppressWarnings("unchecked") // A type's batcher has operations of that type.
   <O, R> void submit(GroupRoute route, BatchType<O, R> type, PendingOperation<O, R> pending) {
     Group group = group(route.groupId());
+    boolean isCommon = group.sharing.admitsToCommon(type, pending);
     GroupBatcher<O, R> batcher =
         (GroupBatcher<O, R>)
             group.batchers.computeIfAbsent(
-                type,
+                isCommon ? type : new GroupSharing.Flow(type, pending.tenantId),
                 ignored ->
                     new GroupBatcher<>(
-                        route, type, shared, group.leader, sizes(type), new Rerouting<>(type)));
+                        route,
+                        type,
+                        shared,
+                        group.leader,
+                        group.sharing,
+                        !isCommon,
+                        sizes(type),
+                        new Rerouting<>(type)));
     batcher.submit(route, pending);
   }
 
@@ -78,6 +89,7 @@ final class GroupBatchers {
     for (String groupId : List.copyOf(groups.keySet())) {
       Group group = group(groupId);
       List.copyOf(group.batchers.values()).forEach(batcher -> batcher.sweep(nowNanos));
+      group.batchers.values().removeIf(GroupBatcher::isDisposable);
       if (!shared.routing().table().hasGroup(groupId) && group.idle()) {
         group.batchers.values().forEach(GroupBatcher::close);
         groups.remove(groupId);

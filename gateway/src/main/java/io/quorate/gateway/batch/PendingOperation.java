@@ -2,6 +2,8 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.trace.TracedRequest;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.FairQueue;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.WriteContext;
 import io.quorate.proto.routing.GroupRoute;
@@ -29,6 +31,12 @@ final class PendingOperation<O, R> {
 
   /** Estimated size of its response. */
   final int responseBytes;
+
+  /** Its estimated {@link Work}. */
+  final long work;
+
+  /** Set while {@link GroupSharing} counts it. */
+  @Nullable Runnable onLeavingCommonFrames;
 
   /** When it was submitted. */
   final long sinceNanos;
@@ -73,6 +81,7 @@ final class PendingOperation<O, R> {
       int tenantId,
       int bytes,
       int responseBytes,
+      long estimate,
       long sinceNanos,
       long deadlineNanos,
       @Nullable TracedRequest traced,
@@ -82,6 +91,8 @@ final class PendingOperation<O, R> {
     this.tenantId = tenantId;
     this.bytes = bytes;
     this.responseBytes = responseBytes;
+    // Nodes of earlier releases report no work, so only sizes are known of them.
+    this.work = Math.max(estimate, (long) Work.OPERATION + bytes + responseBytes);
     this.sinceNanos = sinceNanos;
     this.deadlineNanos = deadlineNanos;
     this.traced = traced;
@@ -120,6 +131,22 @@ final class PendingOperation<O, R> {
     return tenant.groupOf(spansGroups ? TenantRoute.HOME_SHARD : shard);
   }
 
+  boolean isRenewal() {
+    return operation instanceof Operation write && write.plain() instanceof Operation.KeepLease;
+  }
+
+  /** Its line in a fair queue. */
+  int line() {
+    return isRenewal() ? FairQueue.renewalsOf(tenantId) : tenantId;
+  }
+
+  void leaveCommonFrames() {
+    if (onLeavingCommonFrames != null) {
+      onLeavingCommonFrames.run();
+      onLeavingCommonFrames = null;
+    }
+  }
+
   boolean overdue(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }
@@ -127,6 +154,7 @@ final class PendingOperation<O, R> {
   void complete(R result) {
     if (!done) {
       done = true;
+      leaveCommonFrames();
       load.leave(this);
       deliver(() -> promise.complete(result));
     }
@@ -135,6 +163,7 @@ final class PendingOperation<O, R> {
   void fail(ErrorCode code, String detail) {
     if (!done) {
       done = true;
+      leaveCommonFrames();
       load.leave(this);
       boolean isUnknown = maybeApplied && code.fate() == ErrorCode.Fate.NOT_APPLIED;
       ErrorCode reported = isUnknown ? ErrorCode.OUTCOME_UNKNOWN : code;

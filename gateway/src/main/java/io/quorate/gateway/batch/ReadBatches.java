@@ -2,6 +2,7 @@ package io.quorate.gateway.batch;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
@@ -100,6 +101,16 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
     }
     ReadOperation.Scan scan = (ReadOperation.Scan) operation;
     return OVERHEAD_BYTES + scan.start().length + scan.end().length + 3 * scan.shards().length;
+  }
+
+  @Override
+  public long estimate(WorkEstimates estimates, ReadOperation operation) {
+    return estimates.of(operation);
+  }
+
+  @Override
+  public void correct(WorkEstimates estimates, ReadOperation operation, long work) {
+    estimates.correct(operation, work);
   }
 
   @Override

@@ -58,7 +58,9 @@ final class TenantLoad {
     Load load = loads.computeIfAbsent(pending.tenantId, ignored -> new Load(limits.tenantBytes()));
     boolean waits =
         isLarge(pending.bytes) && !(load.waiting.isEmpty() && hasCapacity(load, pending));
-    if (load.operations >= limits.tenantOperations()
+    // A tenant that overloads itself must not lose its leases.
+    int most = limits.tenantOperations() * (pending.isRenewal() ? 2 : 1);
+    if (load.operations >= most
         || (waits && load.waitingBytes + pending.bytes > WAITING_PART * limits.tenantBytes())) {
       return ErrorCode.TOO_MANY_REQUESTS.error("this tenant has too many requests in flight");
     }

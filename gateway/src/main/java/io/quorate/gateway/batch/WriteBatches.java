@@ -2,6 +2,7 @@ package io.quorate.gateway.batch;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
@@ -44,6 +45,16 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE, REVISE -> OVERHEAD_BYTES;
       case IDEMPOTENT -> bytesOf(((Operation.Idempotent) operation).operation());
     };
+  }
+
+  @Override
+  public long estimate(WorkEstimates estimates, Operation operation) {
+    return estimates.of(operation);
+  }
+
+  @Override
+  public void correct(WorkEstimates estimates, Operation operation, long work) {
+    estimates.correct(operation, work);
   }
 
   @Override

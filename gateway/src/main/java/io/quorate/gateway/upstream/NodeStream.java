@@ -116,6 +116,7 @@ final class NodeStream {
     request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
     request.headers().set(DataFrame.TIMES_HEADER, "1");
     request.headers().set(DataFrame.DETAILS_HEADER, "1");
+    request.headers().set(DataFrame.WORK_HEADER, "1");
     openedNanos = System.nanoTime();
     UpstreamDataStream made =
         new UpstreamDataStream(

@@ -32,6 +32,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   private static final CharSequence TE = HttpHeaders.createOptimized("te");
   private static final CharSequence TIMES = HttpHeaders.createOptimized(DataFrame.TIMES_HEADER);
   private static final CharSequence DETAILS = HttpHeaders.createOptimized(DataFrame.DETAILS_HEADER);
+  private static final CharSequence WORK = HttpHeaders.createOptimized(DataFrame.WORK_HEADER);
   private static final CharSequence TRAILERS = HttpHeaders.createOptimized("trailers");
 
   /** Propagates the deadline, so that a node stops working for a caller that has timed out. */
@@ -55,6 +56,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     request.putHeader(TE, TRAILERS);
     request.putHeader(TIMES, "1");
     request.putHeader(DETAILS, "1");
+    request.putHeader(WORK, "1");
     request.putHeader(TIMEOUT, timeoutMs + "m");
     request.exceptionHandler(ignored -> {}); // The response future reports the failure too.
     request.end(frame(message));

@@ -2,6 +2,7 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
@@ -186,8 +187,10 @@ final class SimulatedNode {
 
   /** What DataService does with a frame. */
   void handle(String method, Buffer request, Consumer<Buffer> reply) {
+    ByteReader in = CallFrames.reader(request);
+    int patienceMs = WriteFrames.readPatience(in);
     if (method.equals(Methods.DATA_WRITE.fullName())) {
-      WriteFrames.Request frame = WriteFrames.readRequest(CallFrames.reader(request));
+      WriteFrames.Request frame = WriteFrames.readRequest(in);
       Consumer<Reply<Outcome>> done = answer -> reply.accept(writeReply(answer));
       Group group = serving(frame.groupId());
       if (group == null) {
@@ -195,22 +198,23 @@ final class SimulatedNode {
       } else if (frame.waitMs() > 0) {
         new WaitingCalls(group, frame.waitMs()).write(frame.operations(), done);
       } else {
-        group.write(frame.operations(), done);
+        group.write(frame.operations(), patienceMs, done);
         requireBounded(group);
       }
     } else {
-      ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader(request));
+      ReadFrames.Request frame = ReadFrames.readRequest(in);
       Consumer<Reply<ReadResult>> done = answer -> reply.accept(readReply(answer));
       Group group = serving(frame.groupId());
       if (group == null) {
         done.accept(new Reply.Failed<>(ErrorCode.NOT_LEADER, "not here", ""));
       } else {
-        read(group, frame, TxnSabotage.reads(cluster.mistake(), group, frame, done));
+        read(group, frame, patienceMs, TxnSabotage.reads(cluster.mistake(), group, frame, done));
       }
     }
   }
 
-  private void read(Group group, ReadFrames.Request frame, Consumer<Reply<ReadResult>> done) {
+  private void read(
+      Group group, ReadFrames.Request frame, int patienceMs, Consumer<Reply<ReadResult>> done) {
     if (frame.operations().get(0) instanceof ReadOperation.Commits commits && commits.upTo() != 0) {
       world.count(Coverage.ALIGNED_SCAN);
     }
@@ -218,7 +222,7 @@ final class SimulatedNode {
       world.count(Coverage.WAITING_READ);
       new WaitingCalls(group, frame.waitMs()).read(frame, done);
     } else {
-      group.read(hastened(frame), done);
+      group.read(hastened(frame), patienceMs, done);
     }
   }
 

@@ -73,6 +73,32 @@ public final class FairQueue<T> {
     count(line, item, 1);
   }
 
+  /** As {@link #add}, but a line that was empty is served next. */
+  public void addUrgent(int tenantId, T item) {
+    Line<T> line = lines.get(tenantId);
+    if (line == null || line.items.isEmpty()) {
+      putBack(tenantId, item);
+    } else {
+      add(tenantId, item);
+    }
+  }
+
+  /**
+   * The line for a tenant's lease renewals, which must not wait behind its other requests. It has
+   * the share of any other line, so a flood of renewals starves nobody.
+   */
+  public static int renewalsOf(int tenantId) {
+    return ~tenantId;
+  }
+
+  /** Charges a competing line for what a served item cost beyond its estimate, or refunds it. */
+  public void correct(int tenantId, long extraCost) {
+    Line<T> line = lines.get(tenantId);
+    if (line != null && turns.size() > 1) {
+      line.credit -= extraCost;
+    }
+  }
+
   /** Requeues a removed item at the head of its tenant's line; an empty line is served next. */
   public void putBack(int tenantId, T item) {
     Line<T> line = lines.computeIfAbsent(tenantId, Line::new);

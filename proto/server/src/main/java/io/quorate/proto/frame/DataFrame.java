@@ -37,6 +37,9 @@ public enum DataFrame {
    */
   public static final String DETAILS_HEADER = "quorate-details";
 
+  /** A caller that sends this header gets a {@link WorkReport} in replies. */
+  public static final String WORK_HEADER = "quorate-work";
+
   private static final DataFrame[] ALL = values();
 
   private final int number;

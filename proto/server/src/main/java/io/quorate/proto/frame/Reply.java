@@ -14,8 +14,14 @@ public sealed interface Reply<T> {
    * The results of the operations.
    *
    * @param times null unless the caller requested timings
+   * @param work null unless the caller requested it
    */
-  record Results<T>(List<T> results, @Nullable NodeTimes times) implements Reply<T> {
+  record Results<T>(List<T> results, @Nullable NodeTimes times, @Nullable WorkReport work)
+      implements Reply<T> {
+    public Results(List<T> results, @Nullable NodeTimes times) {
+      this(results, times, null);
+    }
+
     public Results(List<T> results) {
       this(results, null);
     }
@@ -42,7 +48,7 @@ public sealed interface Reply<T> {
   default Reply<T> within(long totalMicros) {
     if (this instanceof Results<T> done) {
       NodeTimes steps = done.times() == null ? new NodeTimes(0, 0, 0, 0) : done.times();
-      return new Results<>(done.results(), steps.within(totalMicros));
+      return new Results<>(done.results(), steps.within(totalMicros), done.work());
     }
     return this;
   }
@@ -50,7 +56,14 @@ public sealed interface Reply<T> {
   /** This reply without timings, for callers that can't decode them. */
   default Reply<T> withoutTimes() {
     return this instanceof Results<T> done && done.times() != null
-        ? new Results<>(done.results())
+        ? new Results<>(done.results(), null, done.work())
+        : this;
+  }
+
+  /** This reply without its work, for callers that can't decode it. */
+  default Reply<T> withoutWork() {
+    return this instanceof Results<T> done && done.work() != null
+        ? new Results<>(done.results(), done.times())
         : this;
   }
 }

@@ -15,9 +15,11 @@ import java.util.function.Function;
  * ({@link io.quorate.proto.op.OperationCodec}), since they are appended to the log unchanged.
  *
  * <pre>
- * request  = [wait] version:u8=1 group:string count:varint (length:varint operation){count}
+ * request  = [patience] [wait] version:u8=1 group:string count:varint (length:varint operation){count}
+ * patience = 129 patienceMs:varint
  * wait     = 128 waitMs:varint
  * response = version:u8=1 (0 count:varint outcome{count} | 255 count:varint outcome{count} times
+ *            | 254 count:varint outcome{count} (0 | 1 times) isShared:u8 work:varint{count}
  *            | error:u8 detail:string leader:string)
  * outcome  = see {@link Outcomes}
  * times    = total:varint queued:varint logged:varint applied:varint, for callers that ask for them
@@ -34,7 +36,27 @@ public final class WriteFrames {
   /** Marks a reply with timings, in the error byte. Error ids are lower. */
   private static final int TIMED = 255;
 
+  /** Marks a reply with a {@link WorkReport}, in the error byte. */
+  private static final int WORKED = 254;
+
+  /** Marks a frame of one tenant that the node may queue behind other tenants' work. */
+  private static final int PATIENT = 129;
+
   private WriteFrames() {}
+
+  /** Begins such a frame of reads or writes. It needs the format level {@code LONG_RUNNING}. */
+  public static ByteWriter writePatience(int patienceMs, ByteWriter out) {
+    return out.u8(PATIENT).varint(Math.min(patienceMs, MAX_WAIT_MS));
+  }
+
+  /** Reads how long a frame may be queued, which precedes its request; 0 if it may not be. */
+  public static int readPatience(ByteReader in) {
+    if (in.remaining() == 0 || in.peek() != PATIENT) {
+      return 0;
+    }
+    in.u8();
+    return in.boundedVarint("patience", MAX_WAIT_MS);
+  }
 
   /**
    * A parsed request whose operations are still encoded.
@@ -105,9 +127,17 @@ public final class WriteFrames {
   static <T> void writeReply(Reply<T> reply, BiConsumer<T, ByteWriter> result, ByteWriter out) {
     out.u8(VERSION);
     if (reply instanceof Reply.Results<T> results) {
-      out.u8(results.times() == null ? 0 : TIMED).list(results.results(), result);
-      if (results.times() != null) {
-        results.times().write(out);
+      NodeTimes times = results.times();
+      WorkReport work = results.work();
+      out.u8(work != null ? WORKED : times != null ? TIMED : 0).list(results.results(), result);
+      if (work != null) {
+        out.u8(times == null ? 0 : 1);
+      }
+      if (times != null) {
+        times.write(out);
+      }
+      if (work != null) {
+        work.write(out);
       }
     } else if (reply instanceof Reply.Failed<T> failed) {
       out.u8(failed.code().id()).string(failed.detail()).string(failed.leaderId());
@@ -118,13 +148,19 @@ public final class WriteFrames {
     requireVersion(in.u8());
     int error = in.u8();
     Reply<T> reply =
-        error == 0 || error == TIMED
-            ? new Reply.Results<>(
-                in.list(what, Limits.MAX_FRAME_OPERATIONS, result),
-                error == 0 ? null : NodeTimes.read(in))
+        error == 0 || error == TIMED || error == WORKED
+            ? readResults(in.list(what, Limits.MAX_FRAME_OPERATIONS, result), error, in)
             : new Reply.Failed<>(
                 ErrorCode.ofId(error), in.string("detail", 1 << 16), in.string("leader", 256));
     in.end();
     return reply;
+  }
+
+  private static <T> Reply<T> readResults(List<T> results, int mark, ByteReader in) {
+    boolean hasTimes = mark == TIMED || (mark == WORKED && in.flag());
+    return new Reply.Results<>(
+        results,
+        hasTimes ? NodeTimes.read(in) : null,
+        mark == WORKED ? WorkReport.read(in, results.size()) : null);
   }
 }

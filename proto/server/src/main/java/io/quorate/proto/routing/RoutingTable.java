@@ -201,6 +201,11 @@ public final class RoutingTable {
     return FormatLevel.AUTHORS.isActiveIn(directory.view());
   }
 
+  /** Whether all nodes accept frames that they may queue. */
+  public boolean hasPatientFrames() {
+    return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());
+  }
+
   /** Whether a tenant has rules for keeping versions. */
   public boolean keepsVersions(int tenantId) {
     return directory.find(tenantId).filter(tenant -> tenant.getVersionRulesCount() > 0).isPresent();

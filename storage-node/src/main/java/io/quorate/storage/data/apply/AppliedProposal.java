@@ -10,6 +10,9 @@ public interface AppliedProposal extends Proposal {
   /** The decoded entry, so that the leader need not decode its own proposal. */
   LogEntry entry();
 
+  /** Reports work while the entry is applied, as {@code WorkMeter.Listener} does. */
+  default void worked(int command, int tenantId, long work) {}
+
   /**
    * The entry was applied and is visible to readers.
    *

@@ -40,6 +40,7 @@ import io.quorate.storage.data.apply.write.PurgeTable;
 import io.quorate.storage.data.apply.write.TenantRemoval;
 import io.quorate.storage.data.apply.write.TenantRevisions;
 import io.quorate.storage.data.apply.write.TimeMarkWriter;
+import io.quorate.storage.data.apply.write.WorkMeter;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.LogEntry;
@@ -191,6 +192,11 @@ final class Applier {
 
   /** Applies an entry; results are in the order of its commands. */
   List<CommandResult> apply(LogEntry entry, long index, long term) {
+    return apply(entry, index, term, WorkMeter.Listener.NONE);
+  }
+
+  /** Applies an entry, and reports the work of its commands. */
+  List<CommandResult> apply(LogEntry entry, long index, long term, WorkMeter.Listener work) {
     long revisionBefore = revision;
     appliedIndex = index;
     appliedTerm = term;
@@ -202,7 +208,9 @@ final class Applier {
     for (Command command : entry.commands()) {
       context = contextOf(command);
       writer.recordAs(context, wallMs);
+      writer.meter().begin(work, results.size(), tenantOf(command));
       results.add(apply(command));
+      writer.meter().end();
       tenants.endCommand(writer, revision);
       if (moves.endCommand(writer, revision)) {
         ownership = ownership.withMoves(moves.written());
@@ -218,6 +226,14 @@ final class Applier {
       compactRevision = revision;
     }
     return results;
+  }
+
+  /** 0 if only the keys that a command touches tell whose it is. */
+  private static int tenantOf(Command command) {
+    if (command instanceof Command.Data data) {
+      return data.operation().tenantId();
+    }
+    return command instanceof Command.CommitStep commit ? commit.step().getTenantId() : 0;
   }
 
   private static Command.LimitDeletions deletionLimit(List<Command> commands) {

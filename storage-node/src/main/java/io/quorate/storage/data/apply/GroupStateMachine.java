@@ -319,7 +319,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       List<CommandResult> results = new ArrayList<>(own.entry().commands().size());
       answers.add(new Answer(own, results));
       announce(own.entry());
-      results.addAll(applier.apply(own.entry(), run.index(), run.term()));
+      results.addAll(applier.apply(own.entry(), run.index(), run.term(), own::worked));
     } else {
       throw new IllegalStateException("a proposal of " + proposal.getClass());
     }

@@ -19,6 +19,8 @@ final class EntryInFlight implements AppliedProposal {
   private final Consumer<EntryInFlight> answered;
   private final GroupClock clock;
   private final String groupId;
+  private final TenantOperations load;
+  private final long[] work;
   private final EntryObserver.Observation observation;
   private final long proposedNanos;
   private long committedNanos;
@@ -33,10 +35,13 @@ final class EntryInFlight implements AppliedProposal {
       List<QueuedCommands> waiting,
       LogEntry entry,
       GroupClock clock,
+      TenantOperations load,
       EntryObserver observer,
       Consumer<EntryInFlight> answered) {
     this.waiting = waiting;
     this.entry = entry;
+    this.load = load;
+    this.work = new long[entry.commands().size()];
     this.answered = answered;
     this.clock = clock;
     this.groupId = groupId;
@@ -58,6 +63,12 @@ final class EntryInFlight implements AppliedProposal {
   }
 
   @Override
+  public void worked(int command, int tenantId, long units) {
+    work[command] += units;
+    load.countWork(tenantId, units);
+  }
+
+  @Override
   public void applied(List<CommandResult> results) {
     if (isAnswered.compareAndSet(false, true)) {
       QueuedCommands.EntryTimes times =
@@ -68,6 +79,7 @@ final class EntryInFlight implements AppliedProposal {
       long queuedNanos = 0;
       for (QueuedCommands pending : waiting) {
         int to = from + pending.operations();
+        pending.worked(work, from);
         pending.applied(results.subList(from, to), times);
         from = to;
         bytes += pending.bytes();

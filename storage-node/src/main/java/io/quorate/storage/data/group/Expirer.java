@@ -1,5 +1,6 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.data.command.Command;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public final class Expirer implements AutoCloseable {
 
   private static final long RETRY_MS = 500;
 
+  /** In a shared group, steps begin with so many keys, because their values may be large. */
+  private static final int FIRST_SHARED_STEP = 16;
+
   private final Group group;
   private final GroupClock clock;
   private final TaskTimer timer;
@@ -32,6 +36,8 @@ public final class Expirer implements AutoCloseable {
    * The next expiration time at the last check; a batch that leaves it unchanged needs no check.
    */
   private volatile long seenMs = Long.MAX_VALUE;
+
+  private volatile int sharedStep = FIRST_SHARED_STEP;
 
   // Guarded by this.
   private @Nullable Runnable disarm;
@@ -81,6 +87,7 @@ public final class Expirer implements AutoCloseable {
     long lookMs = Math.min(expiryMs + 1, keepTimeMs);
     long delayMs = clock.delayMsUntil(lookMs);
     if (delayMs > 0) {
+      sharedStep = Math.min(sharedStep, FIRST_SHARED_STEP);
       disarm = timer.after(delayMs, this::look);
       return false;
     }
@@ -91,9 +98,10 @@ public final class Expirer implements AutoCloseable {
   private void propose() {
     // Timestamps are truncated to milliseconds, so only earlier ones have certainly passed.
     long upToMs = Math.max(0, clock.now().ms() - 1);
-    Command step = new Command.Expire(upToMs, Limits.MAX_EXPIRE_STEP, group.hasAuthors());
+    int keys = group.work().isShared() ? sharedStep : Limits.MAX_EXPIRE_STEP;
+    Command step = new Command.Expire(upToMs, keys, group.hasAuthors());
     group
-        .propose(step)
+        .propose(step, work -> sharedStep = nextStep(keys, work))
         .whenComplete(
             (result, error) -> {
               synchronized (this) {
@@ -106,6 +114,12 @@ public final class Expirer implements AutoCloseable {
                 retry();
               }
             });
+  }
+
+  /** The keys that take about one turn, and at most twice those of the last step. */
+  static int nextStep(int keys, long work) {
+    long inTurn = (long) keys * Work.TURN / Math.max(1, work);
+    return (int) Math.max(1, Math.min(inTurn, Math.min(2 * keys, Limits.MAX_EXPIRE_STEP)));
   }
 
   private synchronized void retry() {

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class Group implements AutoCloseable {
   private final RevisionHold hold;
   private final HistoryHolds historyHolds;
   private final TenantOperations load;
+  private final GroupWork work;
   private final LockQueue locks;
   private final TxnResultCounts txnResults = new TxnResultCounts();
   private volatile @Nullable Coordinator coordinator;
@@ -95,6 +97,7 @@ public final class Group implements AutoCloseable {
     this.machine = machine;
     this.clock = clock;
     this.load = new TenantOperations(clock::nanoTime);
+    this.work = new GroupWork(clock, load, memory.account(MemoryUse.WRITES, replica.groupId()));
     this.deletions = new DeletionBudget(machine::deletions, clock::nanoTime);
     this.proposer =
         new Proposer(
@@ -103,6 +106,7 @@ public final class Group implements AutoCloseable {
             memory.account(MemoryUse.WRITES, replica.groupId()),
             clock,
             deletions,
+            work,
             () -> marksTime || machine.lastTimeMark() != null);
     this.reader = new ReadExecutor(machine, limits, clock);
     this.hold = new RevisionHold(machine);
@@ -111,12 +115,13 @@ public final class Group implements AutoCloseable {
     MemoryAccount leases = memory.account(MemoryUse.LEASES, replica.groupId());
     this.writes =
         new WriteService(
-            replica.groupId(), machine, proposer, reads, clock, load, leases, diskFull);
+            replica.groupId(), machine, proposer, reads, clock, work, leases, diskFull);
     this.watches =
         new Watches(
             machine,
             memory.account(MemoryUse.WATCHES, replica.groupId()),
             readExecutor,
+            work.estimates()::ofChanges,
             reader::windows,
             clock::nowMs,
             clock::nanoTime,
@@ -167,14 +172,23 @@ public final class Group implements AutoCloseable {
    * @param operations encoded by OperationCodec; the group takes ownership of the arrays
    */
   public void write(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
-    writes.write(operations, admission, admission, replies(done));
+    write(operations, 0, done);
+  }
+
+  /**
+   * Writes operations of one tenant, in its turn.
+   *
+   * @param patienceMs how long they may wait for other tenants' work; 0: they may not
+   */
+  public void write(List<byte[]> operations, int patienceMs, Consumer<Reply<Outcome>> done) {
+    writes.write(operations, patienceMs, admission, admission, replies(done));
   }
 
   /**
    * As {@link #write}, but bypasses admission control: the tenant may be suspended or over quota.
    */
-  void restore(List<byte[]> encoded, Consumer<Reply<Outcome>> done) {
-    writes.write(encoded, Admission.FREE, admission, replies(done));
+  void restore(List<byte[]> encoded, int patienceMs, Consumer<Reply<Outcome>> done) {
+    writes.write(encoded, patienceMs, Admission.FREE, admission, replies(done));
   }
 
   /**
@@ -196,14 +210,26 @@ public final class Group implements AutoCloseable {
 
   /** Serves linearizable reads at the leader, and stale reads at any replica. */
   public void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> callback) {
+    read(request, 0, callback);
+  }
+
+  /** Serves reads of one tenant in its turn, as {@link #write(List, int, Consumer)} does writes. */
+  public void read(
+      ReadFrames.Request request, int patienceMs, Consumer<Reply<ReadResult>> callback) {
     Consumer<Reply<ReadResult>> done = replies(callback);
     if (request.operations().size() == 1
         && request.operations().get(0) instanceof ReadOperation.Changes asked) {
       ErrorCode refused = admission.refusalOfRead(asked);
-      if (refused == null) {
-        changeReads.ask(asked, done);
-      } else {
+      if (refused != null) {
         done.accept(Reply.of(new ReadResult.Refused(refused, "")));
+      } else if (asked.waitMs() > 0) {
+        changeReads.ask(asked, work.charging(asked, done));
+      } else {
+        work.admit(
+            request.operations(),
+            patienceMs,
+            (estimate, read) -> changeReads.ask(asked, read),
+            done);
       }
     } else if (request.operations().size() == 1
         && request.operations().get(0) instanceof ReadOperation.EndPolls polls) {
@@ -212,7 +238,11 @@ public final class Group implements AutoCloseable {
       for (ReadOperation operation : request.operations()) {
         load.countRead(operation.tenantId());
       }
-      reads.read(request, done);
+      work.admit(
+          request.operations(),
+          patienceMs,
+          (estimate, read) -> reads.read(request, estimate, read),
+          done);
     }
   }
 
@@ -228,16 +258,25 @@ public final class Group implements AutoCloseable {
 
   /** Proposes an internal command of the node; fails with a {@link QuorateException}. */
   public CompletionStage<CommandResult> propose(Command command) {
+    return propose(command, units -> {});
+  }
+
+  /** Also reports the command's work, before its result. */
+  CompletionStage<CommandResult> propose(Command command, LongConsumer worked) {
     ErrorCode refused = reads.refusal();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused.error(refused.title()));
     }
-    return proposeDespiteHold(command);
+    return submit(command, worked);
   }
 
   /** As {@link #propose}, for the steps of a recovery, which the {@link #hold} waits for. */
   public CompletionStage<CommandResult> proposeDespiteHold(Command command) {
-    PendingCommand pending = new PendingCommand(command, new CompletableFuture<>());
+    return submit(command, units -> {});
+  }
+
+  private CompletionStage<CommandResult> submit(Command command, LongConsumer worked) {
+    PendingCommand pending = new PendingCommand(command, worked, new CompletableFuture<>());
     proposer.submit(pending);
     return pending.result();
   }
@@ -373,6 +412,10 @@ public final class Group implements AutoCloseable {
     return machine.view();
   }
 
+  public GroupWork work() {
+    return work;
+  }
+
   public TenantOperations load() {
     return load;
   }
@@ -450,6 +493,7 @@ public final class Group implements AutoCloseable {
     machine.close();
     writes.leaseMemory().close();
     locks.close();
+    work.close();
   }
 
   private void end(ErrorCode code, String detail) {

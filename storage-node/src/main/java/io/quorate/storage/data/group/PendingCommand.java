@@ -7,9 +7,10 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** A queued internal command of the node. */
-record PendingCommand(Command command, CompletableFuture<CommandResult> result)
+record PendingCommand(Command command, LongConsumer onWork, CompletableFuture<CommandResult> result)
     implements QueuedCommands {
   // A rough estimate: internal commands are rare, except for catalog writes.
   private static final long OVERHEAD_BYTES = 32;
@@ -43,7 +44,7 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
   public void costs(Bill bill) {
     // Other commands are charged to no tenant, and those that release locks must not wait.
     if (command instanceof Command.CommitStep commit && commit.part() != null) {
-      bill.add(commit.step().getTenantId(), WriteQueue.OPERATION_COST + bytes());
+      bill.add(commit.step().getTenantId(), work());
     }
   }
 
@@ -55,6 +56,11 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
   @Override
   public void addTo(EntryBuilder entry) {
     entry.add(command);
+  }
+
+  @Override
+  public void worked(long[] work, int from) {
+    onWork.accept(work[from]);
   }
 
   @Override

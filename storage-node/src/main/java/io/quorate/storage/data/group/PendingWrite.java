@@ -2,7 +2,11 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.FairQueue;
+import io.quorate.proto.fair.Work;
+import io.quorate.proto.fair.WorkGate;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.command.Command;
@@ -25,6 +29,13 @@ final class PendingWrite implements QueuedCommands {
   private final Outcome.@Nullable Refused[] refusals;
   private final long arrivedNanos;
   private final Consumer<Reply<Outcome>> done;
+  private final GroupWork group;
+
+  /** The work of each operation: estimated until it is applied, and 0 if it is rejected. */
+  private final long[] work;
+
+  private WorkGate.Permit permit = WorkGate.Permit.FREE;
+  private long estimate;
   private int accepted;
   private long bytes;
 
@@ -37,6 +48,7 @@ final class PendingWrite implements QueuedCommands {
   PendingWrite(
       List<byte[]> operations,
       Function<Operation, Outcome.@Nullable Refused> refusal,
+      GroupWork group,
       long arrivedNanos,
       Consumer<Reply<Outcome>> done) {
     this.operations = operations;
@@ -44,6 +56,9 @@ final class PendingWrite implements QueuedCommands {
     this.refusals = new Outcome.Refused[operations.size()];
     this.arrivedNanos = arrivedNanos;
     this.done = done;
+    this.group = group;
+    this.work = new long[operations.size()];
+    int lastTenantId = 0;
     for (byte[] each : operations) {
       Command.Data write = Command.Data.read(new ByteReader(each));
       Operation operation = write.operation();
@@ -53,13 +68,20 @@ final class PendingWrite implements QueuedCommands {
       if (refused == null) {
         accepted++;
         bytes += sizeOf(each, operation);
+        long expected = group.estimates().of(operation);
+        work[decoded.size() - 1] = expected;
+        estimate += expected;
+        if (operation.tenantId() != lastTenantId) {
+          lastTenantId = operation.tenantId();
+          group.contention().saw(lastTenantId, expected, arrivedNanos);
+        }
       }
     }
   }
 
   /** A block of many small keys takes far longer to apply than its bytes suggest. */
   private static long sizeOf(byte[] encoded, Operation operation) {
-    return encoded.length + (operation.weight() - 1L) * WriteQueue.ROW_COST;
+    return encoded.length + (operation.weight() - 1L) * Work.VISITED_ROW;
   }
 
   private boolean isAccepted(int index) {
@@ -77,6 +99,49 @@ final class PendingWrite implements QueuedCommands {
   }
 
   @Override
+  public long work() {
+    return estimate;
+  }
+
+  /** The tenant of the first operation. */
+  int tenantId() {
+    return decoded.get(0).operation().tenantId();
+  }
+
+  boolean hasOnlyRenewals() {
+    return decoded.stream()
+        .allMatch(write -> write.operation().plain() instanceof Operation.KeepLease);
+  }
+
+  /** Sets the permit that is released when the frame ends. */
+  void holds(WorkGate.Permit granted) {
+    permit = granted;
+  }
+
+  private static int lineOf(Operation operation) {
+    return operation.plain() instanceof Operation.KeepLease
+        ? FairQueue.renewalsOf(operation.tenantId())
+        : operation.tenantId();
+  }
+
+  @Override
+  public void worked(long[] ofEntry, int from) {
+    int next = from;
+    long total = 0;
+    for (int i = 0; i < work.length; i++) {
+      if (isAccepted(i)) {
+        Operation operation = decoded.get(i).operation();
+        // The bytes of a request pass through the log even if its condition fails.
+        work[i] = Math.max(ofEntry[next], operations.get(i).length);
+        group.load().countWork(operation.tenantId(), work[i] - ofEntry[next++]);
+        group.estimates().correct(operation, work[i]);
+        total += work[i];
+      }
+    }
+    permit.release(total);
+  }
+
+  @Override
   public void costs(Bill bill) {
     // Adjacent operations often have the same tenant, so they are charged together.
     int tenantId = 0;
@@ -85,13 +150,13 @@ final class PendingWrite implements QueuedCommands {
       if (!isAccepted(i)) {
         continue; // a rejected operation does not enter the log
       }
-      int next = decoded.get(i).operation().tenantId();
+      int next = lineOf(decoded.get(i).operation());
       if (next != tenantId && cost > 0) {
         bill.add(tenantId, cost);
         cost = 0;
       }
       tenantId = next;
-      cost += WriteQueue.OPERATION_COST + sizeOf(operations.get(i), decoded.get(i).operation());
+      cost += work[i];
     }
     bill.add(tenantId, cost);
   }
@@ -117,7 +182,13 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public void applied(List<CommandResult> results, EntryTimes times) {
-    done.accept(new Reply.Results<>(outcomes(results), times.after(queuedNanos(times))));
+    long queuedNanos = queuedNanos(times);
+    for (Command.Data write : decoded) {
+      group.load().countWait(write.operation().tenantId(), queuedNanos);
+    }
+    done.accept(
+        new Reply.Results<>(
+            outcomes(results), times.after(queuedNanos), new WorkReport(group.isShared(), work)));
   }
 
   private List<Outcome> outcomes(List<CommandResult> results) {
@@ -133,6 +204,7 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public void failed(ErrorCode code, String detail) {
+    permit.release(0);
     done.accept(new Reply.Failed<>(code, detail));
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.Work;
 import io.quorate.storage.data.command.Command.LimitDeletions;
 import io.quorate.storage.data.command.EntryBuilder;
 import io.quorate.storage.data.raft.RaftReplica;
@@ -32,7 +33,11 @@ final class Proposer {
   /** An entry is pipelined only when it is at least 1/WORTHWHILE_PART full. */
   private static final int WORTHWHILE_PART = 8;
 
+  /** In a shared group, the most work in an entry, and in flight before a further entry. */
+  private static final long SHARED_WORK = 2L * Work.TURN;
+
   private final RaftReplica replica;
+  private final GroupWork work;
   private final GroupLimits limits;
   private final GroupClock clock;
   private final BooleanSupplier writesWallTime;
@@ -42,6 +47,7 @@ final class Proposer {
   private final WriteQueue queue;
   private final Set<EntryInFlight> inFlight = new LinkedHashSet<>();
   private int entries; // dequeued and not yet completed; inFlight lags behind it
+  private long workInFlight;
   private final Set<Hold> holds = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
   private final DeletionBudget deletions;
@@ -65,9 +71,11 @@ final class Proposer {
       MemoryAccount memory,
       GroupClock clock,
       DeletionBudget deletions,
+      GroupWork work,
       BooleanSupplier writesWallTime) {
     this.writesWallTime = writesWallTime;
     this.replica = replica;
+    this.work = work;
     this.limits = limits;
     this.clock = clock;
     this.deletions = deletions;
@@ -147,16 +155,26 @@ final class Proposer {
       return Batch.NONE;
     }
     entries++;
-    List<QueuedCommands> batch = queue.take();
+    List<QueuedCommands> batch = queue.take(work.isShared() ? SHARED_WORK : Long.MAX_VALUE);
+    workInFlight += workOf(batch);
     LimitDeletions limit = deletions.limitOf(batch);
     isLimited = limit.limits();
     return new Batch(batch, limit);
+  }
+
+  private static long workOf(List<QueuedCommands> batch) {
+    long sum = 0;
+    for (QueuedCommands pending : batch) {
+      sum += pending.work();
+    }
+    return sum;
   }
 
   private boolean mayPropose() {
     return entries == 0
         || (!isLimited
             && entries < limits.entriesInFlight()
+            && (workInFlight < SHARED_WORK || !work.isShared())
             && (queue.operations() >= limits.entryOperations() / WORTHWHILE_PART
                 || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART));
   }
@@ -169,7 +187,13 @@ final class Proposer {
     EntryBuilder.Built built = build(batch, stamp.ms());
     EntryInFlight entry =
         new EntryInFlight(
-            replica.groupId(), batch.requests(), built.entry(), clock, observer, this::answered);
+            replica.groupId(),
+            batch.requests(),
+            built.entry(),
+            clock,
+            work.load(),
+            observer,
+            this::answered);
     boolean refused;
     synchronized (this) {
       refused = ended != null;
@@ -207,6 +231,7 @@ final class Proposer {
     synchronized (this) {
       inFlight.remove(entry);
       entries--;
+      workInFlight -= workOf(entry.requests());
       drained = entries == 0 && !holds.isEmpty() ? List.copyOf(holds) : List.of();
       next = takeNext();
     }

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryBuilder;
@@ -11,6 +12,14 @@ interface QueuedCommands {
   int operations();
 
   long bytes();
+
+  /** The estimated {@link Work}, which does not change. */
+  default long work() {
+    return (long) Work.OPERATION * operations() + bytes();
+  }
+
+  /** Delivers the real work of the commands, which begins at that index, before their results. */
+  default void worked(long[] work, int from) {}
 
   /** Reports the cost per tenant; one tenant's cost may be reported in several parts. */
   void costs(Bill bill);

@@ -1,6 +1,8 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.ReadRoutes;
@@ -23,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Executes reads on the published state. Thread-safe; the caller ensures that the state is fresh.
@@ -59,24 +62,28 @@ final class ReadExecutor {
 
   /**
    * Returns results in the order of the operations. When the reply is full, the rest are rejected
-   * as overloaded and can be retried; the first operation always runs.
+   * as overloaded and can be retried; the first operation always runs. The reported work is only
+   * that of values which were read but not returned.
    */
-  List<ReadResult> read(List<ReadOperation> operations, boolean isStale) {
+  Reply<ReadResult> read(List<ReadOperation> operations, boolean isStale) {
     List<ReadResult> results = new ArrayList<>(operations.size());
+    long[] work = new long[operations.size()];
+    LongConsumer unreturned = valueBytes -> work[results.size()] += valueBytes;
     long bytes = 0;
     for (ReadOperation operation : operations) {
       long left = limits.replyBytes() - bytes;
       ReadResult result =
           left > 0
-              ? read(operation, (int) left, isStale)
+              ? read(operation, (int) left, isStale, unreturned)
               : refused(ErrorCode.OVERLOADED, "the reply is full");
       results.add(result);
       bytes += ResultSizes.of(result);
     }
-    return results;
+    return new Reply.Results<>(results, null, new WorkReport(false, work));
   }
 
-  private ReadResult read(ReadOperation operation, int maxBytes, boolean isStale) {
+  private ReadResult read(
+      ReadOperation operation, int maxBytes, boolean isStale, LongConsumer unreturned) {
     ErrorCode refused = admission.refusalOfRead(operation);
     if (refused != null) {
       return refused(refused, "");
@@ -86,7 +93,7 @@ final class ReadExecutor {
         if (!isStale && isLocked(view, operation)) {
           return refused(ErrorCode.KEY_LOCKED, "");
         }
-        ReadResult result = read(view, operation, maxBytes, false);
+        ReadResult result = read(view, operation, maxBytes, false, unreturned);
         if (!isStale
             && operation instanceof ReadOperation.Scan
             && operation.revision() == 0
@@ -122,9 +129,13 @@ final class ReadExecutor {
   }
 
   private ReadResult read(
-      StateView view, ReadOperation operation, int maxBytes, boolean isContinued) {
+      StateView view,
+      ReadOperation operation,
+      int maxBytes,
+      boolean isContinued,
+      LongConsumer unreturned) {
     if (operation instanceof ReadOperation.WithRevision wrapped) {
-      ReadResult result = read(view, wrapped.read(), maxBytes, wrapped.isContinued());
+      ReadResult result = read(view, wrapped.read(), maxBytes, wrapped.isContinued(), unreturned);
       return result instanceof ReadResult.Refused
           ? result
           : new ReadResult.AtRevision(
@@ -178,7 +189,7 @@ final class ReadExecutor {
       }
     }
     if (operation instanceof ReadOperation.Get get) {
-      return get(view, get, revision);
+      return get(view, get, revision, unreturned);
     } else if (operation instanceof ReadOperation.Versions versions) {
       return new VersionReader(
               view,
@@ -224,12 +235,14 @@ final class ReadExecutor {
                         + " 'before'"));
   }
 
-  private ReadResult get(StateView view, ReadOperation.Get get, long revision) {
+  private ReadResult get(
+      StateView view, ReadOperation.Get get, long revision, LongConsumer unreturned) {
     Version version = view.get(StoreKeys.of(get.tenantId(), get.shard(), get.key()), revision);
     if (version == null) {
       return new ReadResult.Absent(revision);
     }
     Version shown = get.withoutValue() ? version.withoutValue() : version;
+    unreturned.accept(version.value().length - shown.value().length);
     return new ReadResult.Found(
         view.entry(get.tenantId(), get.key(), shown, clock.nowMs(view.position())));
   }

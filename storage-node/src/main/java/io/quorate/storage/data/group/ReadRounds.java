@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.Work;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.ReadCallback;
 import io.quorate.storage.data.raft.RaftReplica.Rejection;
@@ -34,9 +35,9 @@ final class ReadRounds {
       return 0;
     }
 
-    /** The estimated cost, in gets. */
+    /** The estimated {@link Work}. */
     default long cost() {
-      return 1;
+      return Work.OPERATION;
     }
 
     /** Runs the reads on the calling thread. */

@@ -2,9 +2,9 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.data.apply.GroupStateMachine;
@@ -34,12 +34,6 @@ import org.slf4j.LoggerFactory;
 final class ReadService {
   private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
 
-  /** Scanned rows that cost as much as one get. */
-  private static final int ROWS_PER_GET = 16;
-
-  /** A version's time takes a binary search. */
-  private static final int GETS_PER_VERSION = 20;
-
   static final String HELD = "the group is raising its revision; retry in a few seconds";
 
   private final RaftReplica replica;
@@ -68,8 +62,8 @@ final class ReadService {
     this.rounds = new ReadRounds(replica, limits, clock, this::runAll);
   }
 
-  void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> done) {
-    Frame frame = new Frame(request.operations(), request.stale(), done);
+  void read(ReadFrames.Request request, long estimate, Consumer<Reply<ReadResult>> done) {
+    Frame frame = new Frame(request.operations(), request.stale(), estimate, done);
     if (!request.stale()) {
       submit(frame);
     } else if (hold.isActive() && replica.isLeader()) {
@@ -128,7 +122,9 @@ final class ReadService {
     int pointReads = 0;
     List<Waiting> cheap = new ArrayList<>(ready.size());
     for (Waiting waiting : ready) {
-      if (waiting instanceof Frame frame && frame.hasPointReadsOnly()) {
+      if (waiting instanceof Frame frame
+          && frame.hasPointReadsOnly()
+          && frame.cost() <= Work.TURN) {
         pointReads += frame.reads();
         cheap.add(waiting);
       } else {
@@ -181,9 +177,15 @@ final class ReadService {
   private final class Frame implements Waiting {
     private final List<ReadOperation> operations;
     private final boolean isStale;
+    private final long estimate;
     private final Consumer<Reply<ReadResult>> done;
 
-    Frame(List<ReadOperation> operations, boolean isStale, Consumer<Reply<ReadResult>> done) {
+    Frame(
+        List<ReadOperation> operations,
+        boolean isStale,
+        long estimate,
+        Consumer<Reply<ReadResult>> done) {
+      this.estimate = estimate;
       this.isStale = isStale;
       this.operations = operations;
       this.done = done;
@@ -217,24 +219,14 @@ final class ReadService {
 
     @Override
     public long cost() {
-      long cost = operations.size();
-      for (ReadOperation operation : operations) {
-        if (operation.plain() instanceof ReadOperation.Scan scan) {
-          cost += Math.max(0, scan.limit()) / ROWS_PER_GET;
-        } else if (operation.plain() instanceof ReadOperation.Count) {
-          cost += Limits.MAX_SCAN_ROWS / ROWS_PER_GET;
-        } else if (operation instanceof ReadOperation.Versions versions) {
-          cost += (long) versions.limit() * GETS_PER_VERSION;
-        }
-      }
-      return cost;
+      return Math.max(Work.OPERATION, estimate);
     }
 
     @Override
     public void run() {
       Reply<ReadResult> reply;
       try {
-        reply = new Reply.Results<>(reader.read(operations, isStale));
+        reply = reader.read(operations, isStale);
       } catch (Throwable e) {
         ErrorCode code = codeOf(e);
         reply = new Reply.Failed<>(code, code.title());

@@ -1,12 +1,37 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadResult;
 
-/** The bytes of keys and values in the results of reads. */
+/** The sizes of the results of reads. */
 public final class ResultSizes {
+  /** A version's time takes a binary search. */
+  private static final long VERSION_WORK = 20L * Work.VISITED_ROW;
+
   private ResultSizes() {}
 
+  /** The work of finding and returning a result's rows. */
+  static long work(ReadResult read) {
+    ReadResult result = read.plain();
+    long rows = 0;
+    if (result instanceof ReadResult.Counted counted) {
+      return counted.count() * Work.VISITED_ROW;
+    } else if (result instanceof ReadResult.VersionPage page) {
+      return page.versions().size() * VERSION_WORK + page.bytes();
+    } else if (result instanceof ReadResult.Page page) {
+      rows = page.entries().size();
+    } else if (result instanceof ReadResult.Changed changed) {
+      rows = changed.changes().size();
+    } else if (result instanceof ReadResult.LeaseFound found) {
+      rows = found.keys().size();
+    } else if (result instanceof ReadResult.LeasePage page) {
+      rows = page.leases().size();
+    }
+    return rows * Work.RETURNED_ROW + of(result);
+  }
+
+  /** The bytes of keys and values. */
   public static long of(ReadResult read) {
     ReadResult result = read.plain();
     long bytes = 0;

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Operation;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,15 +25,23 @@ public final class TenantOperations {
   private final Map<Integer, Rate> rates = new HashMap<>();
   private long readNanos;
 
-  private record Counts(LongAdder reads, LongAdder writesOfOneShard, LongAdder spanningWrites) {}
+  private record Counts(
+      LongAdder reads,
+      LongAdder writesOfOneShard,
+      LongAdder spanningWrites,
+      LongAdder work,
+      LongAdder waitNanos) {}
 
   /**
    * A tenant's operations a second.
    *
    * @param spanningWrites transactions over several shards
+   * @param work units of {@link io.quorate.proto.fair.Work}, also of watches, expiries and jobs
+   * @param waitNanos the time that all operations together were queued at this replica
    */
-  public record Rate(double reads, double writesOfOneShard, double spanningWrites) {
-    public static final Rate NONE = new Rate(0, 0, 0);
+  public record Rate(
+      double reads, double writesOfOneShard, double spanningWrites, double work, double waitNanos) {
+    public static final Rate NONE = new Rate(0, 0, 0, 0, 0);
 
     public double all() {
       return reads + writesOfOneShard + spanningWrites;
@@ -63,12 +72,29 @@ public final class TenantOperations {
         .increment();
   }
 
+  void countWork(int tenantId, long work) {
+    if (tenantId != 0 && work != 0) {
+      countsOf(tenantId).work().add(work);
+    }
+  }
+
+  public void countWait(int tenantId, long nanos) {
+    countsOf(tenantId).waitNanos().add(nanos);
+  }
+
   private Counts countsOf(int tenantId) {
     Counts known = counts.get(tenantId);
     return known != null
         ? known
         : counts.computeIfAbsent(
-            tenantId, first -> new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
+            tenantId,
+            first ->
+                new Counts(
+                    new LongAdder(),
+                    new LongAdder(),
+                    new LongAdder(),
+                    new LongAdder(),
+                    new LongAdder()));
   }
 
   /** Starts a tenant's average again, since its load may have left with its shards. */
@@ -90,9 +116,11 @@ public final class TenantOperations {
               new Rate(
                   average(last.reads(), count.reads(), seconds),
                   average(last.writesOfOneShard(), count.writesOfOneShard(), seconds),
-                  average(last.spanningWrites(), count.spanningWrites(), seconds)));
+                  average(last.spanningWrites(), count.spanningWrites(), seconds),
+                  average(last.work(), count.work(), seconds),
+                  average(last.waitNanos(), count.waitNanos(), seconds)));
         });
-    rates.values().removeIf(rate -> rate.all() < IDLE);
+    rates.values().removeIf(rate -> rate.all() < IDLE && rate.work() < IDLE * Work.OPERATION);
     counts.keySet().retainAll(rates.keySet());
     return Map.copyOf(rates);
   }

@@ -38,7 +38,9 @@ public record WaitingCalls(Group group, int waitMs) {
             ? reply -> coordinateIfRefused(operations.get(0), reply, done)
             : done;
     group.write(
-        operations, first -> repeatLocked(first, operations, WRITES, group::write, written));
+        operations,
+        patienceMs(),
+        first -> repeatLocked(first, operations, WRITES, group::write, written));
   }
 
   /** The group refuses a transaction of several shards unless it has them all. */
@@ -74,13 +76,19 @@ public record WaitingCalls(Group group, int waitMs) {
    */
   public void restore(List<Command.Data> writes, Consumer<Reply<Outcome>> done) {
     List<byte[]> encoded = writes.stream().map(Command.Data::encode).toList();
-    group.restore(encoded, first -> repeatLocked(first, encoded, WRITES, group::restore, done));
+    group.restore(
+        encoded,
+        patienceMs(),
+        first ->
+            repeatLocked(
+                first, encoded, WRITES, (locked, again) -> group.restore(locked, 0, again), done));
   }
 
   /** As {@link Group#read}. */
   public void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> done) {
     group.read(
         request,
+        patienceMs(),
         first ->
             repeatLocked(
                 first,
@@ -90,6 +98,11 @@ public record WaitingCalls(Group group, int waitMs) {
                     group.read(
                         new ReadFrames.Request(request.groupId(), request.stale(), locked), again),
                 done));
+  }
+
+  /** The wait for other tenants' work leaves time for the work itself. */
+  private int patienceMs() {
+    return Math.max(1, waitMs * 2 / 3);
   }
 
   /** What differs between reads and writes. */

@@ -25,11 +25,6 @@ import java.util.TreeSet;
  * Not thread-safe.
  */
 final class WriteQueue {
-  /** The fixed cost of an operation, in bytes, added to its size. */
-  static final int OPERATION_COST = 1 << 10;
-
-  /** The fixed cost of each further row of a sorted block, in bytes. */
-  static final int ROW_COST = OPERATION_COST / 8;
 
   /** A write is on the heap three times: as it arrived, decoded, and in its log entry. */
   private static final int COPIES = 3;
@@ -53,6 +48,7 @@ final class WriteQueue {
   private long number;
   private int operations;
   private long bytes;
+  private long work;
 
   private record Ticket(long start, long number, QueuedCommands pending) {}
 
@@ -99,6 +95,7 @@ final class WriteQueue {
     arrivals.addLast(pending);
     operations += pending.operations();
     bytes += pending.bytes();
+    work += pending.work();
     long heapBytes = heapBytes(pending);
     // A short queue is admitted even if large entries in flight hold the group's whole share.
     boolean isShort = heapBytes(operations, bytes) <= MemoryAccount.GUARANTEED_BYTES;
@@ -133,14 +130,16 @@ final class WriteQueue {
   }
 
   /** Dequeues the batch for the next entry: as many requests as fit, and at least one. */
-  List<QueuedCommands> take() {
+  List<QueuedCommands> take(long maxWork) {
     List<QueuedCommands> taken = new ArrayList<>();
     if (places.isEmpty()
         && operations <= limits.entryOperations()
-        && bytes <= limits.entryBytes()) {
+        && bytes <= limits.entryBytes()
+        && work <= maxWork) {
       taken.addAll(arrivals);
       arrivals.clear();
       operations = 0;
+      work = 0;
       bytes = 0;
       return taken;
     }
@@ -148,6 +147,7 @@ final class WriteQueue {
     arrivals.clear();
     int count = 0;
     long size = 0;
+    long takenWork = 0;
     do {
       Ticket next = places.pollFirst();
       served = Math.max(served, next.start());
@@ -155,7 +155,9 @@ final class WriteQueue {
       left(next.pending());
       count += next.pending().operations();
       size += next.pending().bytes();
+      takenWork += next.pending().work();
     } while (!places.isEmpty()
+        && takenWork + places.first().pending().work() <= maxWork
         && count + places.first().pending().operations() <= limits.entryOperations()
         && size + places.first().pending().bytes() <= limits.entryBytes());
     if (places.isEmpty()) {
@@ -174,6 +176,7 @@ final class WriteQueue {
     finishTags.clear();
     memory.release(heapBytes(operations, bytes));
     operations = 0;
+    work = 0;
     bytes = 0;
     return all;
   }
@@ -193,5 +196,6 @@ final class WriteQueue {
   private void left(QueuedCommands pending) {
     operations -= pending.operations();
     bytes -= pending.bytes();
+    work -= pending.work();
   }
 }

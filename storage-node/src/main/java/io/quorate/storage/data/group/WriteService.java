@@ -21,7 +21,7 @@ record WriteService(
     Proposer proposer,
     ReadService reads,
     GroupClock clock,
-    TenantOperations load,
+    GroupWork work,
     MemoryAccount leaseMemory,
     BooleanSupplier diskFull) {
   private static final String DISK_FULL = "disk full";
@@ -50,7 +50,11 @@ record WriteService(
    * @param formats checks the format level, also of writes that bypass the tenants' rules
    */
   void write(
-      List<byte[]> operations, Admission rules, Admission formats, Consumer<Reply<Outcome>> done) {
+      List<byte[]> operations,
+      int patienceMs,
+      Admission rules,
+      Admission formats,
+      Consumer<Reply<Outcome>> done) {
     if (operations.isEmpty()) {
       done.accept(new Reply.Results<>(List.of()));
       return;
@@ -73,6 +77,7 @@ record WriteService(
                   needsOtherGroups(operation)
                       ? new Outcome.Refused(ErrorCode.CROSS_SHARD_TXN)
                       : refusals.apply(operation),
+              work,
               clock.nanoTime(),
               done);
     } catch (MalformedException e) {
@@ -83,7 +88,7 @@ record WriteService(
     if (write.operations() == 0) {
       write.allRefused(diskFull.getAsBoolean() ? DISK_FULL : NO_MEMORY_FOR_LEASES);
     } else {
-      proposer.submit(write);
+      work.admit(write, patienceMs, proposer);
     }
   }
 
@@ -101,7 +106,7 @@ record WriteService(
       Admission rules, Admission formats) {
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
-      load.countWrite(operation);
+      work.load().countWrite(operation);
       ErrorCode ofFormat = formats.refusalOfFormat(operation);
       if (ofFormat != null) {
         return new Outcome.Refused(ofFormat);

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.reads;
 
 import io.quorate.proto.fair.FairQueue;
+import io.quorate.proto.fair.Work;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,8 +15,8 @@ import java.util.concurrent.RejectedExecutionException;
  * runs whichever task is next in fair order. Thread-safe.
  */
 public final class FairReads implements Executor {
-  /** The quantum of one tenant's turn, in gets. */
-  private static final int TURN = 64;
+  /** The quantum of one tenant's turn. */
+  private static final int TURN = 64 * Work.OPERATION;
 
   private final Executor threads;
   private final int capacity;

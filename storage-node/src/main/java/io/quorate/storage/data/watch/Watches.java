@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -48,15 +49,16 @@ public final class Watches {
   /** The heap that a long poll takes, apart from its keys and its list of shards. */
   private static final int POLL_BYTES = 640;
 
-  /** The cost of one poll's history read, in gets. */
-  private static final int READ_COST = 4;
-
   /** How often a read starts again because a compaction has overtaken it. */
   private static final int MAX_RESTARTS = 3;
 
   private final GroupStateMachine machine;
   private final MemoryAccount memory;
   private final Executor executor;
+
+  /** The estimated work of a page, by tenant. */
+  private final IntToLongFunction pageWork;
+
   private final Supplier<HistoryWindows> windows;
   private final ToLongFunction<Position> nowMs;
   private final LongSupplier nanoTime;
@@ -91,6 +93,7 @@ public final class Watches {
       GroupStateMachine machine,
       MemoryAccount memory,
       Executor executor,
+      IntToLongFunction pageWork,
       Supplier<HistoryWindows> windows,
       ToLongFunction<Position> nowMs,
       LongSupplier nanoTime,
@@ -98,6 +101,7 @@ public final class Watches {
     this.machine = machine;
     this.memory = memory;
     this.executor = executor;
+    this.pageWork = pageWork;
     this.windows = windows;
     this.nowMs = nowMs;
     this.nanoTime = nanoTime;
@@ -297,7 +301,12 @@ public final class Watches {
 
     void scheduleRead() {
       try {
-        executor.execute(new ReadTask(request.tenantId(), READ_COST, this::read, this::reject));
+        executor.execute(
+            new ReadTask(
+                request.tenantId(),
+                pageWork.applyAsLong(request.tenantId()),
+                this::read,
+                this::reject));
       } catch (RejectedExecutionException e) {
         reject();
       }

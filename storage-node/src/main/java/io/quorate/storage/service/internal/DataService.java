@@ -78,14 +78,15 @@ public final class DataService implements Service {
 
   private void write(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
     PendingReply<Outcome> pending =
-        new PendingReply<>(writes, format.hasTimes(), out, format.outcomeWriter(), 256);
+        new PendingReply<>(writes, format, out, format.outcomeWriter(), 256);
     pending.run(
         () -> {
+          int patienceMs = WriteFrames.readPatience(frame);
           WriteFrames.Request request = WriteFrames.readRequest(frame);
           Group group = serving(request.groupId());
           pending.began(request.operations().size());
           if (request.waitMs() == 0) {
-            group.write(request.operations(), pending);
+            group.write(request.operations(), patienceMs, pending);
           } else {
             new WaitingCalls(group, request.waitMs()).write(request.operations(), pending);
           }
@@ -93,16 +94,17 @@ public final class DataService implements Service {
   }
 
   private void read(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
-    read(frame, new PendingReply<>(reads, format.hasTimes(), out, ReadFrames::writeReply, 4_096));
+    read(frame, new PendingReply<>(reads, format, out, ReadFrames::writeReply, 4_096));
   }
 
   private void watch(ByteReader frame, ReplyFormat format, Consumer<ByteWriter> out) {
-    read(frame, new PendingReply<>(watches, format.hasTimes(), out, ReadFrames::writeReply, 512));
+    read(frame, new PendingReply<>(watches, format, out, ReadFrames::writeReply, 512));
   }
 
   private void read(ByteReader frame, PendingReply<ReadResult> pending) {
     pending.run(
         () -> {
+          int patienceMs = WriteFrames.readPatience(frame);
           ReadFrames.Request request = ReadFrames.readRequest(frame);
           if (request.withAuthors()) {
             pending.writer = ReadFrames::writeReplyWithAuthors;
@@ -115,7 +117,7 @@ public final class DataService implements Service {
           Group group = serving(request.groupId());
           pending.began(request.operations().size());
           if (request.waitMs() == 0) {
-            group.read(request, pending);
+            group.read(request, patienceMs, pending);
           } else {
             new WaitingCalls(group, request.waitMs()).read(request, pending);
           }
@@ -131,7 +133,7 @@ public final class DataService implements Service {
   /** The reply to one frame, encoded by the thread that has the results. */
   private static final class PendingReply<T> implements Consumer<Reply<T>> {
     private final FrameMeters meters;
-    private final boolean isTimed;
+    private final ReplyFormat format;
     private final Consumer<ByteWriter> out;
 
     private final int usualBytes;
@@ -141,12 +143,12 @@ public final class DataService implements Service {
 
     PendingReply(
         FrameMeters meters,
-        boolean isTimed,
+        ReplyFormat format,
         Consumer<ByteWriter> out,
         BiConsumer<Reply<T>, ByteWriter> writer,
         int usualBytes) {
       this.meters = meters;
-      this.isTimed = isTimed;
+      this.format = format;
       this.out = out;
       this.writer = writer;
       this.usualBytes = usualBytes;
@@ -187,7 +189,8 @@ public final class DataService implements Service {
     @Override
     public void accept(Reply<T> reply) {
       long micros = (System.nanoTime() - beganNanos) / 1_000;
-      send(isTimed ? reply.within(micros) : reply.withoutTimes());
+      Reply<T> known = format.hasWork() ? reply : reply.withoutWork();
+      send(format.hasTimes() ? known.within(micros) : known.withoutTimes());
       meters.answered(beganNanos, operationsOf(reply));
     }
 

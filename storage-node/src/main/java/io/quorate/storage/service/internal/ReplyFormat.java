@@ -13,11 +13,14 @@ import java.util.function.Predicate;
  *
  * @param hasTimes whether replies include timings
  * @param hasDetails whether rejected writes include their messages
+ * @param hasWork whether replies include the work of each operation
  */
-record ReplyFormat(boolean hasTimes, boolean hasDetails) {
+record ReplyFormat(boolean hasTimes, boolean hasDetails, boolean hasWork) {
   static ReplyFormat of(Predicate<String> hasHeader) {
     return new ReplyFormat(
-        hasHeader.test(DataFrame.TIMES_HEADER), hasHeader.test(DataFrame.DETAILS_HEADER));
+        hasHeader.test(DataFrame.TIMES_HEADER),
+        hasHeader.test(DataFrame.DETAILS_HEADER),
+        hasHeader.test(DataFrame.WORK_HEADER));
   }
 
   BiConsumer<Reply<Outcome>, ByteWriter> outcomeWriter() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -17,6 +18,8 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.group.GroupFixture.Answers;
 import io.quorate.storage.data.raft.RaftReplica.Rejection;
+import io.quorate.storage.platform.memory.MemoryBudget;
+import io.quorate.storage.platform.memory.MemoryUse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,12 +59,15 @@ class GroupWriteTest {
         new PendingWrite(
             List.of(GroupFixture.bytes(refused), accepted),
             operation -> operation.tenantId() == 2 ? FULL : null,
+            new GroupWork(
+                new GroupClock(0, () -> 0, () -> 0),
+                new TenantOperations(() -> 0),
+                MemoryBudget.ofHeap().account(MemoryUse.WRITES)),
             0,
             reply -> {});
     Map<Integer, Long> bill = new HashMap<>();
     write.costs(bill::put);
-    assertThat(bill)
-        .isEqualTo(Map.of(GroupFixture.TENANT, (long) WriteQueue.OPERATION_COST + accepted.length));
+    assertThat(bill).isEqualTo(Map.of(GroupFixture.TENANT, Work.declared(put(0, "a", "1"))));
   }
 
   @Test

@@ -80,7 +80,7 @@ class WriteQueueTest {
     assertThat(queue.add(Frame.of(0, QUIET, 100)))
         .containsExactly(Frame.of(number - 1, NOISY, 100));
 
-    queue.completed(queue.take());
+    queue.completed(queue.take(Long.MAX_VALUE));
     queue.clear();
     assertThat(budget.usedBytes(MemoryUse.WRITES)).isZero();
   }
@@ -89,7 +89,7 @@ class WriteQueueTest {
   void whatFitsGoesAsItCame() {
     List<QueuedCommands> frames = List.of(Frame.of(1, NOISY, 9), Frame.of(2, QUIET, 1), command());
     frames.forEach(frame -> assertThat(waiting.add(frame)).isEmpty());
-    assertThat(waiting.take()).isEqualTo(frames);
+    assertThat(waiting.take(Long.MAX_VALUE)).isEqualTo(frames);
     assertThat(waiting.isEmpty()).isTrue();
     assertThat(waiting.operations()).isZero();
   }
@@ -99,13 +99,15 @@ class WriteQueueTest {
     for (int number = 0; number < 5; number++) {
       waiting.add(Frame.of(number, NOISY, 10));
     }
-    assertThat(waiting.take()).containsExactly(Frame.of(0, NOISY, 10));
+    assertThat(waiting.take(Long.MAX_VALUE)).containsExactly(Frame.of(0, NOISY, 10));
     QueuedCommands quiet = Frame.of(9, QUIET, 1);
     waiting.add(quiet);
-    assertThat(waiting.take()).containsExactly(quiet, Frame.of(1, NOISY, 10));
+    assertThat(waiting.take(Long.MAX_VALUE)).containsExactly(quiet, Frame.of(1, NOISY, 10));
     QueuedCommands mixed = new Frame(10, new LinkedHashMap<>(Map.of(QUIET, 1, NOISY, 9)));
     waiting.add(mixed);
-    assertThat(waiting.take()).as("for the sake of one of its tenants").containsExactly(mixed);
+    assertThat(waiting.take(Long.MAX_VALUE))
+        .as("for the sake of one of its tenants")
+        .containsExactly(mixed);
   }
 
   @Test
@@ -113,11 +115,11 @@ class WriteQueueTest {
     for (int number = 0; number < 4; number++) {
       waiting.add(Frame.of(number, NOISY, 16));
     }
-    waiting.take();
-    waiting.take();
+    waiting.take(Long.MAX_VALUE);
+    waiting.take(Long.MAX_VALUE);
     QueuedCommands command = command();
     waiting.add(command);
-    assertThat(waiting.take()).containsExactly(command, Frame.of(2, NOISY, 16));
+    assertThat(waiting.take(Long.MAX_VALUE)).containsExactly(command, Frame.of(2, NOISY, 16));
   }
 
   @Test
@@ -131,17 +133,19 @@ class WriteQueueTest {
     }
     QueuedCommands quiet = Frame.of(4, QUIET, 1);
     assertThat(waiting.add(quiet)).containsExactly(Frame.of(3, NOISY, 16));
-    assertThat(waiting.take()).containsExactly(Frame.of(0, NOISY, 16));
-    assertThat(waiting.take()).containsExactly(quiet);
+    assertThat(waiting.take(Long.MAX_VALUE)).containsExactly(Frame.of(0, NOISY, 16));
+    assertThat(waiting.take(Long.MAX_VALUE)).containsExactly(quiet);
     // Had the refused ones counted, number 30 would be the last.
     int[][] comeThenGoes = {{20, 20}, {30, 1}, {21, 21}, {22, 2}, {23, 22}};
     for (int[] each : comeThenGoes) {
       waiting.add(Frame.of(each[0], each[0] == 30 ? NOISY : QUIET, 16));
-      assertThat(waiting.take())
+      assertThat(waiting.take(Long.MAX_VALUE))
           .extracting(frame -> ((Frame) frame).number())
           .containsOnly(each[1]);
     }
-    assertThat(waiting.take()).extracting(frame -> ((Frame) frame).number()).containsOnly(30);
+    assertThat(waiting.take(Long.MAX_VALUE))
+        .extracting(frame -> ((Frame) frame).number())
+        .containsOnly(30);
   }
 
   @Test
@@ -165,7 +169,7 @@ class WriteQueueTest {
             waits.merge(tenant, count, Integer::sum);
           }
         }
-        for (QueuedCommands taken : queue.take()) {
+        for (QueuedCommands taken : queue.take(Long.MAX_VALUE)) {
           Frame frame = (Frame) taken;
           int tenant = frame.counts().keySet().iterator().next();
           assertThat(newest.getOrDefault(tenant, -1)).isLessThan(frame.number());
@@ -196,7 +200,7 @@ class WriteQueueTest {
           added.add(frame);
           left.addAll(queue.add(frame));
         } else if (!queue.isEmpty()) {
-          left.addAll(queue.take());
+          left.addAll(queue.take(Long.MAX_VALUE));
         }
         assertThat(queue.operations()).isLessThanOrEqualTo(LIMITS.queuedOperations());
       }

@@ -3,6 +3,7 @@ package io.quorate.storage.data.reads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.proto.fair.Work;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,6 +102,10 @@ class FairReadsTest {
 
   private void submit(FairReads to, int tenantId, String name, long cost) {
     to.execute(
-        new ReadTask(tenantId, cost, () -> events.add(name), () -> events.add(name + " refused")));
+        new ReadTask(
+            tenantId,
+            cost * Work.OPERATION,
+            () -> events.add(name),
+            () -> events.add(name + " refused")));
   }
 }

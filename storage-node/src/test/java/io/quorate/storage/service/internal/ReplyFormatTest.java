@@ -7,8 +7,10 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.frame.WriteFrames;
 import io.quorate.proto.op.Outcome;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -31,5 +33,20 @@ final class ReplyFormatTest {
   void olderCallersAndNodesGetTheBytesThatTheyKnow() {
     assertThat(replyTo(DataFrame.TIMES_HEADER)).containsExactly(1, 0, 1, 3, 42);
     assertThat(Outcomes.reply(FULL).getOutcomes(0).toByteArray()).containsExactly(3, 42);
+  }
+
+  @Test
+  void workFollowsTheResultsInFixedBytes() {
+    Reply<Outcome> reply =
+        new Reply.Results<>(
+            List.of(new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED)),
+            null,
+            new WorkReport(true, new long[] {100}));
+    ByteWriter out = new ByteWriter(64);
+    WriteFrames.writeReply(reply, out);
+    assertThat(out.toByteArray()).containsExactly(1, 254, 1, 3, 42, 0, 1, 100);
+    assertThat(WriteFrames.readReply(out.toByteArray())).isEqualTo(reply);
+    assertThat(WriteFrames.writePatience(100, new ByteWriter(8)).toByteArray())
+        .containsExactly(129, 100);
   }
 }

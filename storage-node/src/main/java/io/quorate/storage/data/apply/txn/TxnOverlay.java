@@ -123,6 +123,7 @@ final class TxnOverlay {
         observer.accept(row.version());
       }
     }
+    writer.meter().listed(visited.length + found.size());
     if (visited.length > 1) {
       found.sort(BY_KEY);
     }

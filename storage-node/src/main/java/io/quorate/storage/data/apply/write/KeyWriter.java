@@ -1,5 +1,6 @@
 package io.quorate.storage.data.apply.write;
 
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.state.DeletedValues;
@@ -26,6 +27,7 @@ public final class KeyWriter {
   private final DeletedValues deleted;
   private final Consumer<byte[]> changed;
   private final StateChecksum hash = new StateChecksum();
+  private final WorkMeter meter = new WorkMeter();
   private final ExpirationIndex expirations;
   private final MoveTable moves;
   private final AuthorIds authors;
@@ -85,6 +87,10 @@ public final class KeyWriter {
     return authors.stored(StoreKeys.tenantOf(storeKey), chosen, revision);
   }
 
+  public WorkMeter meter() {
+    return meter;
+  }
+
   public DeletedValues deleted() {
     return deleted;
   }
@@ -124,7 +130,12 @@ public final class KeyWriter {
   /** The current version, unpublished writes included; null when the key is absent. */
   public @Nullable Version present(byte[] storeKey) {
     Version latest = store.latest(storeKey);
+    meter.add(storeKey, Work.VISITED_ROW + bytesOf(latest));
     return latest == null || latest.isDeleted() ? null : latest;
+  }
+
+  private static long bytesOf(@Nullable Version version) {
+    return version == null ? 0 : version.value().length;
   }
 
   public MoveTable moves() {
@@ -166,6 +177,7 @@ public final class KeyWriter {
     Stamp stored = stampOf(storeKey, written.stamp(), written.modRevision());
     Version next = stored.isKnown() ? written.withStamp(stored) : written;
     store.put(storeKey, previous, next);
+    meter.add(storeKey, Work.WRITTEN_ROW + bytesOf(next) + storeKey.length);
     count(storeKey, previous, next);
     if (expires(previous, next)) {
       expirations.changed(storeKey, previous, next, next.modRevision());
@@ -213,6 +225,8 @@ public final class KeyWriter {
         storeKeys,
         (storeKey, previous) -> {
           Version next = versions.of(storeKey, previous);
+          // Sorted rows share their leaves, so writing one costs little more than visiting it.
+          meter.add(storeKey, Work.VISITED_ROW + bytesOf(previous) + bytesOf(next));
           if (next != null) {
             count(storeKey, previous, next);
             if (expires(previous, next)) {
@@ -254,6 +268,7 @@ public final class KeyWriter {
   public void delete(byte[] storeKey, Version previous, long revision) {
     Version tombstone = Version.tombstone(revision, stampOf(storeKey, Stamp.NONE, revision));
     store.put(storeKey, deleted.archive(storeKey, previous, revision), tombstone);
+    meter.add(storeKey, Work.WRITTEN_ROW + bytesOf(previous));
     keys -= StoreKeys.isUserKey(storeKey) ? 1 : 0;
     checksum -= hash.ofKey(storeKey, previous);
     if (previous.expires()) {

@@ -1,0 +1,48 @@
+package io.quorate.proto.fair;
+
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
+
+/**
+ * The measure by which tenants share a cluster. One unit is the cost of one byte that is read or
+ * written. Operations and rows add fixed costs, so a put of 256 bytes is about 2,000 units.
+ *
+ * <p>Work only decides when a request is served. No replicated result depends on it, so the weights
+ * may differ between releases.
+ */
+public final class Work {
+  public static final int OPERATION = 1 << 10;
+  public static final int VISITED_ROW = 128;
+  public static final int WRITTEN_ROW = 512;
+
+  /** A row that is visited, encoded for a gateway, and encoded again for the client. */
+  public static final int RETURNED_ROW = 384;
+
+  /**
+   * What one tenant may have ahead of another's request in one place. It takes a few milliseconds.
+   * A request of at most one turn is light, and any other is costly.
+   */
+  public static final int TURN = 256 << 10;
+
+  private Work() {}
+
+  /** The part of a write's work that shows in its request. */
+  public static long declared(Operation write) {
+    Operation plain = write.plain();
+    if (plain instanceof Operation.Put put) {
+      return (long) OPERATION + WRITTEN_ROW + put.key().length + put.value().length;
+    } else if (plain instanceof Operation.OfTxn of) {
+      return OPERATION + (long) WRITTEN_ROW * of.txn().size() + of.txn().bytes();
+    } else if (plain instanceof Operation.Ingest ingest) {
+      return OPERATION + (long) VISITED_ROW * ingest.weight() + ingest.block().encodedBytes();
+    }
+    return OPERATION + WRITTEN_ROW;
+  }
+
+  /** The part of a read's work that shows in its request. A scan searches each of its shards. */
+  public static long declared(ReadOperation read) {
+    return read.plain() instanceof ReadOperation.Scan scan
+        ? OPERATION + (long) RETURNED_ROW * scan.shards().length
+        : OPERATION;
+  }
+}

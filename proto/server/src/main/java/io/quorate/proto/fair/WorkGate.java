@@ -1,0 +1,251 @@
+package io.quorate.proto.fair;
+
+import io.quorate.proto.op.Limits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admission control for a resource that can't interrupt a task, such as a group's log. A fair order
+ * alone does not protect a light request there, because it would always find costly work running.
+ *
+ * <ul>
+ *   <li>While the resource is not {@linkplain Contention shared}, every task starts at once.
+ *   <li>Each tenant may have one {@linkplain Work#TURN turn} of work running without queueing.
+ *   <li>Further tasks wait in a fair queue for a window that all tenants share.
+ *   <li>A task of more than one turn keeps its place in the window for a pause after it ends, if
+ *       another tenant is sending light requests. The pause is as long as the excess took, so such
+ *       tasks leave the resource free about half of the time.
+ * </ul>
+ *
+ * <p>Thread-safe. Tasks start outside the lock: on the submitting thread, on one that ends another
+ * task, or on the timer's.
+ */
+public final class WorkGate {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkGate.class);
+
+  private static final long MAX_PAUSE_MS = 500;
+  private static final long SWEEP_MS = 50;
+
+  /** In the bound of the queue, a task counts at most as the largest request. */
+  private static final long MAX_COUNTED_WORK = Limits.MAX_REQUEST_BYTES;
+
+  /** Runs a task after a delay. */
+  public interface Scheduler {
+    void after(long delayMs, Runnable task);
+  }
+
+  /** The right to use the resource. */
+  public interface Permit {
+    /** For work that has passed no gate. */
+    Permit FREE = work -> {};
+
+    /** Ends the task, with the work that it really took; 0 if it failed. Only one call counts. */
+    void release(long work);
+  }
+
+  private final long window;
+  private final long capacity;
+  private final Contention contention;
+  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
+
+  // Guarded by this.
+  private final FairQueue<Task> queue = new FairQueue<>(Work.TURN, task -> task.estimate);
+  private final Map<Integer, Long> unqueuedWork = new HashMap<>();
+  private long queuedWork;
+  private long windowWork;
+  private boolean isDraining;
+  private boolean isSweepDue;
+
+  /**
+   * @param windowTurns how many costly tasks may run at once
+   * @param queuedTurns the capacity of the queue
+   * @param contention is told of all requests by the caller, also of those that skip the gate
+   */
+  public WorkGate(
+      int windowTurns,
+      int queuedTurns,
+      Contention contention,
+      LongSupplier nanoTime,
+      Scheduler scheduler) {
+    this.window = (long) windowTurns * Work.TURN;
+    this.capacity = (long) queuedTurns * Work.TURN;
+    this.contention = contention;
+    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Starts a task now or in its turn, or rejects it. Exactly one of the callbacks runs.
+   *
+   * @param patienceMs how long the task may be queued
+   * @param start must not block, and must release its permit sooner or later
+   * @param reject runs if the task has waited too long, or is shed from a full queue
+   */
+  public void submit(
+      int tenantId, long estimate, long patienceMs, Consumer<Permit> start, Runnable reject) {
+    long nowNanos = nanoTime.getAsLong();
+    if (!contention.isShared(nowNanos)) {
+      start.accept(Permit.FREE);
+      return;
+    }
+    long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+    Task task =
+        new Task(tenantId, Math.max(Work.OPERATION, estimate), deadlineNanos, start, reject);
+    if (skipsQueue(task)) {
+      task.start();
+    } else {
+      List<Task> shed = enqueue(task);
+      drain();
+      shed.forEach(each -> each.reject.run());
+    }
+  }
+
+  private synchronized boolean skipsQueue(Task task) {
+    long work = unqueuedWork.getOrDefault(task.tenantId, 0L) + task.estimate;
+    task.isUnqueued = work <= Work.TURN;
+    if (task.isUnqueued) {
+      unqueuedWork.put(task.tenantId, work);
+    }
+    return task.isUnqueued;
+  }
+
+  /** Returns the tasks that are shed, which may include this one. */
+  private synchronized List<Task> enqueue(Task task) {
+    List<Task> shed = new ArrayList<>(0);
+    while (!queue.isEmpty() && queuedWork + task.countedWork() > capacity) {
+      Task displaced = queue.displace(task.tenantId, task.estimate);
+      if (displaced == null) {
+        shed.add(task);
+        return shed;
+      }
+      queuedWork -= displaced.countedWork();
+      shed.add(displaced);
+    }
+    queue.add(task.tenantId, task);
+    queuedWork += task.countedWork();
+    sweepLater();
+    return shed;
+  }
+
+  /** One thread at a time starts tasks, so that tasks that end at once don't recurse. */
+  private void drain() {
+    synchronized (this) {
+      if (isDraining) {
+        return;
+      }
+      isDraining = true;
+    }
+    for (Task task = nextOrStop(); task != null; task = nextOrStop()) {
+      task.start();
+    }
+  }
+
+  private synchronized @Nullable Task nextOrStop() {
+    Task next = windowWork < window ? queue.poll() : null;
+    if (next == null) {
+      isDraining = false;
+    } else {
+      queuedWork -= next.countedWork();
+      windowWork += next.heldWork();
+    }
+    return next;
+  }
+
+  private void sweepLater() {
+    if (!isSweepDue && !queue.isEmpty()) {
+      isSweepDue = true;
+      scheduler.after(SWEEP_MS, () -> takeOverdue().forEach(task -> task.reject.run()));
+    }
+  }
+
+  private synchronized List<Task> takeOverdue() {
+    long nowNanos = nanoTime.getAsLong();
+    List<Task> overdue = new ArrayList<>(0);
+    queue.removeIf(task -> nowNanos - task.deadlineNanos >= 0 && overdue.add(task));
+    overdue.forEach(task -> queuedWork -= task.countedWork());
+    isSweepDue = false;
+    sweepLater();
+    return overdue;
+  }
+
+  private void vacate(Task task, long work) {
+    synchronized (this) {
+      if (task.isUnqueued) {
+        unqueuedWork.computeIfPresent(
+            task.tenantId, (id, held) -> held == task.estimate ? null : held - task.estimate);
+      } else {
+        windowWork -= task.heldWork();
+        queue.correct(task.tenantId, work - task.estimate);
+      }
+    }
+    drain();
+  }
+
+  private final class Task implements Permit {
+    final int tenantId;
+    final long estimate;
+    final long deadlineNanos;
+    final Consumer<Permit> start;
+    final Runnable reject;
+    final AtomicBoolean isReleased = new AtomicBoolean();
+    boolean isUnqueued;
+    long startedNanos;
+
+    Task(int tenantId, long estimate, long deadlineNanos, Consumer<Permit> start, Runnable reject) {
+      this.tenantId = tenantId;
+      this.estimate = estimate;
+      this.deadlineNanos = deadlineNanos;
+      this.start = start;
+      this.reject = reject;
+    }
+
+    long heldWork() {
+      return Math.min(estimate, Work.TURN);
+    }
+
+    long countedWork() {
+      return Math.min(estimate, MAX_COUNTED_WORK);
+    }
+
+    void start() {
+      startedNanos = nanoTime.getAsLong();
+      try {
+        start.accept(this);
+      } catch (RuntimeException e) {
+        LOG.error("admitted task failed to start tenant={}", tenantId, e);
+        release(0);
+      }
+    }
+
+    @Override
+    public void release(long work) {
+      if (isReleased.compareAndSet(false, true)) {
+        long pauseMs = pauseMs(work);
+        if (pauseMs > 0) {
+          scheduler.after(pauseMs, () -> vacate(this, work));
+        } else {
+          vacate(this, work);
+        }
+      }
+    }
+
+    private long pauseMs(long work) {
+      long nowNanos = nanoTime.getAsLong();
+      if (work <= Work.TURN || !contention.hasLightNeighbour(tenantId, nowNanos)) {
+        return 0;
+      }
+      double excess = 1 - (double) Work.TURN / work;
+      return Math.min(MAX_PAUSE_MS, Math.round(excess * (nowNanos - startedNanos) / 1e6));
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.quorate.storage.data.group;
+
+import static io.quorate.storage.data.group.GroupFixture.EPOCH;
+import static io.quorate.storage.data.group.GroupFixture.TENANT;
+import static io.quorate.storage.data.group.GroupFixture.put;
+import static io.quorate.storage.data.group.GroupFixture.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.Work;
+import io.quorate.proto.fair.WorkEstimates;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
+import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
+import io.quorate.storage.data.command.Command;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class GroupWorkTest {
+  private static final int LARGE = 500_000;
+  private static final int QUIET = 2;
+
+  private GroupFixture fixture;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    fixture = new GroupFixture(directory, GroupLimits.DEFAULT);
+    fixture.propose(new Command.AssignShards(QUIET, 0, 0, EPOCH, true));
+    fixture.write(put(0, "large", "v".repeat(LARGE)));
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private static WorkReport report(GroupFixture.Answers<?> answers) {
+    return ((Reply.Results<?>) answers.reply()).work();
+  }
+
+  private static Operation append(int tenantId) {
+    return new Operation.Transact(
+        tenantId,
+        0,
+        EPOCH,
+        new Txn(List.of(), List.of(new TxnStep.Append(utf8("large"), utf8("line"))), List.of()));
+  }
+
+  @Test
+  void anAppendCostsItsWholeValueAndRaisesOnlyItsOwnEstimate() {
+    WorkReport report = report(fixture.submit(append(TENANT), append(QUIET)));
+    assertThat(report.isShared()).isTrue();
+    assertThat(report.work()[0]).isGreaterThan(2L * LARGE);
+    assertThat(report.work()[1]).isLessThan(4L * Work.OPERATION);
+    WorkEstimates estimates = fixture.group.work().estimates();
+    assertThat(estimates.of(append(TENANT))).isEqualTo(report.work()[0]);
+    assertThat(estimates.of(append(QUIET))).isLessThan(4L * Work.OPERATION);
+    assertThat(estimates.of(put(0, "a", "1"))).isLessThan(4L * Work.OPERATION);
+    var rates = fixture.group.load().rates();
+    assertThat(rates.get(TENANT).work()).isGreaterThan(3.0 * LARGE / 31);
+  }
+
+  @Test
+  void aComparisonCostsTheKeysOfItsRange() {
+    fixture.write(
+        IntStream.range(0, 500).mapToObj(i -> put(0, "k" + i, "")).toArray(Operation[]::new));
+    Compare count =
+        new Compare.OfKeys(utf8("k"), utf8("l"), Compare.Sum.COUNT, Compare.Relation.EQUAL, 0);
+    WorkReport report =
+        report(
+            fixture.submit(
+                new Operation.TransactShards(
+                    TENANT, 0, EPOCH, 4, new Txn(List.of(count), List.of(), List.of()))));
+    assertThat(report.isShared()).isFalse();
+    assertThat(report.work()[0]).isGreaterThan(500L * Work.VISITED_ROW);
+  }
+
+  @Test
+  void aValueCostsItsBytesEvenIfItIsNotReturned() {
+    var head = new ReadOperation.Get(TENANT, 0, EPOCH, 0, true, utf8("large"));
+    long[] work = report(fixture.read(false, head, GroupFixture.get(0, "large"))).work();
+    assertThat(work[0]).isGreaterThan(LARGE).isEqualTo(work[1]);
+  }
+
+  @Test
+  void costlyWritesWaitOutsideTheLogAndAreRejectedInTime() {
+    fixture.write(append(TENANT), append(QUIET));
+    Hold hold = fixture.group.holdProposals();
+    var first = submitPatiently(append(TENANT));
+    var second = submitPatiently(append(TENANT));
+    var light = submitPatiently(append(QUIET));
+    assertThat(fixture.group.queuedOperations()).isEqualTo(2);
+    fixture.monotonicMs.addAndGet(1_000);
+    assertThat(second.failure().code()).isEqualTo(ErrorCode.OVERLOADED);
+    hold.release();
+    assertThat(first.results()).hasSize(1);
+    assertThat(light.results()).hasSize(1);
+  }
+
+  @Test
+  void stepsOfAnExpiryShrinkToOneTurnAndGrowGradually() {
+    assertThat(Expirer.nextStep(16, 16L << 20)).isEqualTo(1);
+    assertThat(Expirer.nextStep(16, 16L << 10)).isEqualTo(32);
+    assertThat(Expirer.nextStep(128, 0)).isEqualTo(Limits.MAX_EXPIRE_STEP);
+  }
+
+  private GroupFixture.Answers<Outcome> submitPatiently(Operation write) {
+    GroupFixture.Answers<Outcome> answers = new GroupFixture.Answers<>();
+    fixture.group.write(List.of(GroupFixture.bytes(write)), 1_000, answers::accept);
+    return answers;
+  }
+}
