@@ -132,21 +132,32 @@ public record QuorumProbe(Calls calls, Supplier<String> clusterId, Supplier<List
                 .formatted(replica.getKey(), replica.getValue().getLeaderId()));
       }
     }
-    List<String> voters =
+    ReplicaStatus newest =
         replicas.values().stream()
             .max(
                 Comparator.comparingLong(ReplicaStatus::getLogLastTerm)
                     .thenComparingLong(ReplicaStatus::getLogLastIndex))
-            .stream()
-            .flatMap(newest -> newest.getMembersList().stream())
+            .orElse(ReplicaStatus.getDefaultInstance());
+    List<String> voters =
+        newest.getMembersList().stream()
             .filter(member -> !member.getLearner())
             .map(MemberStatus::getNodeId)
             .toList();
-    List<String> running = voters.stream().filter(replicas::containsKey).toList();
-    // A single voter without a leader is the new half of a joint configuration, which needs the
-    // recovery.
-    return running.size() > 1 && 2 * running.size() > voters.size()
+    List<String> oldVoters = newest.getOldVotersList();
+    List<String> running =
+        replicas.keySet().stream()
+            .filter(id -> voters.contains(id) || oldVoters.contains(id))
+            .toList();
+    boolean canElect =
+        isMajority(running, voters) && (oldVoters.isEmpty() || isMajority(running, oldVoters));
+    // Older nodes report no old voters, but a single voter without a leader must be the new half of
+    // a joint configuration.
+    return canElect && running.size() > 1
         ? Optional.of("a majority of its voters run: " + String.join(", ", running))
         : Optional.empty();
+  }
+
+  private static boolean isMajority(List<String> running, List<String> voters) {
+    return 2 * voters.stream().filter(running::contains).count() > voters.size();
   }
 }

@@ -163,7 +163,12 @@ public interface RaftReplica extends AutoCloseable {
     void failed(Rejection reason, String detail);
   }
 
-  /** A replica's status for operators. Indexes are log indexes. */
+  /**
+   * A replica's status for operators. Indexes are log indexes.
+   *
+   * @param oldVoters the old half of a joint configuration, whose new half is {@code members};
+   *     otherwise empty
+   */
   record Status(
       String role,
       long term,
@@ -175,8 +180,37 @@ public interface RaftReplica extends AutoCloseable {
       long logLastTerm,
       long logBytes,
       long snapshotIndex,
-      List<Member> members) {
+      List<Member> members,
+      List<String> oldVoters) {
     private static final long SMALL_LAG_ENTRIES = 16;
+
+    /** A status outside a joint configuration. */
+    public Status(
+        String role,
+        long term,
+        @Nullable String leaderId,
+        long committedIndex,
+        long appliedIndex,
+        long logFirstIndex,
+        long logLastIndex,
+        long logLastTerm,
+        long logBytes,
+        long snapshotIndex,
+        List<Member> members) {
+      this(
+          role,
+          term,
+          leaderId,
+          committedIndex,
+          appliedIndex,
+          logFirstIndex,
+          logLastIndex,
+          logLastTerm,
+          logBytes,
+          snapshotIndex,
+          members,
+          List.of());
+    }
 
     /** Whether a member could take over without a pause; known to the leader only. */
     public boolean isUpToDate(Member member) {

@@ -49,6 +49,7 @@ final class ReplicaStatuses {
     String leaderId = raft.leaderId();
     into.setRole(raft.role())
         .setTerm(raft.term())
+        .addAllOldVoters(raft.oldVoters())
         .setLeaderId(leaderId == null ? "" : leaderId)
         .setCommittedIndex(raft.committedIndex())
         .setAppliedIndex(raft.appliedIndex())

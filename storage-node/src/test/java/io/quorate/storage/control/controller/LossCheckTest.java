@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 final class LossCheckTest {
   private final Set<String> links = new HashSet<>();
   private final Map<String, String> leaders = new HashMap<>();
+  private List<String> oldVoters = List.of();
   private long nowMs;
   private final LossCheck check = new LossCheck(probe("n3"), "g1", 1_000, () -> nowMs);
 
@@ -58,6 +59,22 @@ final class LossCheckTest {
     leaders.clear();
 
     assertThat(check.confirmsLoss()).isTrue();
+  }
+
+  @Test
+  void aJointConfigurationIsLostWithTheMajorityOfItsOldHalf() {
+    oldVoters = List.of("n1", "n3", "n5");
+    links.add("n3>n2");
+
+    assertThat(check.confirmsLoss()).isTrue();
+  }
+
+  @Test
+  void aJointConfigurationWithBothMajoritiesIsNoLoss() {
+    oldVoters = List.of("n2", "n3", "n5");
+    links.add("n3>n2");
+
+    assertThat(refutation()).contains("a majority of its voters run: n2, n3");
   }
 
   private Optional<String> refutation() {
@@ -98,6 +115,7 @@ final class LossCheckTest {
               .addReplicasBuilder()
               .setGroupId("g1")
               .setRole("follower")
+              .addAllOldVoters(oldVoters)
               .setLeaderId(leaders.getOrDefault(nodeId, ""));
       List.of("n1", "n2", "n3").forEach(member -> replica.addMembersBuilder().setNodeId(member));
     }

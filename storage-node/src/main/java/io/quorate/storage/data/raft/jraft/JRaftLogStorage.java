@@ -27,7 +27,7 @@ final class JRaftLogStorage implements LogStorage {
   private final GroupLog log;
   private final List<ConfigurationEntry> stored = new ArrayList<>();
   // The newest configuration in the log, which Raft treats as current. Null if there is none.
-  private volatile @Nullable Configuration configuration;
+  private volatile @Nullable ConfigurationEntry configuration;
   private volatile Consumer<Throwable> onDamage = failure -> {};
   private volatile LongSupplier snapshotIndex = () -> 0;
   private final RecentEntries recent = new RecentEntries();
@@ -52,7 +52,7 @@ final class JRaftLogStorage implements LogStorage {
     }
     var unused = getEntry(log.lastIndex()); // JRaft reads it while it starts the storage.
     if (!stored.isEmpty()) {
-      this.configuration = stored.get(stored.size() - 1).getConf();
+      this.configuration = stored.get(stored.size() - 1);
     }
   }
 
@@ -66,13 +66,13 @@ final class JRaftLogStorage implements LogStorage {
     this.onDamage = onDamage;
   }
 
-  @Nullable Configuration configuration() {
+  @Nullable ConfigurationEntry configuration() {
     return configuration;
   }
 
   boolean hasLearner(String nodeId) {
-    Configuration newest = configuration;
-    return newest != null && newest.getLearners().contains(PeerIds.of(nodeId));
+    ConfigurationEntry newest = configuration;
+    return newest != null && newest.getConf().getLearners().contains(PeerIds.of(nodeId));
   }
 
   @Override
@@ -228,11 +228,11 @@ final class JRaftLogStorage implements LogStorage {
       return 0;
     }
     List<GroupLog.Entry> sealed = new ArrayList<>(entries.size());
-    Configuration changed = null;
+    ConfigurationEntry changed = null;
     for (LogEntry entry : entries) {
       boolean isConfiguration = entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION;
       if (isConfiguration) {
-        changed = new Configuration(entry.getPeers(), entry.getLearners());
+        changed = configuration(entry);
       }
       sealed.add(new GroupLog.Entry(SealedEntries.seal(entry), isConfiguration));
     }

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.raft.jraft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
@@ -223,7 +224,8 @@ final class JRaftReplica implements RaftReplica {
         logLastTerm(),
         log.bytes(),
         machine.snapshotIndex(),
-        members(state));
+        members(state),
+        oldVoters());
   }
 
   /** The log may be empty after a snapshot was installed from a leader. */
@@ -260,10 +262,21 @@ final class JRaftReplica implements RaftReplica {
     return List.copyOf(members);
   }
 
+  private List<String> oldVoters() {
+    ConfigurationEntry stored = storedConfiguration();
+    return stored == null
+        ? List.of()
+        : stored.getOldConf().getPeers().stream().map(PeerIds::nodeId).toList();
+  }
+
   private Configuration configuration() {
-    Configuration inLog = logStorage.configuration();
-    Configuration inSnapshot = machine.snapshotConfiguration();
-    return inLog != null ? inLog : inSnapshot != null ? inSnapshot : initial;
+    ConfigurationEntry stored = storedConfiguration();
+    return stored == null ? initial : stored.getConf();
+  }
+
+  private @Nullable ConfigurationEntry storedConfiguration() {
+    ConfigurationEntry inLog = logStorage.configuration();
+    return inLog != null ? inLog : machine.snapshotConfiguration();
   }
 
   private Member member(PeerId peer, boolean learner, boolean leads) {

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
@@ -63,7 +64,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   private volatile long snapshotTerm;
   // Counts data entries only.
   private volatile long lastIndex;
-  private volatile @Nullable Configuration snapshotConfiguration;
+  private volatile @Nullable ConfigurationEntry snapshotConfiguration;
 
   ReplicaStateMachine(
       String groupId,
@@ -93,7 +94,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   }
 
   /** The members at the newest loaded snapshot, or null. */
-  @Nullable Configuration snapshotConfiguration() {
+  @Nullable ConfigurationEntry snapshotConfiguration() {
     return snapshotConfiguration;
   }
 
@@ -335,10 +336,14 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     return true;
   }
 
-  private static Configuration configuration(SnapshotMeta meta) {
+  private static ConfigurationEntry configuration(SnapshotMeta meta) {
     Configuration configuration = new Configuration();
     meta.getPeersList().forEach(peer -> configuration.addPeer(PeerId.parsePeer(peer)));
     meta.getLearnersList().forEach(peer -> configuration.addLearner(PeerId.parsePeer(peer)));
-    return configuration;
+    ConfigurationEntry entry = new ConfigurationEntry();
+    entry.setConf(configuration);
+    entry.setOldConf(
+        new Configuration(meta.getOldPeersList().stream().map(PeerId::parsePeer).toList()));
+    return entry;
   }
 }

@@ -177,10 +177,12 @@ class MembershipTest {
           .hasCauseInstanceOf(QuorateException.class);
       Await.until(() -> replica.leaderId() == null);
       assertThat(replica.status().members()).hasSize(1);
+      assertThat(replica.status().oldVoters()).hasSize(2).contains(survivor.id);
 
       recover(replica);
 
       write(cluster, 1);
+      assertThat(replica.status().oldVoters()).isEmpty();
     }
   }
 
