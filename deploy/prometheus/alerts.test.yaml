@@ -269,6 +269,30 @@ tests:
               runbook: docs/OPERATIONS.md#a-catalog-is-stale
   - interval: 1m
     input_series:
+      - {series: 'quorate_clock_skew_seconds{instance="n1"}', values: '-1.5x20'}
+      - {series: 'quorate_clock_skew_seconds{instance="n2"}', values: '0.5x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateClockSkew
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'The clock of n1 differs from the cluster time by more than a second'
+              runbook: docs/OPERATIONS.md#a-clock-is-wrong
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_clock_doubted_step_seconds{instance="n1"}', values: '-3600x20'}
+      - {series: 'quorate_clock_doubted_step_seconds{instance="n2"}', values: '30x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateClockInDoubt
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'The cluster time has stepped at n1; check the clocks before you restart a node'
+              runbook: docs/OPERATIONS.md#a-clock-is-wrong
+  - interval: 1m
+    input_series:
       - {series: 'quorate_tls_certificate_expiry_seconds{instance="n1"}', values: '86400x20'}
     alert_rule_test:
       - eval_time: 15m

@@ -133,6 +133,20 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a stale catalog, and may miss revocations'
           runbook: docs/OPERATIONS.md#a-catalog-is-stale
+      - alert: QuorateClockSkew
+        expr: 'abs(quorate_clock_skew_seconds) > 1'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The clock of {{ $labels.instance }} differs from the cluster time by more than a second'
+          runbook: docs/OPERATIONS.md#a-clock-is-wrong
+      - alert: QuorateClockInDoubt
+        expr: 'abs(quorate_clock_doubted_step_seconds) >= 600'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The cluster time has stepped at {{ $labels.instance }}; check the clocks before you restart a node'
+          runbook: docs/OPERATIONS.md#a-clock-is-wrong
       - alert: QuorateCertificateExpires
         expr: 'quorate_tls_certificate_expiry_seconds - time() < 14 * 86400'
         for: 0m

@@ -61,6 +61,7 @@ final class StatusWiring {
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindErasures(eraser);
+    metrics.bindClock(process.clock);
     metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindTenants(process.feed::current);
     var unused = process.feed.subscribe(metrics.bindGroups());

@@ -44,6 +44,7 @@ public final class ClusterClock {
   private final FormerTimes former = new FormerTimes();
   private volatile @Nullable PendingJump pending;
   private volatile boolean isSet;
+  private volatile long skewMs;
   private volatile State state;
 
   /**
@@ -68,6 +69,13 @@ public final class ClusterClock {
   public long tokenTimeMs() {
     PendingJump jump = pending;
     return jump == null ? nowMs() : monotonicMs.getAsLong() + jump.offsetMs();
+  }
+
+  /**
+   * How far this node's wall clock was ahead at the last reading of a majority; negative if behind.
+   */
+  public long skewMs() {
+    return skewMs;
   }
 
   /** The largest step that was followed and is still in doubt; negative if back, 0 if none. */
@@ -118,6 +126,7 @@ public final class ClusterClock {
       LOG.warn(
           "wall clock differs from the cluster time, ignoring it ahead_ms={}", ownMs - offsetMs);
     }
+    skewMs = ownMs - (followsOwn ? median.nearest(ownMs) : offsetMs);
     LongStream unsettled =
         isSet && pending == null
             ? LongStream.empty()

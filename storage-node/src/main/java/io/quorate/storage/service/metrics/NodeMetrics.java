@@ -13,6 +13,7 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.background.scrub.Scrubber;
+import io.quorate.storage.platform.clock.ClusterClock;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
@@ -70,6 +71,17 @@ public final class NodeMetrics implements AutoCloseable {
         "quorate_erasure_overdue_seconds",
         "How late the erasure of purged data is; 0 within its deadline",
         eraser::overdueSeconds);
+  }
+
+  public void bindClock(ClusterClock clock) {
+    gauge(
+        "quorate_clock_skew_seconds",
+        "How far the node's clock was ahead of the cluster time at the last comparison; negative if behind",
+        () -> clock.skewMs() / 1e3);
+    gauge(
+        "quorate_clock_doubted_step_seconds",
+        "Largest step of the cluster time that is in doubt; negative if back, 0 if none",
+        () -> clock.doubtedStepMs() / 1e3);
   }
 
   public void bindJobs(Supplier<Number> stalledSeconds) {

@@ -127,4 +127,17 @@ class ClusterClockTest {
 
     assertThat(clock.doubtedStepMs()).isZero();
   }
+
+  @Test
+  void theSkewShowsDriftAndStepsOfTheOwnClockUntilItIsCorrected() {
+    long[] ownMs = {0};
+    ClusterClock skewed = new ClusterClock(() -> ownMs[0], () -> 0, List.of());
+    ClockOffset right = new ClockOffset(0, 0);
+    for (long aheadMs : new long[] {0, 1_500, -3_600_000, 0}) {
+      ownMs[0] = aheadMs;
+      skewed.observe(List.of(new ClockOffset(aheadMs, aheadMs), right, right), 3);
+
+      assertThat(skewed.skewMs()).isEqualTo(aheadMs);
+    }
+  }
 }
