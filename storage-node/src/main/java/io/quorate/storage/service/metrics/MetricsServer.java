@@ -102,6 +102,8 @@ public final class MetricsServer {
         text.append(check.passed() ? "[+] " : "[-] ").append(check.name());
         text.append(": ").append(check.detail()).append('\n');
       }
+      now.linkProblems()
+          .forEach(problem -> text.append("[-] links failed: ").append(problem).append('\n'));
     }
     text.append(now.isReady() ? "ok\n" : "not ready\n");
     response.setStatusCode(now.isReady() ? 200 : 503).end(text.toString());

@@ -74,12 +74,7 @@ public final class NodeReadiness {
     view.ifPresent(known -> replicas(known, checks));
     // Always passes: a problem with the next certificate is only reported.
     tls.ifPresent(credentials -> checks.add(new Check("certificate", true, detail(credentials))));
-    // Passes too: this node serves without these links.
-    List<String> problems = linkProblems.get();
-    if (!problems.isEmpty()) {
-      checks.add(new Check("links", true, String.join("; ", problems)));
-    }
-    return new Readiness(checks);
+    return new Readiness(checks, linkProblems.get());
   }
 
   /** Checks membership: a joining node receives the catalog before it is listed in it. */

@@ -33,7 +33,7 @@ final class HealthServiceTest {
     new HealthService(
             () -> {
               checks.incrementAndGet();
-              return new Readiness(List.of());
+              return new Readiness(List.of(), List.of());
             })
         .bind(grpc);
     HttpServer server =

@@ -26,22 +26,33 @@ final class MetricsServerTest {
 
   @Test
   void aProbeWithAnInvalidEscapeGetsAResponse() throws IOException {
+    assertThat(get("/readyz?a=%zz&verbose", List.of())).contains("200 OK", "[+] catalog: known");
+  }
+
+  @Test
+  void aBrokenLinkFailsItsCheckAndLeavesTheNodeReady() throws IOException {
+    assertThat(get("/readyz?verbose", List.of("n2 is silent")))
+        .contains("200 OK", "[-] links failed: n2 is silent\nok\n");
+  }
+
+  private String get(String target, List<String> linkProblems) throws IOException {
     int port =
         new MetricsServer(
                 vertx,
                 new HostPort("127.0.0.1", 0),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
-                () -> new Readiness(List.of(new Readiness.Check("catalog", true, "known"))),
+                () ->
+                    new Readiness(
+                        List.of(new Readiness.Check("catalog", true, "known")), linkProblems),
                 Optional::empty,
                 Optional.empty())
             .start()
             .await();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(10_000);
-      socket.getOutputStream().write("GET /readyz?a=%zz&verbose HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+      socket.getOutputStream().write(("GET " + target + " HTTP/1.0\r\n\r\n").getBytes(UTF_8));
 
-      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
-          .contains("200 OK", "[+] catalog: known");
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
   }
 }
