@@ -263,7 +263,15 @@ final class JRaftLogStorage implements LogStorage {
       recent.clear();
       lastTerm.clear();
     }
-    return log.truncateSuffix(lastIndexKept);
+    boolean isTruncated = log.truncateSuffix(lastIndexKept);
+    ConfigurationEntry newest = configuration;
+    if (isTruncated && newest != null && newest.getId().getIndex() > lastIndexKept) {
+      // An uncommitted change of the members is gone, so the configuration before it is current.
+      List<Long> indexes = log.configurations();
+      LogEntry former = indexes.isEmpty() ? null : getEntry(indexes.get(indexes.size() - 1));
+      configuration = former == null ? null : configuration(former);
+    }
+    return isTruncated;
   }
 
   /**
