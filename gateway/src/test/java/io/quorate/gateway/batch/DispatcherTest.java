@@ -837,7 +837,12 @@ final class DispatcherTest {
   }
 
   private static RoutingTable table(String groupId, long epoch) {
+    return table(groupId, epoch, 0);
+  }
+
+  static RoutingTable table(String groupId, long epoch, int formatLevel) {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(epoch).setEpoch(epoch);
+    view.getClusterBuilder().setFormatLevel(formatLevel);
     List.of("g1", "g2", "g3", "g4").forEach(id -> view.addGroups(group(id)));
     for (int tenant : new int[] {2, 3}) {
       view.addTenants(TenantRecord.newBuilder().setTenantId(tenant).setName("t").setShards(1));
@@ -854,7 +859,7 @@ final class DispatcherTest {
         .build();
   }
 
-  private static final class FakeRouting implements CurrentRouting {
+  static final class FakeRouting implements CurrentRouting {
     RoutingTable table = DispatcherTest.table("g1", 1);
     int suspicions;
 

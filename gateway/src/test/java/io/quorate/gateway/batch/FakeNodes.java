@@ -16,6 +16,7 @@ import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.WriteContext;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -27,10 +28,18 @@ import java.util.List;
 final class FakeNodes implements NodeClient {
   /** A call that was sent. */
   record Call(String nodeId, Buffer frame, Promise<Object> promise, long timeoutMs) {
+    int patienceMs() {
+      return WriteFrames.readPatience(CallFrames.reader(frame));
+    }
+
     List<Operation> writes() {
+      ByteReader request = CallFrames.reader(frame);
+      WriteFrames.readPatience(request);
       List<Operation> operations = new ArrayList<>();
-      for (byte[] bytes : WriteFrames.readRequest(CallFrames.reader(frame)).operations()) {
-        operations.add(OperationCodec.read(new ByteReader(bytes)));
+      for (byte[] bytes : WriteFrames.readRequest(request).operations()) {
+        ByteReader in = new ByteReader(bytes);
+        WriteContext.read(in);
+        operations.add(OperationCodec.read(in));
       }
       return operations;
     }

@@ -1,0 +1,124 @@
+package io.quorate.gateway.batch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.trace.SlowLog;
+import io.quorate.gateway.trace.Traces;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.Work;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WorkReport;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.vertx.core.Future;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The frames that a dispatcher sends to a group that reports its work. */
+final class GroupSharingTest {
+  private static final int BUSY = 2;
+  private static final int QUIET = 3;
+
+  private final FakeLoop loop = new FakeLoop();
+  private final FakeNodes nodes = new FakeNodes();
+  private final DispatcherTest.FakeRouting routing = new DispatcherTest.FakeRouting();
+  private final Dispatcher dispatcher =
+      new Dispatcher(
+          routing,
+          nodes,
+          loop,
+          BatchLimits.DEFAULTS,
+          new GatewayMetrics(new SimpleMeterRegistry()),
+          SlowLog.OFF,
+          Traces.OFF);
+
+  private Future<Outcome> send(Operation write) {
+    return dispatcher.write(
+        WriteOrigin.of(write.tenantId()), write, loop.nanoTime() + 1_000_000_000);
+  }
+
+  private Future<Outcome> put(int tenantId) {
+    return send(new Operation.Put(tenantId, 0, 1, Condition.ALWAYS, new byte[1], new byte[1]));
+  }
+
+  /** Lets the group report what one of the busy tenant's puts costs, and then queues more. */
+  private void backlog(FormatLevel level, boolean isShared, long work, int puts) {
+    routing.table = DispatcherTest.table("g1", 1, level.number());
+    put(BUSY);
+    loop.run();
+    nodes
+        .last()
+        .answer(
+            new Reply.Results<>(
+                List.of(new Outcome.Written(7, 7, 1)),
+                null,
+                new WorkReport(isShared, new long[] {work})));
+    nodes.calls.clear();
+    for (int i = 0; i < puts; i++) {
+      put(BUSY);
+    }
+    loop.advance(20);
+  }
+
+  @Test
+  void costlyWritesTravelOneByOneAndDelayNoOtherTenant() {
+    backlog(FormatLevel.LONG_RUNNING, true, 4L * Work.TURN, 20);
+    assertThat(nodes.calls).hasSize(1);
+    assertThat(nodes.last().writes()).hasSize(1);
+    assertThat(nodes.last().patienceMs()).isBetween(400, 500);
+    Future<Outcome> light = put(QUIET);
+    loop.advance(20);
+    assertThat(nodes.last().patienceMs()).isZero();
+    nodes.last().written();
+    assertThat(light.succeeded()).isTrue();
+  }
+
+  @Test
+  void aTenantHasOneTurnInTheCommonFramesAndGetsItBack() {
+    backlog(FormatLevel.LONG_RUNNING, true, Work.TURN / 4, 20);
+    assertThat(nodes.calls).extracting(call -> call.writes().size()).containsExactly(4, 4);
+    nodes.calls.get(0).written();
+    put(BUSY);
+    loop.advance(20);
+    assertThat(nodes.calls)
+        .extracting(call -> call.patienceMs() > 0)
+        .containsExactly(false, true, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LONG_RUNNING, false", "AUTHORS, true"})
+  void aLoneTenantAndOlderNodesGetLargePlainFrames(FormatLevel level, boolean isShared) {
+    backlog(level, isShared, Work.TURN, 100);
+    assertThat(nodes.calls).hasSize(1);
+    assertThat(nodes.last().writes()).hasSize(32);
+    assertThat(nodes.last().patienceMs()).isZero();
+  }
+
+  @Test
+  void aRenewalOvertakesItsTenantsFullQueue() {
+    backlog(FormatLevel.LONG_RUNNING, false, Work.TURN, BatchLimits.DEFAULTS.tenantOperations());
+    send(new Operation.KeepLease(BUSY, 0, 1, 77));
+    nodes.last().written();
+    loop.advance(20);
+    assertThat(nodes.last().writes().get(0)).isInstanceOf(Operation.KeepLease.class);
+  }
+
+  @Test
+  void aWriteThatWouldMissItsDeadlineIsRejectedUnsent() {
+    put(BUSY);
+    loop.run();
+    Future<Outcome> late = put(BUSY);
+    loop.advance(700);
+    nodes.last().written();
+    loop.advance(20);
+    assertThat(nodes.calls).hasSize(1);
+    assertThat(((QuorateException) late.cause()).code()).isEqualTo(ErrorCode.OVERLOADED);
+  }
+}
