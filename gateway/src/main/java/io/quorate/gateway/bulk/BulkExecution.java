@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BulkExecution {
   /** With many shards, one request has more blocks than its tenant may have in flight. */
-  private static final int MAX_BLOCKS_IN_FLIGHT = 128;
+  static final int MAX_BLOCKS_IN_FLIGHT = 128;
 
   /**
    * The result of a bulk write.

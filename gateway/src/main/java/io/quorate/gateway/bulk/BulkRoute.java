@@ -17,6 +17,7 @@ import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -26,6 +27,11 @@ public record BulkRoute(DataPlane plane) {
 
   /** Larger requests are no cheaper for each key, and proxies often reject them. */
   private static final int ADVISED_BYTES = 1 << 20;
+
+  /** Blocks of many records take further slots, so that those in flight meet their deadlines. */
+  private static final int RECORDS_PER_SLOT = 40;
+
+  private static final int MIN_RECORD_BYTES = 4;
 
   /**
    * Handles GET. A request of the advised size uses at most one second of the tenant's rate limits,
@@ -67,14 +73,31 @@ public record BulkRoute(DataPlane plane) {
     plane.read(
         exchange,
         Limits.MAX_REQUEST_BYTES,
-        body -> {
-          BulkBody records = BulkBody.read(body, shards);
-          records.requireRights(caller);
-          plane.rateLimit().requireMore(caller.tenantId(), records.size() - 1);
-          Future<Totals> done = BulkExecution.run(plane, requestKey, mode, records.blocks());
-          plane.bodies().retain(caller.tenantId(), body.length, done);
-          done.onComplete(totals -> respond(exchange, totals), exchange::fail);
-        });
+        body ->
+            plane.runMany(
+                exchange,
+                body,
+                mostSlots(body),
+                permit -> {
+                  BulkBody records = BulkBody.read(body, shards);
+                  records.requireRights(caller);
+                  plane.rateLimit().requireMore(caller.tenantId(), records.size() - 1);
+                  List<BulkBody.Block> blocks = records.blocks();
+                  permit.keep(slots(blocks.size(), records.size()));
+                  Future<Totals> done = BulkExecution.run(plane, requestKey, mode, blocks);
+                  plane.bodies().retain(caller.tenantId(), body.length, done);
+                  return done.onSuccess(totals -> respond(exchange, totals));
+                }));
+  }
+
+  private static int mostSlots(byte[] body) {
+    int records = Math.min(Limits.MAX_BULK_RECORDS, body.length / MIN_RECORD_BYTES);
+    return slots(records, records);
+  }
+
+  private static int slots(int blocks, int records) {
+    return Math.max(
+        Math.min(blocks, BulkExecution.MAX_BLOCKS_IN_FLIGHT), records / RECORDS_PER_SLOT);
   }
 
   private void respond(Exchange exchange, Totals totals) {

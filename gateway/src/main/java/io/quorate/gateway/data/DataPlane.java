@@ -2,6 +2,8 @@ package io.quorate.gateway.data;
 
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.fair.OperationSlots;
 import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
@@ -13,11 +15,15 @@ import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.Work;
+import io.quorate.proto.op.Entry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The data plane of one event loop: the dependencies of its HTTP routes and gRPC services for keys,
@@ -33,6 +39,8 @@ public record DataPlane(
     BufferBudget answers,
     LeaseAccess leases,
     TenantMeters rateLimit,
+    LoopScheduler loop,
+    OperationSlots slots,
     int timeoutMs) {
   /** Responses up to this size are written at once in practice, so they are not counted. */
   public static final int SMALL_RESPONSE_BYTES = 16 << 10;
@@ -51,12 +59,22 @@ public record DataPlane(
   }
 
   /**
+   * Until when a request may be queued. One that started just before its deadline would waste its
+   * work.
+   */
+  public long halfwayTo(long deadlineNanos) {
+    return deadlineNanos - (deadlineNanos - nanoTime()) / 2;
+  }
+
+  /**
    * Authenticates the caller and requires a permission.
    *
    * @throws QuorateException UNAUTHENTICATED, PERMISSION_DENIED
    */
   public Principal require(Exchange exchange, Permission permission) {
-    return access.require(exchange.request(), permission);
+    Principal caller = access.require(exchange.request(), permission);
+    loop.saw(caller.tenantId());
+    return caller;
   }
 
   /** Authenticates a gRPC call by its metadata, never by a cookie, and requires a permission. */
@@ -72,7 +90,7 @@ public record DataPlane(
   /** Reauthorizes the caller of a stream, which may outlive its token and permissions. */
   public Principal requireStill(Principal caller, Exchange exchange, Permission permission) {
     requireUnexpired(caller);
-    return require(exchange, permission);
+    return access.require(exchange.request(), permission);
   }
 
   /** Throws when the caller of a stream may not read its range any more. */
@@ -147,10 +165,97 @@ public record DataPlane(
    */
   public void post(
       Exchange exchange, Permission permission, String what, int maxBytes, Posted posted) {
+    Principal caller = requirePost(exchange, permission, what);
+    RequestKey requestKey = RequestKey.of(caller, exchange);
+    read(
+        exchange,
+        maxBytes,
+        body -> {
+          if (loop.admits(caller.tenantId(), parsingWork(body))) {
+            posted.handle(caller, requestKey, body);
+          } else {
+            turnToParse(exchange, body)
+                .andThen(turn -> posted.handle(caller, requestKey, body))
+                .onFailure(exchange::fail);
+          }
+        });
+  }
+
+  /** Authorizes a POST of JSON, and checks its headers. */
+  public Principal requirePost(Exchange exchange, Permission permission, String what) {
     Principal caller = require(exchange, permission);
     exchange.query(Set.of());
     MediaTypes.require(exchange.request(), "application/json", what);
-    RequestKey requestKey = RequestKey.of(caller, exchange);
-    read(exchange, maxBytes, body -> posted.handle(caller, requestKey, body));
+    return caller;
+  }
+
+  /**
+   * Parses and runs a body of many operations, when its tenant has slots for them and a turn.
+   *
+   * @param operations the most that a body of this size can have in flight
+   */
+  public void runMany(
+      Exchange exchange,
+      byte[] body,
+      int operations,
+      Function<OperationSlots.Permit, Future<?>> request) {
+    int tenantId = exchange.tenantId();
+    slots
+        .run(
+            tenantId,
+            operations,
+            body.length,
+            halfwayTo(deadline()),
+            permit -> {
+              if (!exchange.open()) {
+                return Future.succeededFuture();
+              }
+              return loop.admits(tenantId, parsingWork(body))
+                  ? request.apply(permit).mapEmpty()
+                  : turnToParse(exchange, body).compose(turn -> request.apply(permit).mapEmpty());
+            })
+        .onFailure(exchange::fail);
+  }
+
+  private static long parsingWork(byte[] body) {
+    return (long) LoopScheduler.PARSED_BYTE * body.length;
+  }
+
+  private Future<Void> turnToParse(Exchange exchange, byte[] body) {
+    Future<Void> turn = loop.turn(exchange.tenantId(), parsingWork(body));
+    bodies.retain(exchange.tenantId(), body.length, turn);
+    return turn;
+  }
+
+  /**
+   * Passes a result on when it may be serialized, and charges the response buffer until then. Never
+   * fails.
+   */
+  public <T> Future<T> toSerialize(int tenantId, int rows, long bytes, T result) {
+    long work = (long) Work.RETURNED_ROW * rows + bytes;
+    if (loop.admits(tenantId, work)) {
+      return Future.succeededFuture(result);
+    }
+    Future<Void> turn = loop.turn(tenantId, work);
+    answers.of(tenantId).sending(bytes, turn);
+    return turn.map(result);
+  }
+
+  /** As above, for a result that consists of these rows. */
+  public <T> Future<T> toSerialize(int tenantId, List<Entry> rows, T result) {
+    return toSerialize(tenantId, rows.size(), bytesOf(rows), result);
+  }
+
+  /** As {@link #toSerialize}, for rows that already have their room in the response buffer. */
+  public <T> Future<T> toSerializeReserved(int tenantId, List<Entry> rows, T result) {
+    return loop.inTurn(tenantId, (long) Work.RETURNED_ROW * rows.size() + bytesOf(rows), result);
+  }
+
+  private static long bytesOf(List<Entry> rows) {
+    long bytes = 0;
+    for (Entry row : rows) {
+      bytes += row.bytes();
+    }
+    return bytes;
   }
 }

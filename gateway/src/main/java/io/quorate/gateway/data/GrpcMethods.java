@@ -83,9 +83,11 @@ public final class GrpcMethods {
   }
 
   private <R extends Message> void serve(Exchange exchange, Binding<R> binding, QuorateWire wire) {
-    GrpcReply<R> reply = new GrpcReply<>(exchange, wire, requests.of(exchange.tenantId()));
+    GrpcReply<R> reply =
+        new GrpcReply<>(exchange, wire, requests.of(exchange.tenantId()), plane.loop());
     try {
       Principal caller = plane.requireOfCall(exchange, binding.permission());
+      plane.loop().saw(caller.tenantId());
       long deadline =
           plane.nanoTime() + GrpcCall.timeoutMs(exchange, plane.timeoutMs()) * 1_000_000;
       binding.open().accept(new GrpcCall<>(plane, exchange, reply, caller, deadline));
@@ -100,7 +102,8 @@ public final class GrpcMethods {
         "/" + method.fullName(),
         (exchange, wire) ->
             open.accept(
-                new GrpcReply<>(exchange, wire, anonymousRequests.of(exchange.tenantId()))));
+                new GrpcReply<>(
+                    exchange, wire, anonymousRequests.of(exchange.tenantId()), plane.loop())));
   }
 
   /** Whether the method at a path needs no token. */

@@ -1,6 +1,7 @@
 package io.quorate.gateway.data;
 
 import com.google.protobuf.Message;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.grpc.CallRequests;
 import io.quorate.gateway.grpc.CallResponse;
 import io.quorate.gateway.http.BufferBudget;
@@ -22,6 +23,7 @@ public final class GrpcReply<R extends Message> extends CallResponse<R> {
 
   private final QuorateWire messages;
   private final BufferBudget.Share room;
+  private final LoopScheduler loop;
   private int taken;
 
   /** Completes when the last message has been written to the connection. */
@@ -29,16 +31,17 @@ public final class GrpcReply<R extends Message> extends CallResponse<R> {
 
   private Runnable whenGone = () -> {};
 
-  GrpcReply(Exchange exchange, QuorateWire wire, BufferBudget.Share room) {
+  GrpcReply(Exchange exchange, QuorateWire wire, BufferBudget.Share room, LoopScheduler loop) {
     super(exchange, wire);
     this.messages = wire;
     this.room = room;
+    this.loop = loop;
   }
 
   /** Handles the call's request messages; see {@link CallRequests}. */
   public <Q extends Message> void onMessages(
       Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
-    new CallRequests<>(this, room, prototype, handler, whenEnded).start();
+    new CallRequests<>(this, room, loop, prototype, handler, whenEnded).start();
   }
 
   /**

@@ -172,6 +172,7 @@ final class CallAdmission {
     Function<Q, Future<?>> handler = endpoint.handler().apply(call);
     transport.receive(
         requests.of(tenantId),
+        plane.loop(),
         endpoint.prototype(),
         message ->
             admit(endpoint, call, message).compose(admitted -> handler.apply(message).mapEmpty()),
@@ -192,6 +193,7 @@ final class CallAdmission {
       TxnRules.check(txn);
     }
     int tenantId = call.tenantId();
+    plane.loop().saw(tenantId);
     boolean isExchange = endpoint.shape() == Endpoint.Shape.EXCHANGE;
     long waitNanos =
         isExchange

@@ -104,7 +104,7 @@ final class RangePages {
                 PAGE_BYTES,
                 query.keysOnly(),
                 query.descending()))
-        .map(result -> received((ReadResult.Page) result));
+        .compose(result -> store.toSerialize(tenantId, received((ReadResult.Page) result)));
   }
 
   private Future<ReadResult> read(LongFunction<ReadOperation> read) {

@@ -48,7 +48,7 @@ record Ranges(TenantStore store, DataPlane plane) {
           .get(call.tenantId(), query.start(), at, !query.needsValues())
           .map(got -> found(call, query, got));
     } else if (!isInKeyOrder(query)) {
-      return select(call, query, at);
+      return select(call, query, at).compose(found -> inTurn(call, found));
     }
     RangePages pages = new RangePages(store, call.tenantId(), query, at);
     List<Entry> rows = new ArrayList<>();
@@ -64,8 +64,12 @@ record Ranges(TenantStore store, DataPlane plane) {
         .map(
             total ->
                 new Found(
-                    pages.tenantRevision(),
-                    new StepResult.Rows(total.count(), total.more(), rows)));
+                    pages.tenantRevision(), new StepResult.Rows(total.count(), total.more(), rows)))
+        .compose(found -> inTurn(call, found));
+  }
+
+  private Future<Found> inTurn(EtcdCall call, Found found) {
+    return plane.toSerializeReserved(call.tenantId(), found.rows().entries(), found);
   }
 
   private static Found found(EtcdCall call, RangeQuery query, ReadResult.AtRevision got) {

@@ -22,6 +22,7 @@ import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -261,6 +262,11 @@ final class TenantStore {
               return after(pauseMs)
                   .compose(paused -> retried(attempt, deadlineNanos, failures + 1));
             });
+  }
+
+  /** Passes rows on when their tenant may serialize them. */
+  Future<List<Entry>> toSerialize(int tenantId, List<Entry> rows) {
+    return plane.toSerialize(tenantId, rows, rows);
   }
 
   Future<Void> after(long delayMs) {

@@ -1,12 +1,14 @@
 package io.quorate.gateway.grpc;
 
 import com.google.protobuf.Message;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.proto.guard.GuardedConnection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The request side of one call. It passes on one message at a time, and reads no further until that
@@ -18,23 +20,27 @@ public final class CallRequests<Q extends Message> {
   private final Wire wire;
   private final CallResponse<?> response;
   private final BufferBudget.Share room;
+  private final @Nullable LoopScheduler loop;
   private final Q prototype;
   private final Function<Q, Future<?>> handler;
   private final Runnable whenEnded;
   private long chargedBytes;
   private boolean isHandling;
   private boolean isPaused;
+  private boolean hasTurn;
   private boolean hasEnded;
 
   /**
    * Creates the reader.
    *
+   * @param loop decides when a large message is parsed; null if all messages are small
    * @param handler its failure fails the call
    * @param whenEnded runs when the client has sent its last message, and that is handled
    */
   public CallRequests(
       CallResponse<?> response,
       BufferBudget.Share room,
+      @Nullable LoopScheduler loop,
       Q prototype,
       Function<Q, Future<?>> handler,
       Runnable whenEnded) {
@@ -42,6 +48,7 @@ public final class CallRequests<Q extends Message> {
     this.wire = response.wire;
     this.response = response;
     this.room = room;
+    this.loop = loop;
     this.prototype = prototype;
     this.handler = handler;
     this.whenEnded = whenEnded;
@@ -78,6 +85,10 @@ public final class CallRequests<Q extends Message> {
     try {
       while (!isHandling && !response.isOver()) {
         release(Math.max(0, chargedBytes - wire.pendingBytes()));
+        if (!hasTurn && awaitsTurn()) {
+          return;
+        }
+        hasTurn = false;
         Q message = wire.next(prototype, hasEnded);
         if (message == null) {
           awaitMore();
@@ -90,6 +101,25 @@ public final class CallRequests<Q extends Message> {
     } catch (RuntimeException e) {
       response.rejectMessage(e);
     }
+  }
+
+  /** Returns whether the next message must not be parsed now. */
+  private boolean awaitsTurn() {
+    long work = LoopScheduler.PARSED_BYTE * wire.nextBytes();
+    if (loop == null || loop.admits(room.tenantId(), work)) {
+      return false;
+    }
+    if (charge(wire.pendingBytes() - chargedBytes)) {
+      isHandling = true;
+      loop.turn(room.tenantId(), work)
+          .onSuccess(
+              turn -> {
+                isHandling = false;
+                hasTurn = true;
+                handleNext();
+              });
+    }
+    return true;
   }
 
   private void handle(Q message) {

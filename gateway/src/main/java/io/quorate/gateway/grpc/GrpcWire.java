@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class GrpcWire extends Wire {
   private static final CharSequence OK = HttpHeaders.createOptimized("0");
 
+  /** The assumed ratio of a compressed message, whose size is unknown until it is inflated. */
+  private static final int INFLATION = 32;
+
   /** Throws if the API does not accept the message that a prefix announces. */
   protected abstract void checkPrefix(boolean isCompressed, long length);
 
@@ -52,6 +55,11 @@ public abstract class GrpcWire extends Wire {
     }
     ByteString sent = pending.take(PREFIX_BYTES + (int) length).substring(PREFIX_BYTES);
     return parse(prototype, sent, isCompressed);
+  }
+
+  @Override
+  public long nextBytes() {
+    return isComplete(0) ? length(0) * (pending.at(0) == 0 ? 1 : INFLATION) : 0;
   }
 
   private boolean isComplete(int at) {

@@ -39,6 +39,12 @@ public abstract class Wire {
    */
   public abstract <Q extends Message> @Nullable Q next(Q prototype, boolean hasEnded);
 
+  /**
+   * The estimated bytes that {@link #next} would parse; 0 if no message is complete. May throw as
+   * it does.
+   */
+  public abstract long nextBytes();
+
   /** Sets the headers of a response that has messages. */
   public abstract void begin(HttpServerResponse response);
 

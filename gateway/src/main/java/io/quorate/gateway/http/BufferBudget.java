@@ -62,6 +62,10 @@ public final class BufferBudget {
       this.tenantId = tenantId;
     }
 
+    public int tenantId() {
+      return tenantId;
+    }
+
     /** A caller may have cached an evicted share, which then stands for its successor. */
     private Share current() {
       return isEvicted ? of(tenantId) : this;

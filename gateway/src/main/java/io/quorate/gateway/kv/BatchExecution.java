@@ -4,6 +4,7 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.fair.OperationSlots;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.access.Principal;
@@ -71,7 +72,9 @@ public final class BatchExecution {
       Principal caller,
       RequestKey requestKey,
       List<KeyOperation> operations,
+      OperationSlots.Permit permit,
       long deadlineNanos) {
+    permit.keep(mostInFlight(operations));
     operations.forEach(operation -> operation.requireRights(caller));
     plane.rateLimit().more(caller.tenantId(), operations.size() - 1);
     BufferBudget.Share buffers = plane.answers().of(caller.tenantId());
@@ -80,7 +83,18 @@ public final class BatchExecution {
     return plane
         .leases()
         .requireAll(caller, KeyOperation.leaseIds(operations), deadlineNanos)
-        .compose(may -> batch.start());
+        .compose(may -> batch.start())
+        .compose(
+            results ->
+                plane.toSerialize(caller.tenantId(), results.size(), batch.responseBytes, results));
+  }
+
+  private static int mostInFlight(List<KeyOperation> operations) {
+    int gets = 0;
+    for (KeyOperation operation : operations) {
+      gets += operation instanceof KeyOperation.Get ? 1 : 0;
+    }
+    return operations.size() - gets + Math.min(gets, MAX_GETS_IN_FLIGHT);
   }
 
   /**

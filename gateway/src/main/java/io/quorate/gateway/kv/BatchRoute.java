@@ -2,8 +2,10 @@ package io.quorate.gateway.kv;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.json.JsonWriter;
+import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -17,6 +19,7 @@ import java.util.List;
 
 /** {@code POST /v1/batch}: many independent operations. */
 public record BatchRoute(DataPlane plane) {
+  private static final int MIN_OPERATION_BYTES = "{\"get\":{\"key\":\"k\"}}".length();
 
   /**
    * Handles a request.
@@ -24,15 +27,20 @@ public record BatchRoute(DataPlane plane) {
    * @throws QuorateException if the request is rejected before its body is read
    */
   public void handle(Exchange exchange) {
-    plane.post(
+    Principal caller = plane.requirePost(exchange, Permission.DATA_USE, "a batch");
+    RequestKey requestKey = RequestKey.of(caller, exchange);
+    plane.read(exchange, Limits.MAX_REQUEST_BYTES, body -> run(exchange, caller, requestKey, body));
+  }
+
+  private void run(Exchange exchange, Principal caller, RequestKey requestKey, byte[] body) {
+    plane.runMany(
         exchange,
-        Permission.DATA_USE,
-        "a batch",
-        Limits.MAX_REQUEST_BYTES,
-        (caller, requestKey, body) -> {
+        body,
+        Math.min(Limits.MAX_BATCH_OPERATIONS, body.length / MIN_OPERATION_BYTES),
+        permit -> {
           List<KeyOperation> operations = BatchReader.read(body);
-          BatchExecution.run(plane, caller, requestKey, operations, plane.deadline())
-              .onComplete(results -> respond(exchange, operations, results), exchange::fail);
+          return BatchExecution.run(plane, caller, requestKey, operations, permit, plane.deadline())
+              .onSuccess(results -> respond(exchange, operations, results));
         });
   }
 

@@ -7,9 +7,12 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.fair.OperationSlots;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Keys;
@@ -32,12 +35,14 @@ import java.util.List;
 
 /** The unary methods of {@code quorate.v1.Kv}, by the same rules as the HTTP routes. */
 public record GrpcKv(DataPlane plane, TxnRoute transactions) {
+  /** The heap that a parsed operation takes, besides its key and value. */
+  private static final long OPERATION_BYTES = 160;
 
   public void bind(GrpcMethods methods) {
     methods.unary(PublicMethods.KV_GET, Permission.DATA_READ, this::get);
     methods.unary(PublicMethods.KV_PUT, Permission.DATA_WRITE, this::put);
     methods.unary(PublicMethods.KV_DELETE, Permission.DATA_WRITE, this::delete);
-    methods.unary(PublicMethods.KV_BATCH, Permission.DATA_USE, this::batch);
+    methods.unaryCall(PublicMethods.KV_BATCH, Permission.DATA_USE, this::batch);
     methods.unaryCall(PublicMethods.KV_TXN, Permission.DATA_USE, this::txn);
   }
 
@@ -74,11 +79,34 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
     return plane.dispatcher().write(origin, delete, deadline).map(KeyMessages::delete);
   }
 
-  private Future<BatchResponse> batch(Principal caller, BatchRequest request, long deadline) {
+  private Future<BatchResponse> batch(GrpcCall<BatchResponse> call, BatchRequest request) {
+    int tenantId = call.caller().tenantId();
+    int count = KeyMessages.operations(request).size();
+    long bytes = request.getSerializedSize() + OPERATION_BYTES * count;
+    return plane
+        .slots()
+        .run(
+            tenantId,
+            count,
+            bytes,
+            plane.halfwayTo(call.deadlineNanos()),
+            permit ->
+                plane
+                    .loop()
+                    .inTurn(tenantId, (long) Work.OPERATION * count, request)
+                    .compose(admitted -> run(call, admitted, permit)));
+  }
+
+  private Future<BatchResponse> run(
+      GrpcCall<BatchResponse> call, BatchRequest request, OperationSlots.Permit permit) {
+    if (call.reply().isOver()) {
+      throw ErrorCode.UNAVAILABLE.error("the client has disconnected");
+    }
+    Principal caller = call.caller();
     List<KeyOperation> operations =
         KeyMessages.operations(request).stream().map(GrpcKv::operation).toList();
     RequestKey requestKey = RequestKey.of(caller, request.getRequestId());
-    return BatchExecution.run(plane, caller, requestKey, operations, deadline)
+    return BatchExecution.run(plane, caller, requestKey, operations, permit, call.deadlineNanos())
         .map(KeyMessages::batch);
   }
 

@@ -78,9 +78,9 @@ public final class TxnRoute {
         .leases()
         .requireAll(caller, txn.leaseIds(), deadlineNanos)
         .compose(may -> plane.dispatcher().transact(requestKey.only(), txn, deadlineNanos))
-        .map(Refusals::committed)
-        .map(
-            committed -> {
+        .compose(
+            outcome -> {
+              Outcome.Committed committed = Refusals.committed(outcome);
               deletions.committed(
                   () -> KeyEvents.actor(caller, remote),
                   () ->
@@ -90,11 +90,20 @@ public final class TxnRoute {
                           committed),
                   txn,
                   committed);
-              if (!plane.hasRoom(tenantId, valueBytes(committed))) {
+              int bytes = valueBytes(committed);
+              if (!plane.hasRoom(tenantId, bytes)) {
                 throw txn.writes() ? responseDropped() : DataPlane.noRoom();
               }
-              return committed;
+              return plane.toSerialize(tenantId, rowCount(committed), bytes, committed);
             });
+  }
+
+  private static int rowCount(Outcome.Committed committed) {
+    int count = 0;
+    for (StepResult result : committed.results()) {
+      count += result instanceof StepResult.Rows rows ? rows.entries().size() : 1;
+    }
+    return count;
   }
 
   private static int valueBytes(Outcome.Committed committed) {

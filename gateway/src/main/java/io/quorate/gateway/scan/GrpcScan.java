@@ -75,6 +75,7 @@ public final class GrpcScan {
     Future.succeededFuture()
         .compose(now -> scanner.next(budget()))
         .andThen(read -> chargeFolders())
+        .compose(chunk -> call.plane().toSerialize(scanner.tenantId(), chunk.rows(), chunk))
         .onComplete(this::write, call.reply()::fail);
   }
 

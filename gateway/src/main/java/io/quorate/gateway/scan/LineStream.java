@@ -38,7 +38,10 @@ final class LineStream {
     access.run();
     Scanner.Budget budget =
         new Scanner.Budget(Math.min(left, CHUNK_ROWS), CHUNK_BYTES, endNanos, plane.timeoutNanos());
-    return scanner.next(budget).map(this::piece);
+    return scanner
+        .next(budget)
+        .compose(chunk -> plane.toSerialize(scanner.tenantId(), chunk.rows(), chunk))
+        .map(this::piece);
   }
 
   private LineResponse.Piece piece(Scanner.Chunk chunk) {

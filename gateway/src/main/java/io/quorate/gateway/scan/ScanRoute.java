@@ -20,7 +20,9 @@ import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,10 +66,13 @@ public final class ScanRoute {
   static final int ROUNDS_PER_REQUEST = 10;
 
   private static final int RETRY_DELAY_MS = 5;
-  private static final int MAX_QUEUED = 1_000;
+
+  /** A tenant may queue as many pages as there are free places, so one tenant gets half. */
+  private static final int MAX_QUEUED = 2_000;
 
   private final DataPlane plane;
   private final List<Page> queued = new ArrayList<>();
+  private final Map<Integer, Integer> queuedOf = new HashMap<>();
 
   public ScanRoute(DataPlane plane) {
     this.plane = plane;
@@ -229,10 +234,13 @@ public final class ScanRoute {
 
   /** Queues a page until buffer space frees up, usually in milliseconds. All share one timer. */
   private void enqueue(Page page) {
-    if (plane.nanoTime() - page.deadlineNanos() >= 0 || queued.size() >= MAX_QUEUED) {
+    // A page that started just before its deadline would waste its fetches.
+    boolean isLate = page.deadlineNanos() - plane.nanoTime() <= plane.timeoutNanos() / 2;
+    if (isLate || queuedOf.getOrDefault(page.tenantId(), 0) >= MAX_QUEUED - queued.size()) {
       throw ErrorCode.OVERLOADED.error("too many scans in progress at this gateway; retry later");
     }
     queued.add(page);
+    queuedOf.merge(page.tenantId(), 1, Integer::sum);
     if (queued.size() == 1) {
       plane.dispatcher().timer().schedule(RETRY_DELAY_MS, this::retryQueued);
     }
@@ -240,8 +248,9 @@ public final class ScanRoute {
 
   /** Retries the queued pages in order; those that still get no buffer space are requeued. */
   private void retryQueued() {
-    List<Page> pages = List.copyOf(queued);
+    List<Page> pages = queued.stream().filter(page -> page.exchange().open()).toList();
     queued.clear();
+    queuedOf.clear();
     for (Page page : pages) {
       try {
         respond(page);
@@ -252,7 +261,14 @@ public final class ScanRoute {
   }
 
   /** Sends a page; completes when it is written or the client has disconnected. */
-  private static Future<Void> send(
+  private Future<Void> send(
+      Page page, Scanner scanner, ScanPage read, @Nullable PageDetails details) {
+    return plane
+        .toSerializeReserved(page.tenantId(), read.rows(), read)
+        .compose(rows -> write(page, scanner, rows, details));
+  }
+
+  private static Future<Void> write(
       Page page, Scanner scanner, ScanPage read, @Nullable PageDetails details) {
     Exchange exchange = page.exchange();
     if (!exchange.open()) {

@@ -295,6 +295,10 @@ public final class Scanner {
     return rounds;
   }
 
+  int tenantId() {
+    return tenantId;
+  }
+
   boolean keysOnly() {
     return keysOnly;
   }

@@ -22,6 +22,8 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.etcd.EtcdPort;
+import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.fair.OperationSlots;
 import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
@@ -98,12 +100,16 @@ final class DataServices {
             new BufferBudget(bufferedBytes),
             leases::requireRights,
             meters,
+            new LoopScheduler(dispatcher.timer()),
+            new OperationSlots(
+                dispatcher.timer(), requestBudget, limits.batch().tenantOperations()),
             limits.requestTimeoutMs());
     this.deletions = deletions;
     this.transactions = new TxnRoute(plane, deletions);
     this.watches =
         new WatchHub(
             dispatcher,
+            plane.loop(),
             new BufferBudget(bufferedBytes),
             meters::mayReceive,
             limits.requestTimeoutMs(),

@@ -1,6 +1,7 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
@@ -35,6 +36,7 @@ final class HistoryReads {
   static final int PAGE_BYTES = 64 << 10;
 
   private final Dispatcher dispatcher;
+  private final LoopScheduler loop;
   private final long timeoutNanos;
   private final Map<Source, NavigableMap<Long, List<Waiter>>> inFlight = new HashMap<>();
 
@@ -96,8 +98,9 @@ final class HistoryReads {
     }
   }
 
-  HistoryReads(Dispatcher dispatcher, long timeoutNanos) {
+  HistoryReads(Dispatcher dispatcher, LoopScheduler loop, long timeoutNanos) {
     this.dispatcher = dispatcher;
+    this.loop = loop;
     this.timeoutNanos = timeoutNanos;
     this.slots = new ReadSlots(dispatcher.timer(), timeoutNanos);
   }
@@ -160,10 +163,13 @@ final class HistoryReads {
             source.keys().tenantId(),
             source.groupId(),
             () ->
-                dispatcher.changes(
-                    route.group(),
-                    source.keys().after(after, route.shards(), source.epoch(), PAGE_BYTES, 0),
-                    dispatcher.timer().nanoTime() + timeoutNanos))
+                dispatcher
+                    .changes(
+                        route.group(),
+                        source.keys().after(after, route.shards(), source.epoch(), PAGE_BYTES, 0),
+                        dispatcher.timer().nanoTime() + timeoutNanos)
+                    // The read keeps its slot meanwhile, which bounds the pages that wait.
+                    .compose(result -> inTurn(source, waiters, result).map(result)))
         .map(result -> new Response(after, result))
         .onComplete(
             read -> {
@@ -200,7 +206,23 @@ final class HistoryReads {
     }
     if (now < waiters.size()) {
       List<Waiter> rest = waiters.subList(now, waiters.size());
-      dispatcher.timer().scheduleNanos(1, () -> complete(source, rest, read));
+      dispatcher
+          .timer()
+          .scheduleNanos(
+              1,
+              () ->
+                  inTurn(source, rest, read.map(Response::result).result())
+                      .onSuccess(turn -> complete(source, rest, read)));
     }
+  }
+
+  /**
+   * Completes when the next batch of waiters may get a result, which is null if the read failed.
+   */
+  private Future<Void> inTurn(Source source, List<Waiter> waiters, @Nullable ReadResult result) {
+    int tenantId = source.keys().tenantId();
+    long bytes = result instanceof ReadResult.Changed changed ? changed.bytes() : 0;
+    long work = WatcherBatch.work(Math.min(WatcherBatch.SIZE, waiters.size()), bytes);
+    return loop.admitsPart(tenantId, work) ? Future.succeededFuture() : loop.turn(tenantId, work);
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.http.BufferBudget;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -45,6 +47,8 @@ final class WatchBroadcast {
   private final WatchedKeys keys;
   private final long epoch;
   private final Dispatcher dispatcher;
+  private final LoopScheduler loop;
+  private final BufferBudget.Share room;
   private final Runnable whenUnused;
   private final List<Part> parts = new ArrayList<>();
 
@@ -56,6 +60,7 @@ final class WatchBroadcast {
 
   private NotifyThrottle throttle = NotifyThrottle.START;
   private boolean isPaused;
+  private boolean awaitsTurn;
   private boolean closed;
   private Future<?> endingPolls = Future.succeededFuture();
 
@@ -64,7 +69,7 @@ final class WatchBroadcast {
     GroupShards route;
     int failures;
 
-    /** Not polled, since too much is pending. */
+    /** Not polled, since too much is pending or the broadcast waits for its turn. */
     boolean isWaiting;
 
     Part(int index, GroupShards route) {
@@ -78,11 +83,19 @@ final class WatchBroadcast {
    *
    * @param whenUnused runs when the broadcast ends
    */
-  WatchBroadcast(WatchedKeys keys, WatchCursor from, Dispatcher dispatcher, Runnable whenUnused) {
+  WatchBroadcast(
+      WatchedKeys keys,
+      WatchCursor from,
+      Dispatcher dispatcher,
+      LoopScheduler loop,
+      BufferBudget budget,
+      Runnable whenUnused) {
     this.keys = keys;
     this.at = from.at();
     this.epoch = from.layout().epoch();
     this.dispatcher = dispatcher;
+    this.loop = loop;
+    this.room = budget.of(keys.tenantId());
     this.whenUnused = whenUnused;
     for (GroupShards route : from.layout().groups()) {
       parts.add(new Part(parts.size(), route));
@@ -216,7 +229,7 @@ final class WatchBroadcast {
   }
 
   private void pollMore(Part part) {
-    if (pendingBytes() >= MAX_PENDING_BYTES) {
+    if (awaitsTurn || pendingBytes() >= MAX_PENDING_BYTES) {
       part.isWaiting = true;
     } else if (throttle.fetchDelayNanos() == 0) {
       poll(part);
@@ -232,6 +245,31 @@ final class WatchBroadcast {
       return;
     }
     isPaused = true;
+    loop.saw(keys.tenantId());
+    long bytes = batch.pendingBytes();
+    // Changes that have no room to wait in are delivered at once, which frees them.
+    if (loop.admitsPart(keys.tenantId(), batch.work()) || !room.reserve(bytes)) {
+      notifyFirst();
+      return;
+    }
+    awaitsTurn = true;
+    loop.turn(keys.tenantId(), batch.work())
+        .onSuccess(
+            turn -> {
+              awaitsTurn = false;
+              room.release(bytes);
+              notifyFirst();
+            });
+  }
+
+  private void notifyFirst() {
+    WatcherBatch batch = batches.peekFirst();
+    if (batch == null || !batch.hasPending()) {
+      // The watchers left before their turn.
+      isPaused = false;
+      pollWaiting();
+      return;
+    }
     batches.addLast(batches.removeFirst());
     long begun = dispatcher.timer().nanoTime();
     batch.deliver();

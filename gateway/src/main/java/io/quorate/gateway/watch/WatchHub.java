@@ -3,6 +3,7 @@ package io.quorate.gateway.watch;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.WatchState;
@@ -36,6 +37,7 @@ public final class WatchHub {
   private static final int THROTTLE_RETRY_MS = 10;
 
   private final Dispatcher dispatcher;
+  private final LoopScheduler loop;
   private final BufferBudget budget;
   private final IntPredicate mayReceive;
   private final HistoryReads history;
@@ -59,6 +61,7 @@ public final class WatchHub {
    */
   public WatchHub(
       Dispatcher dispatcher,
+      LoopScheduler loop,
       BufferBudget budget,
       IntPredicate mayReceive,
       long timeoutMs,
@@ -67,10 +70,11 @@ public final class WatchHub {
     this.heartbeatNanos = Math.min(MAX_HEARTBEAT_MS, idleTimeoutMs / 3) * 1_000_000;
     this.dispatcher = dispatcher;
     this.metrics = metrics;
+    this.loop = loop;
     this.budget = budget;
     this.mayReceive = mayReceive;
     this.timeoutNanos = timeoutMs * 1_000_000;
-    this.history = new HistoryReads(dispatcher, timeoutNanos);
+    this.history = new HistoryReads(dispatcher, loop, timeoutNanos);
     dispatcher.timer().schedule(TICK_MS, this::tick);
   }
 
@@ -165,7 +169,8 @@ public final class WatchHub {
       present.dissolve();
     }
     WatchBroadcast fresh =
-        new WatchBroadcast(keys, watcher.cursor(), dispatcher, () -> broadcasts.remove(keys));
+        new WatchBroadcast(
+            keys, watcher.cursor(), dispatcher, loop, budget, () -> broadcasts.remove(keys));
     broadcasts.put(keys, fresh);
     dispatcher.timer().soon(fresh::start);
     return fresh.join(watcher);

@@ -1,6 +1,7 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.watch.Positions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,6 +15,9 @@ import java.util.Set;
 final class WatcherBatch {
   /** Writing to this many watchers takes about a millisecond. */
   static final int SIZE = 64;
+
+  /** Changes are encoded once, and copying them to so many watchers costs as much again. */
+  private static final int COPIES_PER_ENCODING = 8;
 
   private final WatchBroadcast broadcast;
   private final Set<Watcher> watchers = new LinkedHashSet<>();
@@ -39,6 +43,16 @@ final class WatcherBatch {
   /** Estimated size of the pages that its watchers have not received. */
   long pendingBytes() {
     return pendingBytes;
+  }
+
+  /** The work of {@link #deliver}. */
+  long work() {
+    return work(watchers.size(), pendingBytes);
+  }
+
+  /** The work of sending the same changes to some watchers. */
+  static long work(int watchers, long bytes) {
+    return bytes + watchers * (Work.TURN / SIZE + bytes / COPIES_PER_ENCODING);
   }
 
   boolean hasPending() {

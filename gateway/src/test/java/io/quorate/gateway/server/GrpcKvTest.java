@@ -122,6 +122,19 @@ final class GrpcKvTest {
   }
 
   @Test
+  void aLargeBatchIsServedBesideAnotherTenant() {
+    BatchRequest.Builder batch = BatchRequest.newBuilder();
+    for (int i = 0; i < 1_000; i++) {
+      batch.addOperationsBuilder().setPut(put("beside/" + i, "v".repeat(100)));
+    }
+    assertThat(call(PublicMethods.KV_GET, get("beside/0"), EdgeFixture.STRANGER).status())
+        .isEqualTo(GrpcStatus.NOT_FOUND);
+
+    assertThat(call(PublicMethods.KV_BATCH, batch.build()).status()).isEqualTo(GrpcStatus.OK);
+    assertThat(call(PublicMethods.KV_GET, get("beside/999")).status()).isEqualTo(GrpcStatus.OK);
+  }
+
+  @Test
   void putGetDelete() {
     Answer<PutResponse> put = call(PublicMethods.KV_PUT, put("g/a", "one").build());
     assertThat(put.status()).isEqualTo(GrpcStatus.OK);

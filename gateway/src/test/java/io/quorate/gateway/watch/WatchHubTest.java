@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.FakeLoop;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
@@ -66,9 +67,16 @@ final class WatchHubTest {
           METRICS,
           SlowLog.OFF,
           Traces.OFF);
+  private final LoopScheduler scheduler = new LoopScheduler(loop);
   private final WatchHub hub =
       new WatchHub(
-          dispatcher, new BufferBudget(2 << 20), tenantId -> mayReceive, 1_000, 75_000, METRICS);
+          dispatcher,
+          scheduler,
+          new BufferBudget(2 << 20),
+          tenantId -> mayReceive,
+          1_000,
+          75_000,
+          METRICS);
 
   /** A question that waits. */
   private record Waiting(String group, Promise<Object> promise) {}
@@ -301,6 +309,31 @@ final class WatchHubTest {
   }
 
   @Test
+  void besideAnotherTenantManyFeedsAreNotifiedInSlicesAndInOrder() {
+    List<Sink> sinks = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      Sink sink = new Sink();
+      sinks.add(sink);
+      hub.open(
+          WatchedKeys.ofPrefix(2, new byte[] {(byte) i}, ChangeFilter.ALL),
+          new WatchStart.Now(),
+          () -> {},
+          sink);
+      loop.advance(1_100);
+    }
+    scheduler.saw(3);
+
+    answer("g1", 6);
+    assertThat(sinks).filteredOn(sink -> sink.pages > 0).hasSizeBetween(1, WatcherBatch.SIZE);
+    sinks.remove(199).whenGone.run();
+    change("g1", 7);
+
+    assertThat(sinks).allSatisfy(sink -> assertThat(sink.told).containsExactly(6L, 7L));
+    assertThat(hub.broadcasts()).isEqualTo(199);
+    assertThat(hub.budget().usedBytes()).isZero();
+  }
+
+  @Test
   void whoWatchesTheSameSharesAFeed() {
     Sink one = watch();
     Sink other = watch();
@@ -333,7 +366,8 @@ final class WatchHubTest {
         new Dispatcher(
             routing, groups, loop, BatchLimits.DEFAULTS, METRICS, SlowLog.OFF, Traces.OFF);
     WatchHub busy =
-        new WatchHub(wide, new BufferBudget(2 << 20), tenantId -> true, 60_000, 75_000, METRICS);
+        new WatchHub(
+            wide, scheduler, new BufferBudget(2 << 20), tenantId -> true, 60_000, 75_000, METRICS);
     groups.isSlow = true;
     List<Future<OpenWatch>> opened = new ArrayList<>();
     for (int i = 0; i <= BatchLimits.DEFAULTS.tenantOperations(); i++) {
@@ -459,7 +493,7 @@ final class WatchHubTest {
     Dispatcher wide =
         new Dispatcher(
             routing, groups, loop, BatchLimits.DEFAULTS, METRICS, SlowLog.OFF, Traces.OFF);
-    HistoryReads history = new HistoryReads(wide, 60_000_000_000L);
+    HistoryReads history = new HistoryReads(wide, scheduler, 60_000_000_000L);
     WatchCursor cursor = WatchCursor.of(ALL.layout(routing.table), new WatchStart.Resume("g1:5"));
     groups.isSlow = true;
     List<Future<HistoryReads.Response>> reads = new ArrayList<>();
@@ -594,7 +628,8 @@ final class WatchHubTest {
     ShardLayout layout = ALL.layout(routing.table);
     Positions at = new Positions(List.of("g1", "g2"), new long[] {5, 5});
     WatchBroadcast broadcast =
-        new WatchBroadcast(ALL, new WatchCursor(layout, at), dispatcher, () -> {});
+        new WatchBroadcast(
+            ALL, new WatchCursor(layout, at), dispatcher, scheduler, hub.budget(), () -> {});
     Sink sink = new Sink();
     Watcher watcher =
         new Watcher(hub, ALL, new WatchCursor(layout, at), () -> {}, sink, dispatcher);

@@ -5,6 +5,7 @@ import static io.quorate.system.simulation.World.MS;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
@@ -70,6 +71,7 @@ final class SimulatedGateway implements CurrentRouting {
   private WatchHub watching() {
     return new WatchHub(
         dispatcher,
+        new LoopScheduler(dispatcher.timer()),
         new BufferBudget(2 << 20),
         tenantId -> true,
         WATCH_TIMEOUT_MS,

@@ -3,6 +3,7 @@ package io.quorate.gateway.etcd.rpc;
 import com.google.protobuf.Message;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.fair.LoopScheduler;
 import io.quorate.gateway.grpc.CallRequests;
 import io.quorate.gateway.grpc.Wire;
 import io.quorate.gateway.http.BufferBudget;
@@ -15,6 +16,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call's two directions over gRPC or JSON, before its caller is known. On its event loop only.
@@ -57,8 +59,12 @@ public final class CallTransport {
 
   /** Reads the messages; see {@link CallRequests}. */
   public <Q extends Message> void receive(
-      BufferBudget.Share room, Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
-    new CallRequests<>(responses, room, prototype, handler, whenEnded).start();
+      BufferBudget.Share room,
+      @Nullable LoopScheduler loop,
+      Q prototype,
+      Function<Q, Future<?>> handler,
+      Runnable whenEnded) {
+    new CallRequests<>(responses, room, loop, prototype, handler, whenEnded).start();
     if ("100-continue".equalsIgnoreCase(request().getHeader(HttpHeaders.EXPECT))) {
       exchange.response().writeContinue();
     }
@@ -71,7 +77,7 @@ public final class CallTransport {
       grpc.limitInflation(SMALL_BYTES);
     }
     // A share of a budget is half of it.
-    receive(new BufferBudget(2L * SMALL_BYTES).of(0), prototype, handler, whenEnded);
+    receive(new BufferBudget(2L * SMALL_BYTES).of(0), null, prototype, handler, whenEnded);
   }
 
   /** Lifts the deadline for the end of the request. */

@@ -43,6 +43,7 @@ final class JsonWire extends Wire {
   private int elements;
   private boolean isInText;
   private boolean isEscaped;
+  private boolean isAtEnd;
 
   /** Creates the framing of a call whose response is a stream, or one message. */
   JsonWire(boolean isStream) {
@@ -62,6 +63,7 @@ final class JsonWire extends Wire {
     }
     ByteString object = pending.take(scanned);
     scanned = 0;
+    isAtEnd = false;
     elements = 0;
     hasMessage = true;
     Message message;
@@ -80,9 +82,14 @@ final class JsonWire extends Wire {
     return (Q) message;
   }
 
+  @Override
+  public long nextBytes() {
+    return findEnd() ? scanned : 0;
+  }
+
   /** Scans the new bytes, and returns whether an object ends at {@link #scanned}. */
   private boolean findEnd() {
-    while (scanned < pending.size()) {
+    while (!isAtEnd && scanned < pending.size()) {
       if (scanned == MAX_OBJECT_BYTES) {
         throw EtcdError.TOO_LARGE.exception();
       }
@@ -92,11 +99,11 @@ final class JsonWire extends Wire {
         isEscaped = !isEscaped && next == '\\';
       } else if (depth == 0 && next != '{' && !Character.isWhitespace(next)) {
         throw invalid("a request must be a JSON object");
-      } else if (endsObject(next)) {
-        return true;
+      } else {
+        isAtEnd = endsObject(next);
       }
     }
-    return false;
+    return isAtEnd;
   }
 
   private boolean endsObject(byte next) {
