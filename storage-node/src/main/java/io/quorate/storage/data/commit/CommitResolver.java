@@ -41,8 +41,8 @@ final class CommitResolver {
   private final Group group;
   private final TxnPeers peers;
 
-  // Guarded by this. The keys are the ids of attempts.
-  private final Map<Long, Map<String, Outcome>> acknowledged = new HashMap<>();
+  // Guarded by this. The keys are the ids of attempts, and for acknowledgements first the tenants.
+  private final Map<Integer, Map<Long, Map<String, Outcome>>> acknowledged = new HashMap<>();
   private final Map<Long, CompletableFuture<Collection<Outcome>>> expected = new HashMap<>();
   private final Set<Channel> busy = new HashSet<>();
 
@@ -67,6 +67,11 @@ final class CommitResolver {
 
   /** Starts the calls that are due. */
   void proceed() {
+    proceed(group.machine().transactions().records().keySet());
+  }
+
+  /** Looks only at some tenants, so that the stuck records of another cost them nothing. */
+  void proceed(Set<Integer> tenants) {
     List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
       if (group.leaderTerm() == 0) {
@@ -79,26 +84,28 @@ final class CommitResolver {
                         () -> waiting.completeExceptionally(TxnCoordinator.stillApplying())));
         expected.clear();
       } else {
-        Set<Long> open = new HashSet<>();
-        group
-            .machine()
-            .transactions()
-            .records()
-            .forEach(
-                (tenantId, records) -> {
-                  records.forEach(record -> open.add(record.getId()));
-                  plan(tenantId, records, actions);
-                });
-        acknowledged.keySet().retainAll(open);
+        for (int tenantId : tenants) {
+          List<TxnRecord> records = group.machine().transactions().recordsOf(tenantId);
+          plan(tenantId, records, actions);
+          Set<Long> open = new HashSet<>();
+          records.forEach(record -> open.add(record.getId()));
+          acknowledgedOf(tenantId).keySet().retainAll(open);
+          acknowledged.remove(tenantId, Map.of());
+        }
       }
     }
     actions.forEach(Runnable::run);
   }
 
+  private Map<Long, Map<String, Outcome>> acknowledgedOf(int tenantId) {
+    return acknowledged.computeIfAbsent(tenantId, first -> new HashMap<>());
+  }
+
   private void plan(int tenantId, List<TxnRecord> records, List<Runnable> actions) {
     Map<String, List<TxnRecord>> due = new TreeMap<>();
     for (TxnRecord record : records) {
-      Map<String, Outcome> outcomes = acknowledged.getOrDefault(record.getId(), Map.of());
+      Map<String, Outcome> outcomes =
+          acknowledgedOf(tenantId).getOrDefault(record.getId(), Map.of());
       for (TxnParticipant participant : record.getParticipantsList()) {
         if (!outcomes.containsKey(participant.getGroupId())) {
           due.computeIfAbsent(participant.getGroupId(), first -> new ArrayList<>()).add(record);
@@ -158,7 +165,7 @@ final class CommitResolver {
                     peers.isRemoved(channel.groupId(), records.get(0).getEpoch())
                         ? CompletableFuture.completedStage(giveUp(channel, records.get(0)))
                         : CompletableFuture.failedStage(error))
-            .thenAccept(reply -> acknowledge(channel.groupId(), records, reply)));
+            .thenAccept(reply -> acknowledge(channel, records, reply)));
   }
 
   private static TxnReply giveUp(Channel channel, TxnRecord record) {
@@ -170,11 +177,11 @@ final class CommitResolver {
     return Outcomes.refusal(ErrorCode.OUTCOME_UNKNOWN);
   }
 
-  private synchronized void acknowledge(String groupId, List<TxnRecord> records, TxnReply reply) {
+  private synchronized void acknowledge(Channel channel, List<TxnRecord> records, TxnReply reply) {
     for (int i = 0; i < reply.getOutcomesCount(); i++) {
-      acknowledged
+      acknowledgedOf(channel.tenantId())
           .computeIfAbsent(records.get(i).getId(), first -> new TreeMap<>())
-          .putIfAbsent(groupId, Outcomes.decode(reply.getOutcomes(i)));
+          .putIfAbsent(channel.groupId(), Outcomes.decode(reply.getOutcomes(i)));
     }
   }
 
@@ -192,7 +199,9 @@ final class CommitResolver {
                 TxnResults.merge(
                     record,
                     Outcomes.decode(record.getOutcome()),
-                    acknowledged.getOrDefault(record.getId(), Map.of()).values())));
+                    acknowledgedOf(channel.tenantId())
+                        .getOrDefault(record.getId(), Map.of())
+                        .values())));
         bytes += result.getOutcome().size();
       }
     }
@@ -219,6 +228,6 @@ final class CommitResolver {
     synchronized (this) {
       busy.remove(channel);
     }
-    proceed();
+    proceed(Set.of(channel.tenantId()));
   }
 }

@@ -43,7 +43,7 @@ final class OrphanedIntents {
 
   /** Starts an interval if the group has intents, and none runs. */
   void watch() {
-    if (!group.machine().transactions().intents().isEmpty()
+    if (group.machine().transactions().hasIntents()
         && isLeading()
         && isScheduled.compareAndSet(false, true)) {
       long revision = group.machine().position().revision();

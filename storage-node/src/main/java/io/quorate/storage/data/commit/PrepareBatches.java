@@ -2,7 +2,6 @@ package io.quorate.storage.data.commit;
 
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
-import io.quorate.proto.error.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,18 +15,17 @@ import java.util.function.Function;
 
 /**
  * Sends several prepares in one call. Each tenant has one batch in flight to each group, and
- * collects its next prepares meanwhile; the limits of the tenant's lock queue bound their number.
+ * collects its next prepares meanwhile; the tenant's {@link AttemptWindow} bounds their number.
  *
  * <p>A batch does not wait for locks, because that would delay its other prepares. A prepare that
- * meets a lock is repeated in a call of its own, which waits. Thread-safe and non-blocking.
+ * may wait gets a call of its own. Timeouts grow with the load, and a busy group rejects prepares
+ * one by one, so a failed batch means a failed group. Thread-safe and non-blocking.
  */
 public final class PrepareBatches {
   private static final int MAX_PREPARES = 64;
 
   /** A larger prepare gains little from sharing a call. */
   static final int MAX_PREPARE_BYTES = 16 << 10;
-
-  private static final long CALL_MS = 1_000;
 
   private final BiFunction<TxnCall, Long, CompletionStage<TxnReply>> transport;
 
@@ -36,7 +34,7 @@ public final class PrepareBatches {
 
   private record Channel(int tenantId, String groupId) {}
 
-  private record Pending(TxnCall call, CompletableFuture<TxnReply> reply) {}
+  private record Pending(TxnCall call, long timeoutMs, CompletableFuture<TxnReply> reply) {}
 
   /**
    * Creates the batches.
@@ -53,7 +51,8 @@ public final class PrepareBatches {
     if (call.getPreparesCount() == 0) {
       return single.apply(call);
     }
-    TxnCall.Builder one = TxnCall.newBuilder().setGroupId(call.getGroupId());
+    TxnCall.Builder one =
+        TxnCall.newBuilder().setGroupId(call.getGroupId()).setPatienceMs(call.getPatienceMs());
     List<CompletableFuture<TxnReply>> replies =
         call.getPreparesList().stream()
             .map(prepare -> single.apply(one.setCommand(prepare).build()).toCompletableFuture())
@@ -68,21 +67,17 @@ public final class PrepareBatches {
 
   /** Makes a call of any kind. A prepare's timeout does not count its time in a batch. */
   public CompletionStage<TxnReply> call(TxnCall call, long timeoutMs) {
-    if (!call.getCommand().hasPrepare() || call.getSerializedSize() > MAX_PREPARE_BYTES) {
+    if (!call.getCommand().hasPrepare()
+        || call.getWaitMs() > 0
+        || call.getSerializedSize() > MAX_PREPARE_BYTES) {
       return transport.apply(call, timeoutMs);
     }
     Channel channel = new Channel(call.getCommand().getTenantId(), call.getGroupId());
-    Pending pending = new Pending(call, new CompletableFuture<>());
+    Pending pending = new Pending(call, timeoutMs, new CompletableFuture<>());
     if (!queueIfBusy(channel, pending)) {
       send(channel, List.of(pending));
     }
-    return pending
-        .reply()
-        .thenCompose(
-            reply ->
-                TxnAttempt.refusalIn(reply) == ErrorCode.KEY_LOCKED
-                    ? transport.apply(call, timeoutMs)
-                    : CompletableFuture.completedStage(reply));
+    return pending.reply();
   }
 
   private synchronized boolean queueIfBusy(Channel channel, Pending pending) {
@@ -112,8 +107,11 @@ public final class PrepareBatches {
   private void send(Channel channel, List<Pending> batch) {
     TxnCall.Builder call = TxnCall.newBuilder().setGroupId(channel.groupId());
     batch.forEach(pending -> call.addPrepares(pending.call().getCommand()));
+    call.setPatienceMs(
+        batch.stream().mapToInt(pending -> pending.call().getPatienceMs()).max().orElseThrow());
+    long timeoutMs = batch.stream().mapToLong(Pending::timeoutMs).max().orElseThrow();
     CompletableFuture.completedStage(call.build())
-        .thenCompose(built -> transport.apply(built, CALL_MS))
+        .thenCompose(built -> transport.apply(built, timeoutMs))
         .thenApply(reply -> reply.getPreparedList().subList(0, batch.size()))
         .whenComplete(
             (replies, error) -> {

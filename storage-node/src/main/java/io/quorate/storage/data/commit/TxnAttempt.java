@@ -7,6 +7,7 @@ import io.quorate.internal.v1.TxnReply;
 import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,13 +34,14 @@ import org.slf4j.LoggerFactory;
  * it proposes the decide, nothing can commit the attempt, so any failure before that is a certain
  * abort. Its steps run one after the other, on changing threads.
  *
- * <p>An attempt never retries a failed group while it has locks in another. It aborts, and a new
- * attempt follows when the group responds. That needs a new id, because an abort can arrive late.
+ * <p>An attempt never retries a failed group while it has locks in another, or while other
+ * transactions wait for its slot. It aborts, and a new attempt follows when the group responds.
+ * That needs a new id, because an abort can arrive late.
  */
 final class TxnAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(TxnAttempt.class);
 
-  /** A participant gets this long to reply, besides its wait for locks. */
+  /** A participant gets this long to reply, besides its wait for locks and the slack for load. */
   private static final long CALL_MS = 1_000;
 
   private static final long RETRY_MS = 10;
@@ -48,13 +49,16 @@ final class TxnAttempt {
   /** How long a retry waits for the outcome of an earlier attempt. */
   private static final long RECALL_MS = 2;
 
+  /** The work of any step's intent or record, which the limit on the number of attempts covers. */
+  private static final long STEP_WORK = 3L * Work.OPERATION;
+
   private final Group group;
   private final TxnPeers peers;
   private final SuspectGroups suspects;
   private final TxnPlan plan;
   private final long id;
   private final long term;
-  private final long deadlineNanos;
+  private final AttemptAdmission.Slot slot;
   private final List<TxnParticipant> prepared = new ArrayList<>();
 
   /** The groups that may have an intent. */
@@ -62,6 +66,7 @@ final class TxnAttempt {
 
   private TxnVote votes = TxnVote.getDefaultInstance();
   private boolean mayBeCommitted;
+  private long work;
 
   /** The suspect group because of which this attempt was aborted. */
   private @Nullable String obstacle;
@@ -73,14 +78,24 @@ final class TxnAttempt {
       TxnPlan plan,
       long id,
       long term,
-      int waitMs) {
+      AttemptAdmission.Slot slot) {
     this.group = group;
     this.peers = peers;
     this.suspects = suspects;
     this.plan = plan;
     this.id = id;
     this.term = term;
-    this.deadlineNanos = group.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    this.slot = slot;
+  }
+
+  /** What the prepares and the decide have cost, after the attempt has ended. */
+  long work() {
+    return work;
+  }
+
+  private TxnReply charged(TxnReply reply) {
+    work += Math.max(0, reply.getWork() - STEP_WORK);
+    return reply;
   }
 
   /** Completes with an outcome, and with the record too if this attempt is committed. */
@@ -176,7 +191,8 @@ final class TxnAttempt {
         .setId(id)
         .setHome(plan.home())
         .setPart(plan.partOf(groupId).encode());
-    return prepare(groupId, command.build())
+    return prepare(groupId, command.build(), false)
+        .thenApply(this::charged)
         .thenCompose(
             reply -> {
               if (!reply.hasVote()) {
@@ -199,14 +215,22 @@ final class TxnAttempt {
 
   /**
    * Repeats a prepare until the deadline, while its keys are locked or the first participant fails.
+   *
+   * @param waits whether it has met a lock; until then, it can share a call with other prepares
    */
-  private CompletionStage<TxnReply> prepare(String groupId, CommitCommand command) {
+  private CompletionStage<TxnReply> prepare(String groupId, CommitCommand command, boolean waits) {
     // A paused leader must not use up the whole time, so a long wait for locks takes several calls.
-    int waitMs = (int) Math.max(1, Math.min(CALL_MS, leftMs()));
+    int waitMs = waits ? (int) Math.max(1, Math.min(CALL_MS, leftMs())) : 0;
+    long slackMs = slot.slackMs();
     TxnCall call =
-        TxnCall.newBuilder().setGroupId(groupId).setWaitMs(waitMs).setCommand(command).build();
+        TxnCall.newBuilder()
+            .setGroupId(groupId)
+            .setWaitMs(waitMs)
+            .setPatienceMs((int) Math.max(1, Math.min(leftMs(), CALL_MS / 2 + slackMs)))
+            .setCommand(command)
+            .build();
     return peers
-        .call(call, waitMs + CALL_MS)
+        .call(call, waitMs + CALL_MS + slackMs)
         .whenComplete(
             (reply, error) -> {
               if (error == null) {
@@ -217,17 +241,21 @@ final class TxnAttempt {
         .thenCompose(
             reply -> {
               ErrorCode refused = refusalIn(reply);
-              if (refused == ErrorCode.UNAVAILABLE && !prepared.isEmpty()) {
+              if (refused == ErrorCode.UNAVAILABLE && (!prepared.isEmpty() || slot.isWanted())) {
                 return abortFor(groupId);
+              } else if (refused == ErrorCode.KEY_LOCKED && !waits) {
+                slot.blocked();
+                return prepare(groupId, command, true);
               }
               boolean isTransient =
                   refused == ErrorCode.UNAVAILABLE || refused == ErrorCode.KEY_LOCKED;
               if (isTransient && mayRetry()) {
+                slot.blocked();
                 return group
                     .clock()
                     .timer()
                     .delay(RETRY_MS)
-                    .thenCompose(due -> prepare(groupId, command));
+                    .thenCompose(due -> prepare(groupId, command, refused == ErrorCode.KEY_LOCKED));
               }
               return CompletableFuture.completedStage(reply);
             });
@@ -257,7 +285,8 @@ final class TxnAttempt {
         .inTurn(
             request,
             Math.max(1, leftMs()),
-            () -> group.step(new Command.CommitStep(command.build(), part)))
+            () -> group.step(new Command.CommitStep(command.build(), part), Math.max(1, leftMs())))
+        .thenApply(this::charged)
         .whenComplete(
             (reply, error) ->
                 mayBeCommitted =
@@ -310,7 +339,7 @@ final class TxnAttempt {
             });
   }
 
-  static @Nullable ErrorCode refusalIn(TxnReply reply) {
+  private static @Nullable ErrorCode refusalIn(TxnReply reply) {
     return reply.getOutcomesCount() > 0
             && Outcomes.decode(reply.getOutcomes(0)) instanceof Outcome.Refused refused
         ? refused.code()
@@ -322,6 +351,6 @@ final class TxnAttempt {
   }
 
   private long leftMs() {
-    return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - group.clock().nanoTime());
+    return slot.leftMs();
   }
 }

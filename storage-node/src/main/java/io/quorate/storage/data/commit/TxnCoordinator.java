@@ -3,11 +3,11 @@ package io.quorate.storage.data.commit;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.TxnCall;
-import io.quorate.internal.v1.TxnRecord;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.fair.WorkEstimates;
 import io.quorate.proto.frame.Outcomes;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -19,9 +19,8 @@ import io.quorate.storage.data.group.Coordinator;
 import io.quorate.storage.data.group.Failures;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.LockWait;
+import io.quorate.storage.data.group.TxnResultCounts;
 import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,17 +42,27 @@ public final class TxnCoordinator implements Coordinator {
 
   private static final long RETRY_MS = 10;
 
+  private static final Outcome OVERLOADED =
+      new Outcome.Refused(
+          ErrorCode.OVERLOADED,
+          "the tenant has more transactions over several groups pending than can finish in time, so this one was not started; send fewer at once, or retry later");
+
   private final Group group;
   private final TxnPeers peers;
   private final CommitResolver resolver;
   private final OrphanedIntents orphans;
   private final SuspectGroups suspects;
+  private final AttemptAdmission admission;
+  private final PrepareTurns turns;
+
+  /** Of whole transactions, whereas the group estimates its own parts. */
+  private final WorkEstimates estimates = new WorkEstimates();
 
   /** The attempts that may still propose their decide, or wait for its result. */
   private final Set<Long> undecided = ConcurrentHashMap.newKeySet();
 
-  /** The records at the last publication; one that leaves them unchanged needs no work. */
-  private volatile Map<Integer, List<TxnRecord>> seen = OpenTransactions.NONE.records();
+  /** The state at the last publication; one that leaves the records unchanged needs no work. */
+  private volatile OpenTransactions seen;
 
   private TxnCoordinator(Group group, TxnPeers peers) {
     this.group = group;
@@ -61,6 +70,9 @@ public final class TxnCoordinator implements Coordinator {
     this.resolver = new CommitResolver(group, peers);
     this.orphans = new OrphanedIntents(group, peers);
     this.suspects = new SuspectGroups(group.clock(), peers);
+    this.admission = new AttemptAdmission(group.clock()::nanoTime, group.clock().timer());
+    this.turns = new PrepareTurns(group.locks(), group.clock().timer());
+    this.seen = group.machine().transactions();
   }
 
   /** Gives a group its coordinator, which works whenever the replica leads. */
@@ -72,12 +84,12 @@ public final class TxnCoordinator implements Coordinator {
     coordinator.proceed();
   }
 
-  @SuppressWarnings("ReferenceEquality") // Each change yields a new instance.
   private void published() {
-    Map<Integer, List<TxnRecord>> records = group.machine().transactions().records();
-    if (records != seen) {
-      seen = records;
-      resolver.proceed();
+    OpenTransactions open = group.machine().transactions();
+    Set<Integer> changed = open.recordsChangedSince(seen);
+    seen = open;
+    if (!changed.isEmpty()) {
+      resolver.proceed(changed);
     }
     orphans.watch();
   }
@@ -114,16 +126,32 @@ public final class TxnCoordinator implements Coordinator {
   }
 
   private CompletionStage<Outcome> attempt(TxnPlan plan, int waitMs) {
+    Operation operation = plan.operation();
+    AttemptAdmission.Slot slot =
+        admission.enter(operation.tenantId(), estimates.of(operation), waitMs);
+    return slot.isAdmitted()
+        .thenCompose(
+            isAdmitted -> {
+              if (isAdmitted) {
+                return start(plan, slot);
+              }
+              group.txnResults().count(TxnResultCounts.Result.ABORTED);
+              return CompletableFuture.completedStage(OVERLOADED);
+            });
+  }
+
+  private CompletionStage<Outcome> start(TxnPlan plan, AttemptAdmission.Slot slot) {
     long term = group.leaderTerm();
     if (term == 0) {
+      slot.release(false);
       throw ErrorCode.NOT_LEADER.error("this node does not lead group " + group.groupId());
     }
     long id = peers.randomId();
     undecided.add(id);
     CompletableFuture<Collection<Outcome>> resolved = resolver.expect(id);
-    TxnAttempt attempt = new TxnAttempt(group, peers, suspects, plan, id, term, waitMs);
-    return attempt
-        .run()
+    TxnAttempt attempt = new TxnAttempt(group, peers, suspects, plan, id, term, slot);
+    return CompletableFuture.completedStage(attempt)
+        .thenCompose(TxnAttempt::run)
         .whenComplete((reply, error) -> undecided.remove(id))
         .thenCompose(
             reply -> {
@@ -140,7 +168,15 @@ public final class TxnCoordinator implements Coordinator {
                   .whenComplete((outcomes, error) -> cancel.run())
                   .thenApply(outcomes -> TxnResults.merge(reply.getRecord(), outcome, outcomes));
             })
-        .whenComplete((outcome, error) -> resolver.forget(id))
+        .whenComplete(
+            (outcome, error) -> {
+              resolver.forget(id);
+              boolean hasCommitted = outcome instanceof Outcome.Committed;
+              if (hasCommitted || attempt.work() > estimates.of(plan.operation())) {
+                estimates.correct(plan.operation(), attempt.work());
+              }
+              slot.release(hasCommitted);
+            })
         .thenCompose(outcome -> attempt.orRepeated(outcome, leftMs -> attempt(plan, leftMs)));
   }
 
@@ -191,35 +227,43 @@ public final class TxnCoordinator implements Coordinator {
           : CompletableFuture.completedStage(Outcomes.refusal(ErrorCode.STALE_EPOCH));
     }
     return switch (command.getStepCase()) {
-      case PREPARE -> prepare(Command.CommitStep.of(command), call.getWaitMs());
-      case RESOLVE -> group.step(Command.CommitStep.of(command));
+      case PREPARE ->
+          CompletableFuture.completedStage(call)
+              .thenCompose(this::prepare)
+              .exceptionally(TxnCoordinator::refusalIfOverloaded);
+      case RESOLVE -> {
+        command.getResolve().getAbortsList().forEach(turns::leave);
+        yield group.step(Command.CommitStep.of(command));
+      }
       case INQUIRE -> inquire(command);
       case DECIDE, FINISH, RECALL, STEP_NOT_SET ->
           throw QuorateException.invalid("unknown call of a transaction; upgrade this node");
     };
   }
 
-  private CompletionStage<TxnReply> prepare(Command.CommitStep step, int waitMs) {
+  private CompletionStage<TxnReply> prepare(TxnCall call) {
+    Command.CommitStep step = Command.CommitStep.of(call.getCommand());
+    long id = call.getCommand().getPrepare().getId();
     int tenantId = step.step().getTenantId();
-    if (group.machine().transactions().intent(tenantId, step.step().getPrepare().getId()) != null) {
+    if (group.machine().transactions().intent(tenantId, id) != null) {
       // A repetition must not wait for its own locks.
-      return group.step(step);
+      turns.leave(id);
+      return group.step(step, call.getPatienceMs());
     }
     KeyLocks locks = KeyLocks.of(Objects.requireNonNull(step.part()).operation());
     LockWait request =
         new LockWait(LockWait.Kind.PREPARE, tenantId, locks, step.step().getSerializedSize());
-    return group
-        .locks()
-        .inTurn(request, waitMs, () -> group.step(step))
-        .exceptionally(
-            failure -> {
-              QuorateException error = Failures.of(failure);
-              // The caller takes a failed call for a sign that the leader is elsewhere.
-              if (error.code() != ErrorCode.KEY_LOCKED && error.code() != ErrorCode.OVERLOADED) {
-                throw error;
-              }
-              return Outcomes.refusal(error.code());
-            });
+    return turns.inTurn(
+        id, request, call.getWaitMs(), () -> group.step(step, call.getPatienceMs()));
+  }
+
+  /** The caller would take a failed call for a sign that the leader is elsewhere. */
+  private static TxnReply refusalIfOverloaded(Throwable failure) {
+    QuorateException error = Failures.of(failure);
+    if (error.code() != ErrorCode.OVERLOADED) {
+      throw error;
+    }
+    return Outcomes.refusal(error.code());
   }
 
   /**

@@ -69,6 +69,7 @@ public final class Group implements AutoCloseable {
   private final TenantOperations load;
   private final GroupWork work;
   private final LockQueue locks;
+  private final StepPacer steps;
   private final TxnResultCounts txnResults = new TxnResultCounts();
   private volatile @Nullable Coordinator coordinator;
   private volatile Admission admission = Admission.FREE;
@@ -132,6 +133,7 @@ public final class Group implements AutoCloseable {
             machine::transactions,
             clock.timer(),
             memory.account(MemoryUse.WRITES, replica.groupId()));
+    this.steps = new StepPacer(work, clock, machine::transactions, this::propose);
     machine.listen(new Events());
     writes.countLeases();
   }
@@ -263,20 +265,27 @@ public final class Group implements AutoCloseable {
 
   /** Also reports the command's work, before its result. */
   CompletionStage<CommandResult> propose(Command command, LongConsumer worked) {
+    return propose(command, 0, worked);
+  }
+
+  private CompletionStage<CommandResult> propose(
+      Command command, long estimate, LongConsumer worked) {
     ErrorCode refused = reads.refusal();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused.error(refused.title()));
     }
-    return submit(command, worked);
+    return submit(command, estimate, worked);
   }
 
   /** As {@link #propose}, for the steps of a recovery, which the {@link #hold} waits for. */
   public CompletionStage<CommandResult> proposeDespiteHold(Command command) {
-    return submit(command, units -> {});
+    return submit(command, 0, units -> {});
   }
 
-  private CompletionStage<CommandResult> submit(Command command, LongConsumer worked) {
-    PendingCommand pending = new PendingCommand(command, worked, new CompletableFuture<>());
+  private CompletionStage<CommandResult> submit(
+      Command command, long estimate, LongConsumer worked) {
+    PendingCommand pending =
+        new PendingCommand(command, estimate, worked, new CompletableFuture<>());
     proposer.submit(pending);
     return pending.result();
   }
@@ -286,6 +295,15 @@ public final class Group implements AutoCloseable {
    * nothing rejects the steps that end a transaction. Fails as {@link #propose} does.
    */
   public CompletionStage<TxnReply> step(Command.CommitStep step) {
+    return step(step, 0);
+  }
+
+  /**
+   * As {@link #step(Command.CommitStep)}.
+   *
+   * @param patienceMs how long it may wait for other tenants' work; 0 for the default
+   */
+  public CompletionStage<TxnReply> step(Command.CommitStep step, long patienceMs) {
     GroupPart part = step.part();
     Outcome.Refused refused =
         part == null
@@ -294,7 +312,7 @@ public final class Group implements AutoCloseable {
     if (refused != null) {
       return CompletableFuture.completedStage(Outcomes.reply(refused));
     }
-    return propose(step).thenApply(result -> ((CommandResult.Stepped) result).reply());
+    return steps.propose(step, patienceMs);
   }
 
   /** The term in which this replica leads; 0 if it does not, or has failed or is closed. */

@@ -60,6 +60,10 @@ public final class GroupWork implements AutoCloseable {
     return contention;
   }
 
+  WorkGate logGate() {
+    return log;
+  }
+
   TenantOperations load() {
     return load;
   }

@@ -7,10 +7,12 @@ import io.quorate.proto.op.Refusals;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockQueue {
   static final int MAX_REQUESTS = 1_024;
+
+  /** Most of these wait for admission, which is cheaper than a rejection and a retry. */
+  private static final int MAX_COORDINATED = 8_192;
+
   private static final long MAX_BYTES = 32 << 20;
   private static final int ALL_TENANTS = 0;
 
@@ -43,10 +49,21 @@ public final class LockQueue {
   private volatile OpenTransactions seen = OpenTransactions.NONE;
 
   // Guarded by this.
-  private final Map<Integer, List<Ticket>> queues = new TreeMap<>();
+  private final Map<Integer, TenantTickets> queues = new TreeMap<>();
   private final Deque<Ticket> due = new ArrayDeque<>();
   private boolean isGivingTurns;
   private long arrivals;
+
+  private static final class TenantTickets {
+    /** By arrival. Coordinated transactions block nothing, so they are only counted. */
+    final NavigableMap<Long, Ticket> ordered = new TreeMap<>();
+
+    /** Those without a turn, in the same order. */
+    final Set<Ticket> waiting = new LinkedHashSet<>();
+
+    int coordinated;
+    long bytes;
+  }
 
   /** A place in the queue. */
   public final class Ticket {
@@ -55,7 +72,7 @@ public final class LockQueue {
     private final CompletableFuture<Boolean> turn = new CompletableFuture<>();
 
     // Guarded by the queue.
-    private boolean hasTurn;
+
     private boolean hasLeft;
 
     /**
@@ -126,12 +143,20 @@ public final class LockQueue {
   public Ticket enter(LockWait request) {
     Ticket ticket;
     synchronized (this) {
-      requireRoom(request);
+      TenantTickets queue =
+          Objects.requireNonNullElseGet(queues.get(request.tenantId()), TenantTickets::new);
+      requireRoom(queue, request);
+      queues.put(request.tenantId(), queue);
+      queue.bytes += request.bytes();
       ticket = new Ticket(request, arrivals++);
-      queues.computeIfAbsent(request.tenantId(), first -> new ArrayList<>()).add(ticket);
-      ticket.hasTurn = !isBlocked(ticket, published.get());
-      if (!ticket.hasTurn) {
-        return ticket;
+      if (request.kind() == LockWait.Kind.COORDINATE) {
+        queue.coordinated++;
+      } else {
+        queue.ordered.put(ticket.number, ticket);
+        if (isBlocked(ticket, published.get())) {
+          queue.waiting.add(ticket);
+          return ticket;
+        }
       }
     }
     ticket.turn.complete(true);
@@ -140,27 +165,24 @@ public final class LockQueue {
 
   /** The number of requests whose turn has not come. */
   public synchronized long waiting() {
-    return queues.values().stream().flatMap(List::stream).filter(ticket -> !ticket.hasTurn).count();
+    return queues.values().stream().mapToLong(queue -> queue.waiting.size()).sum();
   }
 
   /** A request without bytes is a step of work that was admitted before, or of a move or a cut. */
-  private void requireRoom(LockWait request) {
+  private void requireRoom(TenantTickets queue, LockWait request) {
     if (request.bytes() == 0) {
       return;
     }
-    List<Ticket> queue = queueOf(request.tenantId());
-    long bytes = request.bytes();
-    for (Ticket ticket : queue) {
-      bytes += ticket.request.bytes();
-    }
-    if (queue.size() >= MAX_REQUESTS || bytes > MAX_BYTES || !memory.tryReserve(request.bytes())) {
+    boolean isFull =
+        request.kind() == LockWait.Kind.COORDINATE
+            ? queue.coordinated >= MAX_COORDINATED
+            : queue.ordered.size() >= MAX_REQUESTS;
+    if (isFull
+        || queue.bytes + request.bytes() > MAX_BYTES
+        || !memory.tryReserve(request.bytes())) {
       throw ErrorCode.OVERLOADED.error(
           "too many of the tenant's requests are in transactions over several groups, or wait for one; retry later");
     }
-  }
-
-  private List<Ticket> queueOf(int tenantId) {
-    return queues.getOrDefault(tenantId, List.of());
   }
 
   private boolean isBlocked(Ticket ticket, OpenTransactions open) {
@@ -174,14 +196,16 @@ public final class LockQueue {
     boolean waits =
         tenantId == ALL_TENANTS
             ? queues.values().stream().anyMatch(queue -> waitsIn(queue, ticket))
-            : waitsIn(queueOf(tenantId), ticket) || waitsIn(queueOf(ALL_TENANTS), ticket);
+            : waitsIn(queues.get(tenantId), ticket) || waitsIn(queues.get(ALL_TENANTS), ticket);
     return waits || waitsForIntent(ticket, open);
   }
 
-  private static boolean waitsIn(List<Ticket> queue, Ticket ticket) {
-    for (int i = queue.size() - 1; i >= 0; i--) {
-      Ticket other = queue.get(i);
-      if (other.number < ticket.number && ticket.request.waitsFor(other.request)) {
+  private static boolean waitsIn(@Nullable TenantTickets queue, Ticket ticket) {
+    if (queue == null) {
+      return false;
+    }
+    for (Ticket other : queue.ordered.headMap(ticket.number, false).descendingMap().values()) {
+      if (ticket.request.waitsFor(other.request)) {
         ticket.isStillBlocked = open -> !other.hasLeft;
         return true;
       }
@@ -191,23 +215,26 @@ public final class LockQueue {
 
   private static boolean waitsForIntent(Ticket ticket, OpenTransactions open) {
     int tenantId = ticket.request.tenantId();
-    for (OpenTransactions.Intent intent : open.intentsOf(tenantId)) {
-      if (intent.locks().conflictsWith(ticket.request.locks())) {
-        ticket.isStillBlocked = later -> later.intent(tenantId, intent.id()) != null;
-        return true;
-      }
+    OpenTransactions.Intent intent = open.blocker(tenantId, ticket.request.locks());
+    if (intent != null) {
+      ticket.isStillBlocked = later -> later.intent(tenantId, intent.id()) != null;
     }
-    return false;
+    return intent != null;
   }
 
   private void remove(Ticket ticket) {
     int tenantId = ticket.request.tenantId();
     synchronized (this) {
-      List<Ticket> queue = queues.get(tenantId);
-      if (queue == null || !queue.remove(ticket)) {
+      if (ticket.hasLeft) {
         return;
       }
-      if (queue.isEmpty()) {
+      TenantTickets queue = Objects.requireNonNull(queues.get(tenantId));
+      queue.bytes -= ticket.request.bytes();
+      queue.waiting.remove(ticket);
+      if (queue.ordered.remove(ticket.number) == null) {
+        queue.coordinated--;
+      }
+      if (queue.ordered.isEmpty() && queue.coordinated == 0) {
         queues.remove(tenantId);
       }
       memory.release(ticket.request.bytes());
@@ -228,10 +255,7 @@ public final class LockQueue {
     if (open != before) {
       seen = open;
       release(
-          tenantId ->
-              tenantId == ALL_TENANTS
-                  || before.intentsOf(tenantId) != open.intentsOf(tenantId)
-                  || before.recordsOf(tenantId) != open.recordsOf(tenantId),
+          tenantId -> tenantId == ALL_TENANTS || open.hasChangedSince(before, tenantId),
           waiting -> !isBlocked(waiting, open));
     }
   }
@@ -246,12 +270,7 @@ public final class LockQueue {
       queues.forEach(
           (tenantId, queue) -> {
             if (ofTenant.test(tenantId)) {
-              for (Ticket ticket : queue) {
-                if (!ticket.hasTurn && mayProceed.test(ticket)) {
-                  ticket.hasTurn = true;
-                  due.add(ticket);
-                }
-              }
+              queue.waiting.removeIf(ticket -> mayProceed.test(ticket) && due.add(ticket));
             }
           });
       // Work that fails at once leaves within its turn, and a recursion could exhaust the stack.

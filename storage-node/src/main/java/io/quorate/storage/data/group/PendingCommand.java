@@ -9,8 +9,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** A queued internal command of the node. */
-record PendingCommand(Command command, LongConsumer onWork, CompletableFuture<CommandResult> result)
+/**
+ * A queued internal command of the node.
+ *
+ * @param estimate its expected work; 0 if its size shows that
+ */
+record PendingCommand(
+    Command command, long estimate, LongConsumer onWork, CompletableFuture<CommandResult> result)
     implements QueuedCommands {
   // A rough estimate: internal commands are rare, except for catalog writes.
   private static final long OVERHEAD_BYTES = 32;
@@ -38,6 +43,11 @@ record PendingCommand(Command command, LongConsumer onWork, CompletableFuture<Co
                   .sum();
     }
     return bytes;
+  }
+
+  @Override
+  public long work() {
+    return Math.max(estimate, QueuedCommands.super.work());
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.internal.v1.TxnVote;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.frame.Outcomes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class PrepareBatchesTest {
-  private record Sent(TxnCall call, CompletableFuture<TxnReply> reply) {
-    /** Replies with a vote whose revision is the id of its prepare, but finds id 0 locked. */
+  private record Sent(TxnCall call, long timeoutMs, CompletableFuture<TxnReply> reply) {
+    /** Replies with a vote whose revision is the id of its prepare. */
     void vote() {
       PrepareBatches.serve(call, PrepareBatchesTest::vote).thenAccept(reply::complete);
     }
@@ -27,20 +26,22 @@ class PrepareBatchesTest {
       new PrepareBatches(
           (call, timeoutMs) -> {
             CompletableFuture<TxnReply> reply = new CompletableFuture<>();
-            sent.add(new Sent(call, reply));
+            sent.add(new Sent(call, timeoutMs, reply));
             return reply;
           });
 
   private static CompletionStage<TxnReply> vote(TxnCall call) {
     long id = call.getCommand().getPrepare().getId();
     return CompletableFuture.completedStage(
-        id == 0 && call.getWaitMs() == 0
-            ? Outcomes.refusal(ErrorCode.KEY_LOCKED)
-            : TxnReply.newBuilder().setVote(TxnVote.newBuilder().setIntentRevision(id)).build());
+        TxnReply.newBuilder().setVote(TxnVote.newBuilder().setIntentRevision(id)).build());
   }
 
   private CompletableFuture<Long> prepare(int tenantId, long id, int bytes) {
-    TxnCall.Builder call = TxnCall.newBuilder().setGroupId("g2").setWaitMs(500);
+    return prepare(tenantId, id, bytes, 0);
+  }
+
+  private CompletableFuture<Long> prepare(int tenantId, long id, int bytes, int waitMs) {
+    TxnCall.Builder call = TxnCall.newBuilder().setGroupId("g2").setWaitMs(waitMs);
     call.getCommandBuilder()
         .setTenantId(tenantId)
         .getPrepareBuilder()
@@ -61,7 +62,7 @@ class PrepareBatchesTest {
     sent.get(0).vote();
     sent.get(1).vote();
 
-    assertThat(sent).hasSize(2);
+    assertThat(sent).map(Sent::timeoutMs).containsExactly(1_500L, 1_500L);
     assertThat(first).isCompletedWithValue(1L);
     assertThat(second).isCompletedWithValue(2L);
     assertThat(third).isCompletedWithValue(3L);
@@ -69,15 +70,14 @@ class PrepareBatchesTest {
 
   @Test
   void aLockedPrepareWaitsAloneAndDelaysNoOther() {
-    CompletableFuture<Long> locked = prepare(1, 0, 10);
-    sent.get(0).vote();
+    CompletableFuture<Long> locked = prepare(1, 0, 10, 500);
     CompletableFuture<Long> free = prepare(1, 2, 10);
-    sent.get(2).vote();
+    sent.get(1).vote();
 
     assertThat(free).isCompletedWithValue(2L);
     assertThat(locked).isNotDone();
-    assertThat(sent.get(1).call().getWaitMs()).isEqualTo(500);
-    sent.get(1).vote();
+    assertThat(sent.get(0).call().getWaitMs()).isEqualTo(500);
+    sent.get(0).vote();
     assertThat(locked).isCompletedWithValue(0L);
   }
 

@@ -46,12 +46,12 @@ class LockQueueTest {
   }
 
   private void hold(KeyLocks... locks) {
-    open =
-        open.withIntents(
-            TENANT,
-            Stream.of(locks)
-                .map(each -> new OpenTransactions.Intent(1, 1, "g9", 1, each, List.of(), 0, 1))
-                .toList());
+    open = OpenTransactions.NONE;
+    for (int id = 0; id < locks.length; id++) {
+      open =
+          open.withIntent(
+              TENANT, new OpenTransactions.Intent(id, 1, "g9", 1, locks[id], List.of(), 0, 1));
+    }
     queue.published();
   }
 

@@ -133,6 +133,10 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
         : null;
   }
 
+  static KeyLocks ofWrite(byte[] key) {
+    return writing(List.of(one(key)));
+  }
+
   private static KeyRange one(byte[] key) {
     return new KeyRange(key, Keys.successor(key));
   }

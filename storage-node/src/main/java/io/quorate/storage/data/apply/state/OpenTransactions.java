@@ -2,24 +2,35 @@ package io.quorate.storage.data.apply.state;
 
 import io.quorate.internal.v1.TxnParticipant;
 import io.quorate.internal.v1.TxnRecord;
-import java.util.Collections;
+import io.quorate.internal.v1.TxnRequestKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The transactions over several groups that are unfinished in this group: the intents that it holds
  * as a participant, and the commit records that it holds as a tenant's home group. Immutable; a
- * change yields a new instance.
- *
- * @param intents by tenant; no list is empty
- * @param records by tenant, in the order of their commit numbers; no list is empty
+ * change yields a new instance, which shares all that is unchanged. The methods that return a list
+ * or a map build it.
  */
-public record OpenTransactions(
-    Map<Integer, List<Intent>> intents, Map<Integer, List<TxnRecord>> records) {
-  public static final OpenTransactions NONE = new OpenTransactions(Map.of(), Map.of());
+public final class OpenTransactions {
+  public static final OpenTransactions NONE =
+      new OpenTransactions(LongTrie.empty(), LongTrie.empty(), 0);
+
+  // By tenant; no index is empty.
+  private final LongTrie<IntentIndex> intents;
+  private final LongTrie<CommitRecordIndex> records;
+  private final long bytes;
+
+  private OpenTransactions(
+      LongTrie<IntentIndex> intents, LongTrie<CommitRecordIndex> records, long bytes) {
+    this.intents = intents;
+    this.records = records;
+    this.bytes = bytes;
+  }
 
   /**
    * A prepared part without its steps, which stay in the store.
@@ -39,30 +50,95 @@ public record OpenTransactions(
       long stampMs,
       int bytes) {}
 
-  public List<Intent> intentsOf(int tenantId) {
-    return intents.isEmpty() ? List.of() : intents.getOrDefault(tenantId, List.of());
+  /** By tenant; no list is empty. */
+  public Map<Integer, List<Intent>> intents() {
+    Map<Integer, List<Intent>> all = new TreeMap<>();
+    intents.values().forEach(index -> all.put(index.tenantId(), index.byId().values()));
+    return all;
   }
 
+  /** By tenant; no list is empty. */
+  public Map<Integer, List<TxnRecord>> records() {
+    Map<Integer, List<TxnRecord>> all = new TreeMap<>();
+    records.values().forEach(index -> all.put(index.tenantId(), index.byNumber().values()));
+    return all;
+  }
+
+  private IntentIndex intentIndex(int tenantId) {
+    IntentIndex index = intents.get(tenantId);
+    return index == null ? IntentIndex.empty(tenantId) : index;
+  }
+
+  private CommitRecordIndex recordIndex(int tenantId) {
+    CommitRecordIndex index = records.get(tenantId);
+    return index == null ? CommitRecordIndex.empty(tenantId) : index;
+  }
+
+  public List<Intent> intentsOf(int tenantId) {
+    return intentIndex(tenantId).byId().values();
+  }
+
+  /** In the order of their commit numbers. */
   public List<TxnRecord> recordsOf(int tenantId) {
-    return records.isEmpty() ? List.of() : records.getOrDefault(tenantId, List.of());
+    return recordIndex(tenantId).byNumber().values();
   }
 
   public @Nullable Intent intent(int tenantId, long id) {
-    for (Intent intent : intentsOf(tenantId)) {
-      if (intent.id() == id) {
-        return intent;
-      }
+    return intentIndex(tenantId).byId().get(id);
+  }
+
+  public @Nullable TxnRecord record(int tenantId, long number) {
+    return recordIndex(tenantId).byNumber().get(number);
+  }
+
+  /** The record with a request's id, whatever its fingerprint. */
+  public @Nullable TxnRecord recordOfRequest(int tenantId, TxnRequestKey request) {
+    return recordIndex(tenantId).withIdOf(request);
+  }
+
+  public int intentCount(int tenantId) {
+    return intentIndex(tenantId).count();
+  }
+
+  public long intentBytes(int tenantId) {
+    return intentIndex(tenantId).bytes();
+  }
+
+  public int recordCount(int tenantId) {
+    return recordIndex(tenantId).count();
+  }
+
+  /** Whether a tenant's intents or records may differ from those of an earlier state. */
+  @SuppressWarnings("ReferenceEquality") // Each change yields a new instance.
+  public boolean hasChangedSince(OpenTransactions before, int tenantId) {
+    return intents.get(tenantId) != before.intents.get(tenantId)
+        || records.get(tenantId) != before.records.get(tenantId);
+  }
+
+  /** The tenants whose records may differ from those of an earlier state. */
+  @SuppressWarnings("ReferenceEquality") // Each change yields a new instance.
+  public Set<Integer> recordsChangedSince(OpenTransactions before) {
+    if (records == before.records) {
+      return Set.of();
     }
-    return null;
+    Set<Integer> tenants = new TreeSet<>();
+    records.values().forEach(index -> tenants.add(index.tenantId()));
+    before.records.values().forEach(index -> tenants.add(index.tenantId()));
+    tenants.removeIf(tenantId -> records.get(tenantId) == before.records.get(tenantId));
+    return tenants;
+  }
+
+  public boolean hasIntents() {
+    return !intents.isEmpty();
   }
 
   public boolean hasIntents(int tenantId) {
-    return !intentsOf(tenantId).isEmpty();
+    return intents.get(tenantId) != null;
   }
 
   /** Whether a tenant has an intent or a record here. */
   public boolean has(int tenantId) {
-    return hasIntents(tenantId) || !recordsOf(tenantId).isEmpty();
+    return hasIntents(tenantId) || records.get(tenantId) != null;
   }
 
   /**
@@ -74,7 +150,7 @@ public record OpenTransactions(
    */
   public Map<Integer, TxnRecord> oldestRecordsWithin(int tenantId, List<String> groups) {
     Map<Integer, TxnRecord> oldest = new TreeMap<>();
-    for (int candidate : tenantId == 0 ? records.keySet() : Set.of(tenantId)) {
+    for (int candidate : tenantId == 0 ? records().keySet() : Set.of(tenantId)) {
       recordsOf(candidate).stream()
           .filter(
               record ->
@@ -89,60 +165,65 @@ public record OpenTransactions(
 
   /** Whether an intent conflicts with some locks. */
   public boolean blocks(int tenantId, KeyLocks locks) {
-    for (Intent intent : intentsOf(tenantId)) {
-      if (intent.locks().conflictsWith(locks)) {
-        return true;
-      }
-    }
-    return false;
+    return blocker(tenantId, locks) != null;
+  }
+
+  /** One of the intents that conflict with some locks. */
+  public @Nullable Intent blocker(int tenantId, KeyLocks locks) {
+    IntentIndex index = intents.get(tenantId);
+    return index == null ? null : index.conflictingWith(locks);
   }
 
   /** Whether an intent reads or writes a key. */
   public boolean isLocked(byte[] storeKey) {
-    for (Intent intent : intentsOf(StoreKeys.tenantOf(storeKey))) {
-      if (intent.locks().all().contains(StoreKeys.keyOf(storeKey))) {
-        return true;
-      }
-    }
-    return false;
+    int tenantId = StoreKeys.tenantOf(storeKey);
+    return hasIntents(tenantId) && blocks(tenantId, KeyLocks.ofWrite(StoreKeys.keyOf(storeKey)));
   }
 
-  /** The size of the stored intents and records, which bounds their size on the heap. */
+  /** The size of the stored intents and records, which stands for their size on the heap. */
   public long bytes() {
-    if (intents.isEmpty() && records.isEmpty()) {
-      return 0;
-    }
-    return intents.values().stream().flatMap(List::stream).mapToLong(Intent::bytes).sum()
-        + records.values().stream()
-            .flatMap(List::stream)
-            .mapToLong(TxnRecord::getSerializedSize)
-            .sum();
+    return bytes;
   }
 
   /** The age of the oldest intent at a time of the group; 0 without intents. */
   public long oldestIntentMs(long nowMs) {
-    return intents.values().stream()
+    return intents().values().stream()
         .flatMap(List::stream)
         .mapToLong(intent -> nowMs - intent.stampMs())
         .reduce(0, Math::max);
   }
 
-  public OpenTransactions withIntents(int tenantId, List<Intent> ofTenant) {
-    return new OpenTransactions(with(intents, tenantId, ofTenant), records);
+  /** Adds an intent that is absent. */
+  public OpenTransactions withIntent(int tenantId, Intent intent) {
+    return with(intentIndex(tenantId).changed(intent, true), intent.bytes());
   }
 
-  public OpenTransactions withRecords(int tenantId, List<TxnRecord> ofTenant) {
-    return new OpenTransactions(intents, with(records, tenantId, ofTenant));
+  /** Removes an intent that is present. */
+  public OpenTransactions withoutIntent(int tenantId, Intent intent) {
+    return with(intentIndex(tenantId).changed(intent, false), -intent.bytes());
   }
 
-  private static <T> Map<Integer, List<T>> with(
-      Map<Integer, List<T>> all, int tenantId, List<T> ofTenant) {
-    Map<Integer, List<T>> changed = new TreeMap<>(all);
-    if (ofTenant.isEmpty()) {
-      changed.remove(tenantId);
-    } else {
-      changed.put(tenantId, List.copyOf(ofTenant));
-    }
-    return Collections.unmodifiableMap(changed);
+  /** Adds a record that is absent. */
+  public OpenTransactions withRecord(int tenantId, TxnRecord record) {
+    return with(recordIndex(tenantId).changed(record, true), record.getSerializedSize());
+  }
+
+  /** Removes a record that is present. */
+  public OpenTransactions withoutRecord(int tenantId, TxnRecord record) {
+    return with(recordIndex(tenantId).changed(record, false), -record.getSerializedSize());
+  }
+
+  private OpenTransactions with(IntentIndex index, int addedBytes) {
+    return new OpenTransactions(
+        intents.with(index.tenantId(), index.count() == 0 ? null : index),
+        records,
+        bytes + addedBytes);
+  }
+
+  private OpenTransactions with(CommitRecordIndex index, int addedBytes) {
+    return new OpenTransactions(
+        intents,
+        records.with(index.tenantId(), index.count() == 0 ? null : index),
+        bytes + addedBytes);
   }
 }

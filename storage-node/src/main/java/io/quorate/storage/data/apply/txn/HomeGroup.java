@@ -93,7 +93,7 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
         && applier.open().blocks(tenantId, KeyLocks.of(part.operation()))) {
       return Outcomes.refusal(ErrorCode.KEY_LOCKED);
     }
-    return applier.open().recordsOf(tenantId).size() < MAX_RECORDS
+    return applier.open().recordCount(tenantId) < MAX_RECORDS
         ? null
         : Outcomes.refusal(ErrorCode.OVERLOADED);
   }
@@ -132,12 +132,11 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
 
   /** The reply for a request that was decided before, in several groups or in one; else null. */
   private @Nullable TxnReply earlierAttempt(TxnRequestKey request) {
-    for (TxnRecord record : applier.open().recordsOf(tenantId)) {
-      if (record.hasRequest() && idOf(record.getRequest()).equals(idOf(request))) {
-        return record.getRequest().equals(request)
-            ? TxnReply.newBuilder().setInProgress(true).build()
-            : Outcomes.refusal(ErrorCode.IDEMPOTENCY_KEY_REUSED);
-      }
+    TxnRecord record = applier.open().recordOfRequest(tenantId, request);
+    if (record != null) {
+      return record.getRequest().equals(request)
+          ? TxnReply.newBuilder().setInProgress(true).build()
+          : Outcomes.refusal(ErrorCode.IDEMPOTENCY_KEY_REUSED);
     }
     // A retry within one group may have committed after a failed step was stored here.
     Outcome first = applier.requests().outcomeOf(tenantId, idOf(request), request.getFingerprint());
@@ -157,13 +156,12 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
   TxnReply finish(CommitCommand.Finish finish) {
     long revision = applier.revision() + 1;
     for (CommitCommand.Finish.Result result : finish.getResultsList()) {
-      for (TxnRecord record : applier.open().recordsOf(tenantId)) {
-        if (record.getNumber() == result.getNumber()) {
-          applier.advanceTo(revision);
-          applier.table().remove(tenantId, record, revision);
-          if (record.hasRequest()) {
-            store(record.getRequest(), Outcomes.decode(result.getOutcome()));
-          }
+      TxnRecord record = applier.open().record(tenantId, result.getNumber());
+      if (record != null) {
+        applier.advanceTo(revision);
+        applier.table().remove(tenantId, record, revision);
+        if (record.hasRequest()) {
+          store(record.getRequest(), Outcomes.decode(result.getOutcome()));
         }
       }
     }

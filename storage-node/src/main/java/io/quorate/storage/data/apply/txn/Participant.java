@@ -18,7 +18,6 @@ import io.quorate.storage.data.apply.state.LastCommit;
 import io.quorate.storage.data.apply.state.OpenTransactions.Intent;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.command.GroupPart;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +94,8 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
     if (applier.open().blocks(tenantId, locks)) {
       return new Outcome.Refused(ErrorCode.KEY_LOCKED);
     }
-    List<Intent> intents = applier.open().intentsOf(tenantId);
-    long bytes = intents.stream().mapToLong(Intent::bytes).sum() + prepare.getSerializedSize();
-    return intents.size() < MAX_INTENTS && bytes <= MAX_INTENT_BYTES
+    long bytes = applier.open().intentBytes(tenantId) + prepare.getSerializedSize();
+    return applier.open().intentCount(tenantId) < MAX_INTENTS && bytes <= MAX_INTENT_BYTES
         ? null
         : new Outcome.Refused(ErrorCode.OVERLOADED);
   }

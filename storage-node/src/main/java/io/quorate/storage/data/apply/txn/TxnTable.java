@@ -17,7 +17,6 @@ import io.quorate.storage.data.apply.write.LeaseTable;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -72,18 +71,18 @@ final class TxnTable {
 
   private void index(TxnIntent stored, GroupPart part, KeyLocks locks, long revision) {
     int tenantId = part.operation().tenantId();
-    List<Intent> intents = new ArrayList<>(open.intentsOf(tenantId));
-    intents.add(
-        new Intent(
-            stored.getPrepare().getId(),
-            revision,
-            stored.getPrepare().getHome(),
-            part.operation().epoch(),
-            locks,
-            List.copyOf(stored.getLeasesList()),
-            stored.getStampMs(),
-            stored.getSerializedSize()));
-    open = open.withIntents(tenantId, intents);
+    open =
+        open.withIntent(
+            tenantId,
+            new Intent(
+                stored.getPrepare().getId(),
+                revision,
+                stored.getPrepare().getHome(),
+                part.operation().epoch(),
+                locks,
+                List.copyOf(stored.getLeasesList()),
+                stored.getStampMs(),
+                stored.getSerializedSize()));
     stored.getLeasesList().forEach(leaseId -> leases.pin(tenantId, leaseId));
   }
 
@@ -98,9 +97,7 @@ final class TxnTable {
 
   void remove(int tenantId, Intent intent, long revision) {
     writer.delete(key(StoreKeys.INTENTS, tenantId, intent.id()), revision);
-    List<Intent> intents = new ArrayList<>(open.intentsOf(tenantId));
-    intents.removeIf(other -> other.id() == intent.id());
-    open = open.withIntents(tenantId, intents);
+    open = open.withoutIntent(tenantId, intent);
     intent.leases().forEach(leaseId -> leases.unpin(tenantId, leaseId));
   }
 
@@ -113,16 +110,12 @@ final class TxnTable {
   }
 
   private void index(int tenantId, TxnRecord record) {
-    List<TxnRecord> records = new ArrayList<>(open.recordsOf(tenantId));
-    records.add(record);
-    open = open.withRecords(tenantId, records);
+    open = open.withRecord(tenantId, record);
   }
 
   void remove(int tenantId, TxnRecord record, long revision) {
     writer.delete(key(StoreKeys.COMMIT_RECORDS, tenantId, record.getNumber()), revision);
-    List<TxnRecord> records = new ArrayList<>(open.recordsOf(tenantId));
-    records.removeIf(other -> other.getNumber() == record.getNumber());
-    open = open.withRecords(tenantId, records);
+    open = open.withoutRecord(tenantId, record);
   }
 
   long lastCommit(int tenantId) {
