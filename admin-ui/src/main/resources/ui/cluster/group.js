@@ -8,6 +8,7 @@ import { bytes, clock, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, crumbs, face, findingList, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
+import { busiestSection } from '../tenants/work.js';
 import { tenantsSection } from './contents.js';
 import { reported } from './groups.js';
 import { memberTable } from './lanes.js';
@@ -139,7 +140,7 @@ class GroupPage extends LitElement {
       <section aria-labelledby="snapshots">
         <q-snapshots .group=${group} .session=${this.session}></q-snapshots>
       </section>
-      ${this.backups()} ${tenantsSection(group, groups)}
+      ${this.backups()} ${tenantsSection(group, groups)} ${busiestSection(group)}
       <section aria-labelledby="scrubs">
         <q-scrubs .groupId=${group.group_id} .session=${this.session}></q-scrubs>
       </section>

@@ -6,12 +6,13 @@ import { request } from '../api/api.js';
 import { TENANT } from '../charts/kinds.js';
 import { bytes, count, dateTime } from '../components/format.js';
 import { badge, meter, tiles } from '../components/parts.js';
+import { workSection } from './work.js';
 import '../charts/charts.js';
 
 /**
  * @typedef {Api['Tenant']} Tenant
- * @typedef {{tenant: Tenant, usage: Api['TenantUsage'] | null, traffic: Api['TenantTraffic']}} Report the usage is null
- *   until all groups have reported
+ * @typedef {{tenant: Tenant, usage: Api['TenantUsage'] | null, traffic: Api['TenantTraffic'],
+ *   work: Api['WorkShare'][]}} Report the usage is null until all groups have reported
  */
 
 /** @param {string} name @returns {Promise<Report>} */
@@ -22,7 +23,7 @@ export async function readReport(name) {
     request('GET', `${path}/usage`),
     request('GET', `${path}/traffic`),
   ]);
-  return { tenant, usage: usage.complete ? usage : null, traffic };
+  return { tenant, usage: usage.complete ? usage : null, traffic, work: usage.work };
 }
 
 /** @param {Tenant} tenant @param {string} [quotaState] */
@@ -38,7 +39,7 @@ export function tenantState(tenant, quotaState) {
 }
 
 /** @param {Report} report @param {import('../api/session.js').Session} session */
-export function usageSections({ tenant, usage, traffic }, session) {
+export function usageSections({ tenant, usage, traffic, work }, session) {
   const { quota, rates } = tenant;
   const { requests, latency, size, keys } = TENANT;
   /** @type {typeof meter} */
@@ -68,5 +69,6 @@ export function usageSections({ tenant, usage, traffic }, session) {
       .heading=${'Traffic and usage'}
       .path=${`/admin/v1/tenants/${encodeURIComponent(tenant.name)}/metrics`}
       .kinds=${[requests, latency, size, keys]}
-    ></q-charts>`;
+    ></q-charts
+    >${workSection(work, session.user?.tenant === 'system')}`;
 }

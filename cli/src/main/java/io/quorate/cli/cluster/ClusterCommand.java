@@ -23,6 +23,7 @@ import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.NodeInfo;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -132,6 +133,26 @@ public final class ClusterCommand extends CommandGroup {
       return "dedicated to " + String.join(", ", group.dedicatedTo());
     }
     return group.groupId().equals("meta") ? "catalog" : "shared";
+  }
+
+  @Command(
+      name = "work",
+      header = "List the ten busiest tenants of each group, with their waiting times.",
+      description =
+          "The figures are averages over about 30 seconds. A group without a leader has none.",
+      footer = {"  quorate cluster work", "  quorate cluster work g1"})
+  void work(
+      @Mixin ResultOptions options,
+      @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Only this group.")
+          @Nullable String group) {
+    List<GroupInfo> groups =
+        group == null ? options.admin().groups() : List.of(options.admin().group(group));
+    options.print(
+        WorkTable.create(),
+        groups.stream()
+            .flatMap(each -> Optional.ofNullable(each.contents()).stream())
+            .flatMap(contents -> contents.busiest().stream())
+            .toList());
   }
 
   @Command(

@@ -5,6 +5,7 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.cluster.MoveCommand;
+import io.quorate.cli.cluster.WorkTable;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
@@ -236,6 +237,16 @@ public final class TenantCommand extends CommandGroup {
     options.print(
         options.admin().tenantUsage(tenant.name),
         history ? Quantities::withHistory : Quantities::text);
+  }
+
+  @Command(
+      name = "work",
+      header = "Show a tenant's share of its groups' work, and its waiting time.",
+      description =
+          "The figures are averages over about 30 seconds. A group without a leader has none.",
+      footer = "  quorate tenant work acme")
+  void work(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(WorkTable.create(), options.admin().tenantUsage(tenant.name).work());
   }
 
   private static String state(TenantInfo tenant) {

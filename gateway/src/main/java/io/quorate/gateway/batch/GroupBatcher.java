@@ -283,6 +283,10 @@ final class GroupBatcher<O, R> {
     coalescer.sent(operations.size());
     Buffer bytes = type.encode(group.groupId(), operations, shared.routing().table());
     shared.metrics().batch(traits.batchKind(), operations.size(), bytes.length());
+    shared
+        .metrics()
+        .queueWaits()
+        .add(frame.nodeId(), group.groupId(), operations, p -> p.tenantId, p -> p.queuedNanos, now);
     long timeoutMs = Math.max(1, (latest - now) / 1_000_000);
     if (isOfOneTenant) {
       // The first operation is the oldest, and must learn in time that nothing was applied.

@@ -46,6 +46,7 @@ public final class GatewayMetrics {
       EnumSet.of(RouteClass.ADMIN, RouteClass.EVENTS, RouteClass.UI);
 
   private final MeterRegistry registry;
+  private final QueueWaits queueWaits = new QueueWaits();
   private final EnumMap<RouteClass, RouteMeters> routes;
   private final EnumMap<BatchKind, DistributionSummary> batchOperations;
   private final EnumMap<BatchKind, Counter> batchBytes;
@@ -281,5 +282,10 @@ public final class GatewayMetrics {
 
   public void catalogAge(LongSupplier ageMs) {
     ProcessMeters.bindCatalogAge(registry, ageMs);
+  }
+
+  /** The tenants' waiting times, which the nodes export. */
+  public QueueWaits queueWaits() {
+    return queueWaits;
   }
 }

@@ -236,6 +236,9 @@ final class AdminDescription {
     if (member.isInteger()) {
       return typed(member, "integer").put("format", "int64").put("minimum", schema.minimum());
     }
+    if (member.rawType() == double.class) {
+      return typed(member, "number");
+    }
     if (member.rawType() == Double.class) {
       // A metric sample, or null for a gap.
       return new JsonObject().put("type", new JsonArray().add("number").add("null"));

@@ -78,8 +78,8 @@ final class GatewayVerticle extends VerticleBase {
   /**
    * Creates the verticle without listening yet.
    *
-   * @param dividesRates whether this event loop reports the tenants' demand and receives the
-   *     gateway's rate limit shares
+   * @param dividesRates whether this event loop reports the tenants' demand and waiting times, and
+   *     receives the gateway's rate limit shares
    */
   GatewayVerticle(Shared shared, boolean dividesRates) {
     this.shared = shared;
@@ -118,6 +118,9 @@ final class GatewayVerticle extends VerticleBase {
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
     vertx.setPeriodic(AUDIT_DELETIONS_MS, ignored -> deletions.flush());
+    if (dividesRates) {
+      new WaitReporter(modules.metrics().queueWaits(), catalog, client).start(vertx);
+    }
     DataServices services =
         new DataServices(
             vertx,

@@ -103,6 +103,26 @@ final class DispatcherTest {
   }
 
   @Test
+  void theTimeInTheQueueIsReportedOnce() {
+    GatewayMetrics metrics = new GatewayMetrics(new SimpleMeterRegistry());
+    Dispatcher metered =
+        new Dispatcher(
+            routing, nodes, loop, BatchLimits.DEFAULTS, metrics, SlowLog.OFF, Traces.OFF);
+    put(metered, "a", 1);
+    loop.run();
+    put(metered, "b", 1);
+    put(metered, "c", 1);
+    loop.advance(100);
+    nodes.last().written();
+    loop.advance(50);
+
+    var wait = metrics.queueWaits().drain().get(nodes.last().nodeId()).getWaits(0);
+    assertThat(wait.getTenantId()).isEqualTo(2);
+    assertThat(wait.getNanos()).isBetween(200_000_000L, 300_000_000L);
+    assertThat(metrics.queueWaits().drain()).isEmpty();
+  }
+
+  @Test
   void aScanInFlightHoldsUpNoGets() {
     long deadline = loop.nanoTime() + SECOND_NANOS;
     var scan =

@@ -26,6 +26,7 @@ import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
+import io.quorate.internal.v1.ReportWaitsResponse;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
@@ -111,6 +112,7 @@ public final class FakeNodes implements NodeClient {
     on(Methods.NODE_LIST_BACKUPS, (node, request) -> backups());
     on(Methods.NODE_DELETE_BACKUP, (node, request) -> backups());
     on(Methods.NODE_MEASURE_HISTORY, this::measureHistory);
+    on(Methods.NODE_REPORT_WAITS, (node, request) -> ReportWaitsResponse.getDefaultInstance());
     on(Methods.NODE_PREVIEW_RESTORE, (node, request) -> differences);
     on(Methods.NODE_SCRUB, this::scrub);
     on(Methods.NODE_COMPACT, (node, request) -> compact(request.getRevision()));

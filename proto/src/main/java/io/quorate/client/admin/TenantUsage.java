@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant's storage usage, as of about a second ago. */
@@ -15,7 +16,25 @@ public record TenantUsage(
             values = {"ok", "warning", "exceeded"})
         String quotaState,
     @Schema("null: the leader of one of its groups did not report it")
-        @Nullable RetainedHistory history) {
+        @Nullable RetainedHistory history,
+    @Schema("Its work in each of its groups whose leader has reported it") List<WorkShare> work) {
+
+  public TenantUsage {
+    work = Lists.copyOrEmpty(work);
+  }
+
+  /** The usage of a tenant whose work is not known. */
+  public TenantUsage(
+      String name,
+      long keys,
+      long bytes,
+      boolean complete,
+      @Nullable StorageQuota quota,
+      String quotaState,
+      @Nullable RetainedHistory history) {
+    this(name, keys, bytes, complete, quota, quotaState, history, List.of());
+  }
+
   /** The usage of a tenant whose history is not known. */
   public TenantUsage(
       String name,

@@ -1,5 +1,6 @@
 package io.quorate.storage.node;
 
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.metrics.MetricsSampler;
 import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.storage.background.erase.Eraser;
@@ -7,6 +8,7 @@ import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
 import io.quorate.storage.control.controller.NodeBackups;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.WorkShares;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.service.metrics.MetricsServer;
@@ -14,10 +16,12 @@ import io.quorate.storage.service.metrics.MetricsService;
 import io.quorate.storage.service.metrics.NodeMetrics;
 import io.quorate.storage.service.metrics.NodeSampler;
 import io.quorate.storage.service.metrics.TenantSampler;
+import io.quorate.storage.service.metrics.WorkMetrics;
 import io.quorate.storage.service.status.NodeReadiness;
 import io.quorate.storage.service.status.PlacementText;
 import io.quorate.storage.service.status.StatusService;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Wires what a node shows to probes and operators: readiness, metrics and status. */
 final class StatusWiring {
@@ -61,6 +65,7 @@ final class StatusWiring {
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindErasures(eraser);
+    exportWork(process, replicas);
     metrics.bindClock(process.clock);
     metrics.bindJobs(controller.jobs::stalledSeconds);
     metrics.bindTenants(process.feed::current);
@@ -103,5 +108,22 @@ final class StatusWiring {
             eraser,
             network.links,
             local.raft.transport()::duplicates);
+  }
+
+  private static void exportWork(ProcessWiring process, Replicas replicas) {
+    WorkMetrics work = new WorkMetrics(process.registry);
+    process.everySecond(
+        "exporting the tenants' work",
+        1,
+        () -> {
+          TenantDirectory known = process.feed.tenants();
+          work.show(
+              replicas
+                  .led()
+                  .collect(
+                      Collectors.toMap(
+                          Group::groupId, group -> new WorkShares(group.load().rates()).busiest())),
+              tenantId -> known.find(tenantId).isPresent());
+        });
   }
 }

@@ -89,7 +89,11 @@ final class GroupOccupancy {
         tenants,
         hasBytes ? best.getDataBytes() : null,
         best.getRole().equals("leader") ? best.getOperationsPerSecond() : null,
-        largest);
+        largest,
+        best.getBusiestList().stream()
+            .filter(work -> names.containsKey(work.getTenantId()))
+            .map(work -> WorkFigures.of(groupId, name(work.getTenantId()), work))
+            .toList());
   }
 
   /** The group's replicas that are moving, and the shards that are leaving it. */

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
+import io.quorate.internal.v1.TenantWork;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.Timestamps;
@@ -16,11 +17,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/** Has the leaders of a tenant's groups measure its history. One per event loop. */
+/** Has the leaders of a tenant's groups measure its history and its work. One per event loop. */
 public record HistoryProbe(NodeClient nodes) {
-  /** The sum over all groups; empty unless every leader replies in time. */
-  Future<Optional<RetainedHistory>> measure(TenantDirectory tenants, int tenantId) {
+  /**
+   * What the leaders have reported.
+   *
+   * @param history the sum over all groups; empty unless every leader replies in time
+   * @param work by group
+   */
+  record Measured(Optional<RetainedHistory> history, Map<String, TenantWork> work) {}
+
+  Future<Measured> measure(TenantDirectory tenants, int tenantId) {
     CatalogView catalog = tenants.view();
     List<String> groups = tenants.groups(tenantId);
     List<String> members =
@@ -37,7 +46,13 @@ public record HistoryProbe(NodeClient nodes) {
             Methods.NODE_MEASURE_HISTORY,
             node -> request,
             replies -> sum(groups, replies).isPresent())
-        .map(replies -> sum(groups, replies.values()));
+        .map(replies -> new Measured(sum(groups, replies.values()), work(replies.values())));
+  }
+
+  private static Map<String, TenantWork> work(Collection<MeasureHistoryResponse> replies) {
+    Map<String, TenantWork> byGroup = new TreeMap<>();
+    replies.forEach(reply -> byGroup.putAll(reply.getWorkMap()));
+    return byGroup;
   }
 
   private static Optional<RetainedHistory> sum(

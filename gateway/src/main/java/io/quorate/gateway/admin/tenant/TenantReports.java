@@ -2,7 +2,6 @@ package io.quorate.gateway.admin.tenant;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.quorate.client.admin.RetainedHistory;
 import io.quorate.client.admin.TenantActivity;
 import io.quorate.client.admin.TenantRequests.GetTenantTraffic;
 import io.quorate.client.admin.TenantRequests.GetTenantUsage;
@@ -10,6 +9,7 @@ import io.quorate.client.admin.TenantRequests.ListTenantActivity;
 import io.quorate.client.admin.TenantTraffic;
 import io.quorate.client.admin.TenantUsage;
 import io.quorate.gateway.admin.action.ActionRoutes;
+import io.quorate.gateway.admin.health.WorkFigures;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.TenantRecord;
@@ -20,7 +20,6 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Reports the storage usage and the traffic of tenants. One per event loop. */
 public record TenantReports(
@@ -57,7 +56,7 @@ public record TenantReports(
     var measured = history.measure(catalogs.tenants(), tenant.getTenantId());
     return client
         .usage(tenant.getTenantId())
-        .compose(totals -> measured.map(kept -> usage(tenant, totals, kept.orElse(null))));
+        .compose(totals -> measured.map(reported -> usage(tenant, totals, reported)));
   }
 
   private Future<TenantTraffic> traffic(TenantRecord tenant) {
@@ -93,7 +92,7 @@ public record TenantReports(
   }
 
   private TenantUsage usage(
-      TenantRecord tenant, UsageTotals totals, @Nullable RetainedHistory history) {
+      TenantRecord tenant, UsageTotals totals, HistoryProbe.Measured measured) {
     var usage = totals.getTenantsCount() == 0 ? NO_USAGE : totals.getTenants(0);
     return new TenantUsage(
         tenant.getName(),
@@ -102,7 +101,10 @@ public record TenantReports(
         catalogs.tenants().isUsageComplete(tenant.getTenantId(), totals),
         TenantActions.quota(tenant),
         quotaState(tenant, usage),
-        history);
+        measured.history().orElse(null),
+        measured.work().entrySet().stream()
+            .map(group -> WorkFigures.of(group.getKey(), tenant.getName(), group.getValue()))
+            .toList());
   }
 
   private static String quotaState(TenantRecord tenant, io.quorate.internal.v1.TenantUsage usage) {

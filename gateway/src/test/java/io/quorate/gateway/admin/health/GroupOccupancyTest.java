@@ -6,6 +6,7 @@ import io.quorate.client.admin.GroupContents;
 import io.quorate.client.admin.GroupContents.TenantShare;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupMove;
+import io.quorate.client.admin.WorkShare;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
@@ -52,6 +53,19 @@ final class GroupOccupancyTest {
     assertThat(contents.largest())
         .extracting(TenantShare::name)
         .containsExactly("t29", "t28", "t27", "t26", "t25", "t24");
+  }
+
+  @Test
+  void aBusyTenantWithoutDataIsNamedAndARemovedOneIsNot() {
+    cluster.replica(
+        "g1",
+        "n2",
+        leader -> {
+          leader.addBusiestBuilder().setTenantId(99).setShare(0.9).setMeanWaitSeconds(0.25);
+          leader.addBusiestBuilder().setTenantId(999).setShare(0.1);
+        });
+    assertThat(contents(100, 20).busiest())
+        .containsExactly(new WorkShare("g1", "t99", 90, 0, 0, 250));
   }
 
   @Test

@@ -24,7 +24,9 @@ final class HistoryProbeTest {
         cluster.catalog().toBuilder()
             .addRoutes(ShardRangeRecord.newBuilder().setTenantId(2).setGroupId("meta"))
             .build();
-    return new HistoryProbe(nodes).measure(TenantDirectory.of(catalog), 2);
+    return new HistoryProbe(nodes)
+        .measure(TenantDirectory.of(catalog), 2)
+        .map(HistoryProbe.Measured::history);
   }
 
   @Test

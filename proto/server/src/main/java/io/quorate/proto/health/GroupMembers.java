@@ -164,6 +164,7 @@ public final class GroupMembers {
             .setSizeBytes(most.getSizeBytes())
             .setDataBytes(most.getDataBytes())
             .setOperationsPerSecond(most.getOperationsPerSecond())
+            .setLoad(most.getLoad())
             .addAllTenants(most.getTenantsList())
             .setLogLastIndex(most.getLogLastIndex());
     for (MemberInfo member : members()) {

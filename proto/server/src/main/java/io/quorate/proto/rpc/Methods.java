@@ -37,6 +37,8 @@ import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.PreviewRestoreRequest;
 import io.quorate.internal.v1.ProbeQuorumReply;
 import io.quorate.internal.v1.ProbeQuorumRequest;
+import io.quorate.internal.v1.ReportWaitsRequest;
+import io.quorate.internal.v1.ReportWaitsResponse;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
@@ -170,6 +172,8 @@ public final class Methods {
   public static final Method<MeasureHistoryRequest, MeasureHistoryResponse> NODE_MEASURE_HISTORY =
       protobuf(
           NODE, "MeasureHistory", MeasureHistoryRequest.parser(), MeasureHistoryResponse.parser());
+  public static final Method<ReportWaitsRequest, ReportWaitsResponse> NODE_REPORT_WAITS =
+      protobuf(NODE, "ReportWaits", ReportWaitsRequest.parser(), ReportWaitsResponse.parser());
   public static final Method<BackupRequest, BackupList> NODE_LIST_BACKUPS =
       protobuf(NODE, "ListBackups", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupRequest, BackupList> NODE_VERIFY_BACKUP =

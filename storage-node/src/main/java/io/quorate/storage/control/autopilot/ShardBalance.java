@@ -137,18 +137,16 @@ final class ShardBalance {
         .filter(
             piece ->
                 piece.part() == 1
-                    && piece.share().getOperationsPerSecond() > capacity.operationsPerSecond()
+                    && GroupCapacity.load(piece.share()) > capacity.operationsPerSecond()
                     && shards(source) > piece.count()
                     && source.record().getHotTenantId() != piece.tenant().getTenantId())
-        .max(Comparator.comparingLong(piece -> piece.share().getOperationsPerSecond()))
+        .max(Comparator.comparingLong(piece -> GroupCapacity.load(piece.share())))
         .flatMap(
             hot -> {
               String reason =
-                  "tenant %s sends %s operations a second to %s, which it shares"
+                  "tenant %s causes the work of %s operations a second in %s, which it shares"
                       .formatted(
-                          hot.tenant().getName(),
-                          hot.share().getOperationsPerSecond(),
-                          source.id());
+                          hot.tenant().getName(), GroupCapacity.load(hot.share()), source.id());
               return targets.stream()
                   .filter(target -> shards(target) == 0 && mayTake(target, hot))
                   .findFirst()
@@ -162,8 +160,8 @@ final class ShardBalance {
     String reason =
         seen.getDataBytes() > capacity.bytes()
             ? "%s has %s MiB of keys and values".formatted(source.id(), seen.getDataBytes() >> 20)
-            : "%s serves %s operations a second"
-                .formatted(source.id(), seen.getOperationsPerSecond());
+            : "%s does the work of %s operations a second"
+                .formatted(source.id(), GroupCapacity.load(seen));
     List<Piece> pieces = pieces(source);
     // A target that exceeds its capacity would need a move of its own, so it is the last choice.
     return moveToLighter(pieces, source, 1, reason)
@@ -205,7 +203,7 @@ final class ShardBalance {
   }
 
   private static boolean isLarge(ObservedTenant share, GroupCapacity capacity) {
-    return capacity.weight(share.getDataBytes(), share.getOperationsPerSecond()) >= 0.5;
+    return capacity.weight(share.getDataBytes(), GroupCapacity.load(share)) >= 0.5;
   }
 
   /** A tenant with many transactions over several shards is split only for its data. */
@@ -357,12 +355,11 @@ final class ShardBalance {
   }
 
   private double weight(PlacedGroup group) {
-    return capacity.weight(
-        group.observed().getDataBytes(), group.observed().getOperationsPerSecond());
+    return capacity.weight(group.observed().getDataBytes(), GroupCapacity.load(group.observed()));
   }
 
   private double weight(Piece piece) {
     return piece.part()
-        * capacity.weight(piece.share().getDataBytes(), piece.share().getOperationsPerSecond());
+        * capacity.weight(piece.share().getDataBytes(), GroupCapacity.load(piece.share()));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.data.apply.AppliedProposal;
+import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.LogEntry;
 import io.quorate.storage.data.raft.RaftReplica.Rejection;
@@ -66,6 +67,10 @@ final class EntryInFlight implements AppliedProposal {
   public void worked(int command, int tenantId, long units) {
     work[command] += units;
     load.countWork(tenantId, units);
+    Command cause = entry.commands().get(command);
+    if (cause instanceof Command.Move || cause instanceof Command.RemoveTenant) {
+      load.attributeToJob(tenantId, units);
+    }
   }
 
   @Override

@@ -112,7 +112,7 @@ public final class Group implements AutoCloseable {
     this.reader = new ReadExecutor(machine, limits, clock);
     this.hold = new RevisionHold(machine);
     this.historyHolds = new HistoryHolds(machine);
-    this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold);
+    this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold, load);
     MemoryAccount leases = memory.account(MemoryUse.LEASES, replica.groupId());
     this.writes =
         new WriteService(
@@ -183,14 +183,14 @@ public final class Group implements AutoCloseable {
    * @param patienceMs how long they may wait for other tenants' work; 0: they may not
    */
   public void write(List<byte[]> operations, int patienceMs, Consumer<Reply<Outcome>> done) {
-    writes.write(operations, patienceMs, admission, admission, replies(done));
+    writes.write(operations, patienceMs, admission, false, replies(done));
   }
 
   /**
    * As {@link #write}, but bypasses admission control: the tenant may be suspended or over quota.
    */
   void restore(List<byte[]> encoded, int patienceMs, Consumer<Reply<Outcome>> done) {
-    writes.write(encoded, patienceMs, Admission.FREE, admission, replies(done));
+    writes.write(encoded, patienceMs, admission, true, replies(done));
   }
 
   /**
@@ -227,6 +227,7 @@ public final class Group implements AutoCloseable {
       } else if (asked.waitMs() > 0) {
         changeReads.ask(asked, work.charging(asked, done));
       } else {
+        load.countBackground(asked.tenantId());
         work.admit(
             request.operations(),
             patienceMs,

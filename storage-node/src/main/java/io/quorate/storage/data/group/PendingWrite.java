@@ -35,6 +35,7 @@ final class PendingWrite implements QueuedCommands {
   private final long[] work;
 
   private WorkGate.Permit permit = WorkGate.Permit.FREE;
+  private boolean isOfJob;
   private long estimate;
   private int accepted;
   private long bytes;
@@ -118,6 +119,10 @@ final class PendingWrite implements QueuedCommands {
     permit = granted;
   }
 
+  void markAsJob() {
+    isOfJob = true;
+  }
+
   private static int lineOf(Operation operation) {
     return operation.plain() instanceof Operation.KeepLease
         ? FairQueue.renewalsOf(operation.tenantId())
@@ -134,6 +139,9 @@ final class PendingWrite implements QueuedCommands {
         // The bytes of a request pass through the log even if its condition fails.
         work[i] = Math.max(ofEntry[next], operations.get(i).length);
         group.load().countWork(operation.tenantId(), work[i] - ofEntry[next++]);
+        if (isOfJob) {
+          group.load().attributeToJob(operation.tenantId(), work[i]);
+        }
         group.estimates().correct(operation, work[i]);
         total += work[i];
       }

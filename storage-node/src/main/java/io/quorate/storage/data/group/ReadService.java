@@ -43,6 +43,8 @@ final class ReadService {
   private final ReadExecutor reader;
   private final ReadRounds rounds;
   private final RevisionHold hold;
+  private final GroupClock clock;
+  private final TenantOperations load;
   private volatile boolean caughtUpOnce;
 
   ReadService(
@@ -52,7 +54,10 @@ final class ReadService {
       Executor executor,
       GroupClock clock,
       ReadExecutor reader,
-      RevisionHold hold) {
+      RevisionHold hold,
+      TenantOperations load) {
+    this.clock = clock;
+    this.load = load;
     this.hold = hold;
     this.replica = replica;
     this.machine = machine;
@@ -145,11 +150,24 @@ final class ReadService {
       tenantId = waiting.tenantId() == tenantId ? tenantId : 0;
       cost += waiting.cost();
     }
+    long queuedNanos = clock.nanoTime();
     try {
       executor.execute(
-          new ReadTask(tenantId, cost, () -> ready.forEach(Waiting::run), () -> refuse(ready)));
+          new ReadTask(tenantId, cost, () -> runQueued(ready, queuedNanos), () -> refuse(ready)));
     } catch (RejectedExecutionException e) {
       refuse(ready);
+    }
+  }
+
+  private void runQueued(List<Waiting> ready, long queuedNanos) {
+    long waitNanos = clock.nanoTime() - queuedNanos;
+    for (Waiting waiting : ready) {
+      if (waiting instanceof Frame frame) {
+        for (ReadOperation read : frame.operations) {
+          load.countWait(read.tenantId(), waitNanos);
+        }
+      }
+      waiting.run();
     }
   }
 

@@ -38,7 +38,7 @@ record WriteService(
 
   /** Why a part of a transaction over several groups is not admitted; null if it is. */
   Outcome.@Nullable Refused refusalOfPart(Operation part, int bytes, Admission rules) {
-    Outcome.Refused refused = refusals(rules, rules).apply(part);
+    Outcome.Refused refused = refusals(rules, false).apply(part);
     return refused == null && !leaseMemory.admits(bytes, false)
         ? new Outcome.Refused(ErrorCode.OVERLOADED)
         : refused;
@@ -47,13 +47,13 @@ record WriteService(
   /**
    * Submits a frame.
    *
-   * @param formats checks the format level, also of writes that bypass the tenants' rules
+   * @param isOfJob whether the writes bypass the tenants' rules, except for the format level
    */
   void write(
       List<byte[]> operations,
       int patienceMs,
       Admission rules,
-      Admission formats,
+      boolean isOfJob,
       Consumer<Reply<Outcome>> done) {
     if (operations.isEmpty()) {
       done.accept(new Reply.Results<>(List.of()));
@@ -69,7 +69,7 @@ record WriteService(
     }
     PendingWrite write;
     try {
-      Function<Operation, Outcome.@Nullable Refused> refusals = refusals(rules, formats);
+      Function<Operation, Outcome.@Nullable Refused> refusals = refusals(rules, isOfJob);
       write =
           new PendingWrite(
               operations,
@@ -84,6 +84,9 @@ record WriteService(
       String detail = "malformed operation: " + e.getMessage();
       done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, detail));
       return;
+    }
+    if (isOfJob) {
+      write.markAsJob();
     }
     if (write.operations() == 0) {
       write.allRefused(diskFull.getAsBoolean() ? DISK_FULL : NO_MEMORY_FOR_LEASES);
@@ -103,11 +106,16 @@ record WriteService(
 
   /** The admission check for the operations of one frame; it samples the disk state once. */
   private Function<Operation, Outcome.@Nullable Refused> refusals(
-      Admission rules, Admission formats) {
+      Admission admission, boolean isOfJob) {
+    Admission rules = isOfJob ? Admission.FREE : admission;
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
-      work.load().countWrite(operation);
-      ErrorCode ofFormat = formats.refusalOfFormat(operation);
+      if (isOfJob) {
+        work.load().countBackground(operation.tenantId());
+      } else {
+        work.load().countWrite(operation);
+      }
+      ErrorCode ofFormat = admission.refusalOfFormat(operation);
       if (ofFormat != null) {
         return new Outcome.Refused(ofFormat);
       }

@@ -98,7 +98,8 @@ public final class NodeConfigFile {
               .means(
                   "Size of a group's keys and values above which the autopilot moves shards away"),
           Setting.number("autopilot.group_operations_per_second", 10_000, 10, 1_000_000_000)
-              .means("Reads and writes of a group above which the autopilot moves shards away"),
+              .means(
+                  "Reads and writes of a group, weighted by their work, above which the autopilot moves shards away"),
           Setting.number("log.slow_write_ms", 250, 0, 600_000)
               .means(
                   "Writes and syncs that take longer are logged, and the writes counted; 0: none"),

@@ -9,6 +9,8 @@ import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
+import io.quorate.internal.v1.ReportWaitsRequest;
+import io.quorate.internal.v1.ReportWaitsResponse;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -20,6 +22,7 @@ import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.HistoryReport;
+import io.quorate.storage.data.group.WorkShares;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotArchives;
@@ -39,10 +42,20 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
     InboundCall.serveBlocking(server, Methods.NODE_READ_SNAPSHOT, this::readSnapshot);
     InboundCall.serveBlocking(server, Methods.NODE_DELETE_SNAPSHOTS, this::deleteSnapshots);
     InboundCall.serveBlocking(server, Methods.NODE_MEASURE_HISTORY, this::measureHistory);
+    InboundCall.serveInline(server, Methods.NODE_REPORT_WAITS, this::reportWaits);
     ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
     InboundCall.serveAsync(server, Methods.NODE_TRANSFER_LEADER, onDeadline, this::transferLeader);
     InboundCall.serveAsync(server, Methods.NODE_CREATE_SNAPSHOT, onDeadline, this::createSnapshot);
     InboundCall.serveAsync(server, Methods.NODE_COMPACT, ErrorCode.OUTCOME_UNKNOWN, this::compact);
+  }
+
+  private ReportWaitsResponse reportWaits(ReportWaitsRequest request) {
+    for (ReportWaitsRequest.Wait wait : request.getWaitsList()) {
+      replicas
+          .serving(wait.getGroupId())
+          .ifPresent(group -> group.load().countWait(wait.getTenantId(), wait.getNanos()));
+    }
+    return ReportWaitsResponse.getDefaultInstance();
   }
 
   private MeasureHistoryResponse measureHistory(MeasureHistoryRequest request) {
@@ -53,6 +66,10 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
           .flatMap(group -> HistoryReport.measure(group, request.getTenantId()))
           .map(kept -> GroupHistory.newBuilder().setBytes(kept.bytes()).setStartMs(kept.startMs()))
           .ifPresent(kept -> response.putGroups(groupId, kept.build()));
+      replicas
+          .led(groupId)
+          .map(group -> new WorkShares(group.load().rates()).of(request.getTenantId()))
+          .ifPresent(work -> response.putWork(groupId, work));
     }
     return response.build();
   }

@@ -7,6 +7,7 @@ import io.quorate.storage.data.apply.Checkpoint;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.TenantOperations.Rate;
+import io.quorate.storage.data.group.WorkShares;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.replica.Replica;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the status of replicas for operators. Pure, except for reading their status. */
 final class ReplicaStatuses {
-  /** A tenant is reported if it has at least this part of a group's data or operations. */
+  /** A tenant is reported if it has at least this part of a group's data or load. */
   private static final double LEAST_SHARE = 0.02;
 
   private ReplicaStatuses() {}
@@ -72,6 +73,7 @@ final class ReplicaStatuses {
     Map<Integer, Rate> rates = group.load().rates();
     if (group.replica().isLeader()) {
       addLargestTenants(group.machine().usageByTenant(), rates, into);
+      into.addAllBusiest(new WorkShares(rates).busiest());
     }
     for (RaftReplica.Member member : raft.members()) {
       MemberStatus.Builder status =
@@ -100,14 +102,15 @@ final class ReplicaStatuses {
 
   private static void addLargestTenants(
       Map<Integer, Usage> usages, Map<Integer, Rate> rates, ReplicaStatus.Builder into) {
-    double total = rates.values().stream().mapToDouble(Rate::all).sum();
-    into.setOperationsPerSecond((long) total);
+    double total = rates.values().stream().mapToDouble(Rate::load).sum();
+    into.setLoad((long) total)
+        .setOperationsPerSecond((long) rates.values().stream().mapToDouble(Rate::all).sum());
     Stream.concat(
             usages.entrySet().stream()
                 .filter(tenant -> tenant.getValue().bytes() >= LEAST_SHARE * into.getDataBytes())
                 .map(Map.Entry::getKey),
             rates.entrySet().stream()
-                .filter(tenant -> tenant.getValue().all() >= LEAST_SHARE * total)
+                .filter(tenant -> tenant.getValue().load() >= LEAST_SHARE * total)
                 .map(Map.Entry::getKey))
         .distinct()
         .forEach(
@@ -116,6 +119,7 @@ final class ReplicaStatuses {
                     .setTenantId(tenantId)
                     .setDataBytes(usages.getOrDefault(tenantId, Usage.NONE).bytes())
                     .setOperationsPerSecond((long) rates.getOrDefault(tenantId, Rate.NONE).all())
+                    .setLoad((long) rates.getOrDefault(tenantId, Rate.NONE).load())
                     .setSpanningPercent(rates.getOrDefault(tenantId, Rate.NONE).spanningPercent()));
   }
 

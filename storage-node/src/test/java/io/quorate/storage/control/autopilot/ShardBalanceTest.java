@@ -36,6 +36,10 @@ final class ShardBalanceTest {
   private long nowMs;
   private long heldAtMs;
   private int spanningPercent;
+
+  /** The load of one operation; 0 for leaders that report none. */
+  private int cost;
+
   private CatalogView lastView = CatalogView.getDefaultInstance();
 
   private record Tenant(
@@ -89,9 +93,11 @@ final class ShardBalanceTest {
         group
             .setDataBytes(group.getDataBytes() + bytes)
             .setOperationsPerSecond(group.getOperationsPerSecond() + operations)
+            .setLoad(group.getLoad() + cost * operations)
             .addTenantsBuilder()
             .setTenantId(tenant.id())
             .setDataBytes(bytes)
+            .setLoad(cost * operations)
             .setOperationsPerSecond(operations)
             .setSpanningPercent(spanningPercent);
       }
@@ -174,6 +180,17 @@ final class ShardBalanceTest {
     assertThat(large.groups()).hasSize(4);
     assertThat(small.groups()).hasSize(1);
     assertThat(observe().getGroupsMap().values()).noneMatch(ModelCluster.CAPACITY::isExceededBy);
+  }
+
+  @Test
+  void aTenantWithFewButCostlyOperationsLeavesItsNeighbours() {
+    Tenant costly = add(1, 120, 0);
+    Tenant quiet = add(1, 2, 0);
+    assertThat(day()).isZero();
+
+    cost = 100;
+    day();
+    assertThat(quiet.groups()).containsExactly("g1").doesNotContainAnyElementsOf(costly.groups());
   }
 
   @Test

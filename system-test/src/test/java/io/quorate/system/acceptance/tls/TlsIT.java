@@ -75,7 +75,9 @@ final class TlsIT {
                   .send(
                       HttpRequest.newBuilder(URI.create("http://" + address + "/metrics")).build(),
                       HttpResponse.BodyHandlers.ofString())
-                  .body());
+                  .body()
+                  // These series come and go with the load, and have their own table.
+                  .replaceAll("(?m)^.*quorate_tenant_work_.*\\n", ""));
       MarkedText documented = new MarkedText(page, process.getKey());
       if (Boolean.getBoolean("docs.write")) {
         documented.replace(table);
