@@ -19,6 +19,7 @@ import picocli.CommandLine;
       ScalingBench.class,
       WatchBench.class,
       NoisyBench.class,
+      NeighboursBench.class,
       BackupBench.class,
       ReplacementBench.class,
       MoveBench.class,

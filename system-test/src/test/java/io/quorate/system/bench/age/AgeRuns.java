@@ -10,6 +10,7 @@ import io.quorate.client.admin.TenantRequests.GetTenantUsage;
 import io.quorate.proto.key.Shards;
 import io.quorate.system.bench.CpuMeter;
 import io.quorate.system.bench.QuorateSide;
+import io.quorate.system.bench.etcd.EtcdConnection;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;

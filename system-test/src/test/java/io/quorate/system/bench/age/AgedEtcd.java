@@ -19,6 +19,7 @@ import io.quorate.etcd.v3.RequestOp;
 import io.quorate.etcd.v3.TxnCompare;
 import io.quorate.etcd.v3.TxnRequest;
 import io.quorate.etcd.v3.TxnResponse;
+import io.quorate.system.bench.etcd.EtcdConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

@@ -9,15 +9,13 @@ import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.DeleteBackup;
 import io.quorate.client.admin.BackupRequests.GetBackup;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.TenantRequests.CreateTenant;
 import io.quorate.client.admin.TenantRequests.DeleteTenant;
 import io.quorate.client.admin.TenantRequests.ListTenants;
-import io.quorate.client.admin.UserRequests.CreateApiKey;
-import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.client.admin.VersionRuleRequests.SetVersionRule;
 import io.quorate.system.bench.age.AgeLoad.Work;
 import io.quorate.system.harness.Await;
 import io.quorate.system.move.Moves;
+import io.quorate.system.workload.ServiceTenants;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -97,9 +95,7 @@ final class TenantLoads {
 
   /** Signs in with an API key, because hashing a password would cost more than all the rest. */
   private AgedQuorate createFilled(String name) {
-    admin.call(new CreateTenant(name, 2, List.of(), null, null, null, null));
-    admin.call(new CreateUser("app", List.of("writer"), null, true, name));
-    String key = admin.call(new CreateApiKey("key", "app", List.of(), null, name)).apiKey();
+    String key = ServiceTenants.create(admin, name, 2, List.of());
     QuorateClient client = AgeRuns.client(gateway);
     var unused = client.auth().loginWithApiKey(key);
     AgedQuorate store = new AgedQuorate(client);

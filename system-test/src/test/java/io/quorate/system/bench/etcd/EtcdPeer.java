@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /** Three members of etcd on loopback, to compare with on the same machine in the same run. */
 public final class EtcdPeer implements AutoCloseable {
 
-  private static final int FIRST_PORT = 23790;
+  private static final int FIRST_PORT = Integer.getInteger("etcd.port", 23790);
 
   private final Path directory;
   private final int size;

@@ -16,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One keep-alive HTTP/1.1 connection that sends each request exactly once.
@@ -30,6 +32,7 @@ import java.util.Map;
  */
 public final class HttpConnection implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 64 * 1024;
+  private static final int PART_BYTES = 64 * 1024;
 
   /** Well below the gateway's idle timeout, after which it closes a connection. */
   private static final long REUSE_NANOS = 30_000_000_000L;
@@ -85,6 +88,33 @@ public final class HttpConnection implements AutoCloseable {
    */
   public Response openStream(String target, String... headers) throws IOException {
     return exchange("GET", target, new byte[0], this::streamHead, headers);
+  }
+
+  /**
+   * Like {@link #send}, but passes the body of a 200 to the reader in parts, and does not keep it.
+   */
+  public Response sendStreaming(
+      String method, String target, byte[] body, Consumer<byte[]> reader, String... headers)
+      throws IOException {
+    return exchange(method, target, body, () -> readInto(reader), headers);
+  }
+
+  private Response readInto(Consumer<byte[]> reader) throws IOException {
+    Response head = head();
+    if (head.status() != 200) {
+      return head.status() == 204 ? closing(head) : withBody(head);
+    }
+    Optional<String> length = head.header("content-length");
+    if (length.isPresent()) {
+      for (int left = Integer.parseInt(length.get()); left > 0; left -= PART_BYTES) {
+        reader.accept(exactly(Math.min(left, PART_BYTES)));
+      }
+    } else {
+      for (byte[] chunk = nextChunk(); chunk.length > 0; chunk = nextChunk()) {
+        reader.accept(chunk);
+      }
+    }
+    return closing(head);
   }
 
   private interface Answer {

@@ -1,6 +1,4 @@
-package io.quorate.system.bench.age;
-
-import static io.quorate.system.bench.age.AgeLoad.expect;
+package io.quorate.system.bench.etcd;
 
 import com.google.protobuf.Message;
 import io.quorate.etcd.v3.WatchCreateRequest;
@@ -13,6 +11,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
@@ -25,12 +24,17 @@ import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
 import java.net.URI;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Blocking gRPC calls of etcd's API, to either system. */
-final class EtcdConnection implements AutoCloseable {
+/** Blocking gRPC calls of etcd's API, to either system, or of Quorate's own. Thread-safe. */
+public final class EtcdConnection implements AutoCloseable {
+  /** The default of 64 KiB would let the client limit the rate of large responses. */
+  private static final int WINDOW_BYTES = 4 << 20;
+
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
   private final Context context = vertx.getOrCreateContext();
   private final GrpcClient client =
@@ -39,16 +43,25 @@ final class EtcdConnection implements AutoCloseable {
           .with(
               new HttpClientOptions()
                   .setProtocolVersion(HttpVersion.HTTP_2)
+                  .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES))
+                  .setHttp2ConnectionWindowSize(WINDOW_BYTES)
                   .setHttp2ClearTextUpgrade(false))
           .build();
   private final SocketAddress address;
+  private final Supplier<Map<String, String>> headers;
 
-  EtcdConnection(URI url) {
+  public EtcdConnection(URI url) {
+    this(url, Map::of);
+  }
+
+  public EtcdConnection(URI url, Supplier<Map<String, String>> headers) {
+    this.headers = headers;
     address = SocketAddress.inetSocketAddress(url.getPort(), url.getHost());
   }
 
-  /** Makes a unary call, and fails unless its status is OK. */
-  <R extends Message> R call(String service, String method, Message.Builder request, R prototype) {
+  /** Sends one request and returns the last response. Fails unless the status is OK. */
+  public <R extends Message> R call(
+      String service, String method, Message.Builder request, R prototype) {
     return run(
         service,
         method,
@@ -57,7 +70,7 @@ final class EtcdConnection implements AutoCloseable {
   }
 
   /** Returns when the watch exists. The listener runs on the event loop. */
-  void watch(WatchCreateRequest.Builder request, Consumer<WatchResponse> listener) {
+  public void watch(WatchCreateRequest.Builder request, Consumer<WatchResponse> listener) {
     Promise<WatchResponse> created = Promise.promise();
     Handler<WatchResponse> handler =
         message -> {
@@ -75,7 +88,9 @@ final class EtcdConnection implements AutoCloseable {
               return call.write(encode(WatchRequest.newBuilder().setCreateRequest(request)))
                   .compose(sent -> created.future());
             });
-    expect("creation of a watch", first.getCreated() && !first.getCanceled(), true);
+    if (!first.getCreated() || first.getCanceled()) {
+      throw new AssertionError("the watch was not created: " + first);
+    }
   }
 
   private <R extends Message> R run(
@@ -89,12 +104,17 @@ final class EtcdConnection implements AutoCloseable {
             method,
             GrpcMessageEncoder.IDENTITY,
             GrpcMessageDecoder.<R>decoder(prototype));
+    Map<String, String> sent = headers.get();
     Promise<R> response = Promise.promise();
     context.runOnContext(
         now ->
             client
                 .request(address, called)
-                .compose(exchange)
+                .compose(
+                    call -> {
+                      call.headers().addAll(sent);
+                      return exchange.apply(call);
+                    })
                 .timeout(2, TimeUnit.MINUTES)
                 .onComplete(response));
     return response.future().toCompletionStage().toCompletableFuture().join();
