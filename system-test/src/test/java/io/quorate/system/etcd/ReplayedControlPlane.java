@@ -25,11 +25,16 @@ final class ReplayedControlPlane {
 
   private final List<EtcdClient> connections = new ArrayList<>();
   private final List<EtcdClient.Messages<WatchResponse>> watches = new ArrayList<>();
-  private final long[] revisions = new long[KINDS];
+  private final long[] revisions;
   private int steps;
 
   ReplayedControlPlane(EtcdClient signedIn) {
-    for (int kind = 0; kind < KINDS; kind++) {
+    this(signedIn, KINDS);
+  }
+
+  ReplayedControlPlane(EtcdClient signedIn, int kinds) {
+    revisions = new long[kinds];
+    for (int kind = 0; kind < kinds; kind++) {
       connections.add(signedIn.another());
       watches.add(connections.get(kind).watches());
       watches
@@ -54,7 +59,7 @@ final class ReplayedControlPlane {
 
   /** Sends the requests of one second. */
   void step() {
-    int kind = steps++ % KINDS;
+    int kind = steps++ % revisions.length;
     EtcdClient client = connections.get(kind);
     TxnResponse updated = client.putIf(prefix(kind) + "/object", revisions[kind], OBJECT);
     assertThat(updated.getSucceeded()).isTrue();
