@@ -36,13 +36,14 @@ public record Distribution(Path root, Path build) {
   }
 
   /**
-   * Another one, built with {@code -Dquick}, by the directory of its jars. Jars outside a checkout
-   * get the launcher of this build.
+   * Another one, by the directory of its jars. Jars outside a checkout get the launcher of this
+   * build.
    */
   static Distribution of(Path lib) {
     for (Path root = lib; root != null; root = root.getParent()) {
       if (Files.isRegularFile(root.resolve("quorate"))) {
-        return new Distribution(root, Path.of("quick"));
+        boolean isFullBuild = lib.startsWith(root.resolve("deploy/target/dist"));
+        return new Distribution(root, Path.of(isFullBuild ? "" : "quick"));
       }
     }
     return find();
