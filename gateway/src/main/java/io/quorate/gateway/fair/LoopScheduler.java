@@ -15,7 +15,8 @@ import java.util.Objects;
  * Shares one event loop between the costly tasks of tenants: parsing, serializing and notifying
  * watchers. A task runs at once if its tenant is alone or within a small allowance. Other tasks
  * wait in a fair queue, of which one {@linkplain Work#TURN turn} runs between two polls of the
- * sockets. Beside a light tenant, each turn is followed by a pause of the same length.
+ * sockets. Beside a light tenant, each turn is followed by a pause of the same length, or a longer
+ * one after a very large task.
  *
  * <p>No task is rejected, since it may be the response to an applied write. Callers bound the
  * queue: a request or watch has one task at most, and charges its bytes to a buffer budget. On its
@@ -28,7 +29,7 @@ public final class LoopScheduler {
   private static final long SMALL_WORK = Work.TURN / 8;
   private static final long ALLOWANCE_MS = 2;
 
-  /** A turn may have taken long because the process was paused. */
+  /** An ordinary turn may have taken long because the process was paused. */
   private static final long MAX_PAUSE_NANOS = 20_000_000;
 
   private record Task(int tenantId, long work, Promise<Void> turn) {}
@@ -114,8 +115,9 @@ public final class LoopScheduler {
     }
     long begunNanos = timer.nanoTime();
     boolean pauses = false;
+    long work = 0;
     try {
-      for (long work = 0; work < Work.TURN && !queue.isEmpty(); ) {
+      while (work < Work.TURN && !queue.isEmpty()) {
         Task task = Objects.requireNonNull(queue.poll());
         queuedTasks.computeIfPresent(task.tenantId(), (id, count) -> count == 1 ? null : count - 1);
         work += task.work();
@@ -123,7 +125,11 @@ public final class LoopScheduler {
         task.turn().complete();
       }
     } finally {
-      runAfter(pauses ? Math.min(MAX_PAUSE_NANOS, timer.nanoTime() - begunNanos) : 0);
+      long tookNanos = timer.nanoTime() - begunNanos;
+      runAfter(
+          pauses
+              ? Math.max(Math.min(MAX_PAUSE_NANOS, tookNanos), Work.pauseNanos(work, tookNanos))
+              : 0);
     }
   }
 }

@@ -24,7 +24,19 @@ public final class Work {
    */
   public static final int TURN = 256 << 10;
 
+  private static final long MAX_PAUSE_NANOS = 2_000_000_000;
+
   private Work() {}
+
+  /**
+   * How long a resource stays free for light requests after a task that could not be interrupted.
+   * The larger the task, the more it harms a request that meets it. So the pause equals its
+   * duration at four turns, and grows to twice its duration at sixteen.
+   */
+  public static long pauseNanos(long work, long tookNanos) {
+    double factor = work <= TURN ? 0 : Math.min(2, Math.log((double) work / TURN) / Math.log(4));
+    return Math.min(MAX_PAUSE_NANOS, Math.round(factor * tookNanos));
+  }
 
   /** The part of a write's work that shows in its request. */
   public static long declared(Operation write) {

@@ -20,7 +20,7 @@ public final class WorkEstimates {
   private static final int SLOT_BITS = 12;
 
   /** The guess for a shape whose work depends on the data, until the first result arrives. */
-  private static final int FIRST_GUESS = Work.TURN / 8;
+  private static final int FIRST_GUESS = Work.TURN * 3 / 4;
 
   // A shape is a kind, or for scans the magnitude of the limit, with these flags.
   private static final int READ = 1 << 6;

@@ -21,9 +21,8 @@ import org.slf4j.LoggerFactory;
  *   <li>While the resource is not {@linkplain Contention shared}, every task starts at once.
  *   <li>Each tenant may have one {@linkplain Work#TURN turn} of work running without queueing.
  *   <li>Further tasks wait in a fair queue for a window that all tenants share.
- *   <li>A task of more than one turn keeps its place in the window for a pause after it ends, if
- *       another tenant is sending light requests. The pause is as long as the excess took, so such
- *       tasks leave the resource free about half of the time.
+ *   <li>A task of more than one turn keeps its place in the window for a {@linkplain
+ *       Work#pauseNanos pause} after it ends, if another tenant is sending light requests.
  * </ul>
  *
  * <p>Thread-safe. Tasks start outside the lock: on the submitting thread, on one that ends another
@@ -32,7 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class WorkGate {
   private static final Logger LOG = LoggerFactory.getLogger(WorkGate.class);
 
-  private static final long MAX_PAUSE_MS = 500;
   private static final long SWEEP_MS = 50;
 
   /** In the bound of the queue, a task counts at most as the largest request. */
@@ -240,12 +238,11 @@ public final class WorkGate {
     }
 
     private long pauseMs(long work) {
-      long nowNanos = nanoTime.getAsLong();
-      if (work <= Work.TURN || !contention.hasLightNeighbour(tenantId, nowNanos)) {
-        return 0;
-      }
-      double excess = 1 - (double) Work.TURN / work;
-      return Math.min(MAX_PAUSE_MS, Math.round(excess * (nowNanos - startedNanos) / 1e6));
+      // A neighbour that waits for this task sends nothing more, so the task's start counts.
+      return contention.hasLightNeighbour(tenantId, startedNanos)
+          ? TimeUnit.NANOSECONDS.toMillis(
+              Work.pauseNanos(work, nanoTime.getAsLong() - startedNanos))
+          : 0;
     }
   }
 }

@@ -80,12 +80,12 @@ final class WorkGateTest {
   }
 
   @Test
-  void aCostlyTaskIsFollowedByAPauseAsLongAsItsExcess() {
+  void aCostlyTaskIsFollowedByAPause() {
     contention.saw(QUIET, Work.OPERATION, 0);
     submit(BUSY, COSTLY, 2);
     advance(40);
     running.remove().release(COSTLY);
-    advance(29);
+    advance(39);
     assertThat(started).hasSize(1);
     advance(1);
     assertThat(started).hasSize(2);
