@@ -194,7 +194,7 @@ final class GroupBatcher<O, R> {
 
   private void expire(PendingOperation<O, R> pending) {
     QuorateException failure = lastFailure;
-    if (failure == null) {
+    if (failure == null || failure.code() == ErrorCode.OVERLOADED) {
       pending.fail(
           ErrorCode.OVERLOADED,
           "the request timed out in the queue for group "
@@ -289,8 +289,10 @@ final class GroupBatcher<O, R> {
         .add(frame.nodeId(), group.groupId(), operations, p -> p.tenantId, p -> p.queuedNanos, now);
     long timeoutMs = Math.max(1, (latest - now) / 1_000_000);
     if (isOfOneTenant) {
-      // The first operation is the oldest, and must learn in time that nothing was applied.
-      long leftMs = (operations.get(0).deadlineNanos - now) / 1_000_000;
+      // Each caller must learn in time that nothing was applied.
+      long leftMs =
+          operations.stream().mapToLong(each -> each.deadlineNanos - now).min().orElse(0)
+              / 1_000_000;
       bytes =
           Buffer.buffer(
                   WriteFrames.writePatience((int) Math.max(1, leftMs / 2), new ByteWriter(8))
@@ -498,8 +500,22 @@ final class GroupBatcher<O, R> {
         }
         repeat(frame, detail);
       }
+      case OVERLOADED -> overloaded(frame, detail, now);
       default -> fail(frame, code, detail);
     }
+  }
+
+  /** A frame was as patient as its most urgent operation, so those with far more time try again. */
+  private void overloaded(Frame<O, R> frame, String detail, long now) {
+    long leastLeft =
+        frame.operations().stream().mapToLong(each -> each.deadlineNanos - now).min().orElse(0);
+    for (PendingOperation<O, R> pending : frame.operations()) {
+      if (!isOfOneTenant
+          || pending.deadlineNanos - now <= 2 * Math.max(leastLeft, LEAST_ATTEMPT_NANOS)) {
+        pending.fail(ErrorCode.OVERLOADED, detail);
+      }
+    }
+    putBack(frame.operations());
   }
 
   private void suspectLeader(String nodeId, String hint, long now) {

@@ -175,7 +175,11 @@ public record DataPlane(
             posted.handle(caller, requestKey, body);
           } else {
             turnToParse(exchange, body)
-                .andThen(turn -> posted.handle(caller, requestKey, body))
+                .map(
+                    turn -> {
+                      posted.handle(caller, requestKey, body);
+                      return null;
+                    })
                 .onFailure(exchange::fail);
           }
         });
@@ -224,7 +228,15 @@ public record DataPlane(
   private Future<Void> turnToParse(Exchange exchange, byte[] body) {
     Future<Void> turn = loop.turn(exchange.tenantId(), parsingWork(body));
     bodies.retain(exchange.tenantId(), body.length, turn);
-    return turn;
+    long latestNanos = halfwayTo(deadline());
+    // A caller that has given up may already have sent the request again.
+    return turn.compose(
+        due ->
+            exchange.open() && nanoTime() - latestNanos < 0
+                ? Future.succeededFuture()
+                : Future.failedFuture(
+                    ErrorCode.OVERLOADED.error(
+                        "the tenant has too many large requests waiting at this gateway; retry later")));
   }
 
   /**

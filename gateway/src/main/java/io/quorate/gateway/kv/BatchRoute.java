@@ -33,13 +33,14 @@ public record BatchRoute(DataPlane plane) {
   }
 
   private void run(Exchange exchange, Principal caller, RequestKey requestKey, byte[] body) {
+    long deadlineNanos = plane.deadline();
     plane.runMany(
         exchange,
         body,
         Math.min(Limits.MAX_BATCH_OPERATIONS, body.length / MIN_OPERATION_BYTES),
         permit -> {
           List<KeyOperation> operations = BatchReader.read(body);
-          return BatchExecution.run(plane, caller, requestKey, operations, permit, plane.deadline())
+          return BatchExecution.run(plane, caller, requestKey, operations, permit, deadlineNanos)
               .onSuccess(results -> respond(exchange, operations, results));
         });
   }

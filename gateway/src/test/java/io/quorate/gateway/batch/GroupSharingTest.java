@@ -121,4 +121,22 @@ final class GroupSharingTest {
     assertThat(nodes.calls).hasSize(1);
     assertThat(((QuorateException) late.cause()).code()).isEqualTo(ErrorCode.OVERLOADED);
   }
+
+  @Test
+  void aShortDeadlineDoesNotFailTheRestOfItsFrame() {
+    backlog(FormatLevel.LONG_RUNNING, true, Work.TURN / 4, 4);
+    Future<Outcome> patient = put(BUSY);
+    Future<Outcome> urgent =
+        dispatcher.write(
+            WriteOrigin.of(BUSY),
+            new Operation.Delete(BUSY, 0, 1, Condition.ALWAYS, new byte[1]),
+            loop.nanoTime() + 100_000_000);
+    loop.run();
+    assertThat(nodes.last().patienceMs()).isEqualTo(50);
+    nodes.last().failed(ErrorCode.OVERLOADED, "");
+    loop.run();
+    nodes.last().written();
+    assertThat(urgent.failed()).isTrue();
+    assertThat(patient.succeeded()).isTrue();
+  }
 }

@@ -5,7 +5,7 @@ import io.quorate.proto.op.ReadOperation;
 
 /**
  * The measure by which tenants share a cluster. One unit is the cost of one byte that is read or
- * written. Operations and rows add fixed costs, so a put of 256 bytes is about 2,000 units.
+ * written. Operations and rows add fixed costs, so a put of 256 bytes is about 4,000 units.
  *
  * <p>Work only decides when a request is served. No replicated result depends on it, so the weights
  * may differ between releases.
@@ -13,7 +13,10 @@ import io.quorate.proto.op.ReadOperation;
 public final class Work {
   public static final int OPERATION = 1 << 10;
   public static final int VISITED_ROW = 128;
-  public static final int WRITTEN_ROW = 512;
+  public static final int WRITTEN_ROW = 2 << 10;
+
+  /** A row of a sorted block, which shares its leaf with others, or a step of a transaction. */
+  public static final int BATCHED_ROW = 512;
 
   /** A row that is visited, encoded for a gateway, and encoded again for the client. */
   public static final int RETURNED_ROW = 384;
@@ -44,9 +47,9 @@ public final class Work {
     if (plain instanceof Operation.Put put) {
       return (long) OPERATION + WRITTEN_ROW + put.key().length + put.value().length;
     } else if (plain instanceof Operation.OfTxn of) {
-      return OPERATION + (long) WRITTEN_ROW * of.txn().size() + of.txn().bytes();
+      return OPERATION + (long) BATCHED_ROW * of.txn().size() + of.txn().bytes();
     } else if (plain instanceof Operation.Ingest ingest) {
-      return OPERATION + (long) VISITED_ROW * ingest.weight() + ingest.block().encodedBytes();
+      return OPERATION + (long) BATCHED_ROW * ingest.weight() + ingest.block().encodedBytes();
     }
     return OPERATION + WRITTEN_ROW;
   }

@@ -91,6 +91,24 @@ public final class WorkGate {
    */
   public void submit(
       int tenantId, long estimate, long patienceMs, Consumer<Permit> start, Runnable reject) {
+    submit(tenantId, estimate, patienceMs, false, start, reject);
+  }
+
+  /**
+   * Submits a task that others wait for, such as one that holds locks. It overtakes its tenant's
+   * other tasks, and starts without a turn instead of being rejected.
+   */
+  public void submitUrgent(int tenantId, long estimate, long patienceMs, Consumer<Permit> start) {
+    submit(tenantId, estimate, patienceMs, true, start, () -> start.accept(Permit.FREE));
+  }
+
+  private void submit(
+      int tenantId,
+      long estimate,
+      long patienceMs,
+      boolean isUrgent,
+      Consumer<Permit> start,
+      Runnable reject) {
     long nowNanos = nanoTime.getAsLong();
     if (!contention.isShared(nowNanos)) {
       start.accept(Permit.FREE);
@@ -102,7 +120,7 @@ public final class WorkGate {
     if (skipsQueue(task)) {
       task.start();
     } else {
-      List<Task> shed = enqueue(task);
+      List<Task> shed = enqueue(task, isUrgent);
       drain();
       shed.forEach(each -> each.reject.run());
     }
@@ -118,7 +136,7 @@ public final class WorkGate {
   }
 
   /** Returns the tasks that are shed, which may include this one. */
-  private synchronized List<Task> enqueue(Task task) {
+  private synchronized List<Task> enqueue(Task task, boolean isUrgent) {
     List<Task> shed = new ArrayList<>(0);
     while (!queue.isEmpty() && queuedWork + task.countedWork() > capacity) {
       Task displaced = queue.displace(task.tenantId, task.estimate);
@@ -129,7 +147,11 @@ public final class WorkGate {
       queuedWork -= displaced.countedWork();
       shed.add(displaced);
     }
-    queue.add(task.tenantId, task);
+    if (isUrgent) {
+      queue.putBack(task.tenantId, task);
+    } else {
+      queue.add(task.tenantId, task);
+    }
     queuedWork += task.countedWork();
     sweepLater();
     return shed;

@@ -129,4 +129,18 @@ final class WorkGateTest {
     submit(BUSY, COSTLY, 1);
     assertThat(started).containsExactly(BUSY);
   }
+
+  @Test
+  void anUrgentTaskGoesFirstAndIsNeverRejected() {
+    contention.saw(QUIET, Work.OPERATION, 0);
+    submit(BUSY, COSTLY, 3);
+    List<WorkGate.Permit> urgent = new ArrayList<>();
+    gate.submitUrgent(BUSY, COSTLY, 100, urgent::add);
+    gate.submitUrgent(BUSY, COSTLY, 100, urgent::add);
+    running.remove().release(0);
+    assertThat(urgent).hasSize(1);
+    advance(100);
+    assertThat(urgent).hasSize(2);
+    assertThat(started).hasSize(1);
+  }
 }

@@ -26,6 +26,9 @@ final class AttemptAdmission {
   /** Below the limits of the state machine on a tenant's intents and commit records. */
   static final int MAX_RUNNING = 320;
 
+  /** With the blocked ones. A participant whose lock queue is full would reject them later. */
+  private static final int MAX_ADMITTED = 768;
+
   /** A blocked attempt causes no work, but many can wake at once, so this part of it counts. */
   private static final int BLOCKED_PART = 4;
 
@@ -61,6 +64,12 @@ final class AttemptAdmission {
 
     int admitted;
     long work;
+    long blockedWork;
+
+    /** Attempts that wait for one hot key leave half of the window to the others. */
+    boolean isWindowFull() {
+      return work - blockedWork + Math.min(blockedWork, window.size() / 2) >= window.size();
+    }
 
     TenantAttempts(int tenantId) {
       this.tenantId = tenantId;
@@ -119,13 +128,16 @@ final class AttemptAdmission {
       if (tenant.running.remove(this)) {
         tenant.work -= weight - weight / BLOCKED_PART;
         weight /= BLOCKED_PART;
+        tenant.blockedWork += weight;
       }
     }
 
     void release(boolean hasCommitted) {
       synchronized (AttemptAdmission.this) {
-        if (tenant.running.remove(this) && hasCommitted) {
-          boolean isLimiting = !tenant.queued.isEmpty() && tenant.work >= tenant.window.size();
+        if (!tenant.running.remove(this)) {
+          tenant.blockedWork -= weight;
+        } else if (hasCommitted) {
+          boolean isLimiting = !tenant.queued.isEmpty() && tenant.isWindowFull();
           tenant.window.committed(weight, msSince(startedNanos), isLimiting, overloaded.size());
         }
         tenant.work -= weight;
@@ -171,7 +183,8 @@ final class AttemptAdmission {
   /** Admits what fits into a tenant's window; under the lock. */
   private void advance(TenantAttempts tenant) {
     while (!tenant.queued.isEmpty()
-        && tenant.work < tenant.window.size()
+        && !tenant.isWindowFull()
+        && tenant.admitted < MAX_ADMITTED
         && tenant.running.size() < MAX_RUNNING) {
       Slot slot = tenant.queued.remove();
       if (!slot.rejectIfLate()) {

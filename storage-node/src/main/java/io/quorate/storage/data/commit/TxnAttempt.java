@@ -50,7 +50,7 @@ final class TxnAttempt {
   private static final long RECALL_MS = 2;
 
   /** The work of any step's intent or record, which the limit on the number of attempts covers. */
-  private static final long STEP_WORK = 3L * Work.OPERATION;
+  private static final long STEP_WORK = 2L * Work.OPERATION + 3L * Work.WRITTEN_ROW;
 
   private final Group group;
   private final TxnPeers peers;

@@ -188,9 +188,10 @@ public final class Group implements AutoCloseable {
 
   /**
    * As {@link #write}, but bypasses admission control: the tenant may be suspended or over quota.
+   * The job's priority paces it instead of the gate.
    */
-  void restore(List<byte[]> encoded, int patienceMs, Consumer<Reply<Outcome>> done) {
-    writes.write(encoded, patienceMs, admission, true, replies(done));
+  void restore(List<byte[]> encoded, Consumer<Reply<Outcome>> done) {
+    writes.write(encoded, 0, admission, true, replies(done));
   }
 
   /**

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
  * wait, and corrects the estimates by what the frame has really cost.
  *
  * <p>A frame may wait if it has the operations of only one tenant, and nobody waits behind it. That
- * is true of direct calls and restores. A gateway sends such frames once replies say that the group
- * is shared, and keeps its other frames light. Thread-safe.
+ * is true of direct calls. A gateway sends such frames once replies say that the group is shared,
+ * and keeps its other frames light. Thread-safe.
  */
 public final class GroupWork implements AutoCloseable {
   private static final String OVERLOADED =

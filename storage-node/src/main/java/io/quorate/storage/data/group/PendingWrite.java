@@ -142,7 +142,7 @@ final class PendingWrite implements QueuedCommands {
         if (isOfJob) {
           group.load().attributeToJob(operation.tenantId(), work[i]);
         }
-        group.estimates().correct(operation, work[i]);
+
         total += work[i];
       }
     }
@@ -191,12 +191,20 @@ final class PendingWrite implements QueuedCommands {
   @Override
   public void applied(List<CommandResult> results, EntryTimes times) {
     long queuedNanos = queuedNanos(times);
-    for (Command.Data write : decoded) {
-      group.load().countWait(write.operation().tenantId(), queuedNanos);
+    List<Outcome> outcomes = outcomes(results);
+    for (int i = 0; i < work.length; i++) {
+      Operation operation = decoded.get(i).operation();
+      group.load().countWait(operation.tenantId(), queuedNanos);
+      if (outcomes.get(i) instanceof Outcome.Refused && work[i] < group.estimates().of(operation)) {
+        // It was rejected before its real work, for example by a lock, so it predicts nothing.
+        work[i] = 0;
+      } else {
+        group.estimates().correct(operation, work[i]);
+      }
     }
     done.accept(
         new Reply.Results<>(
-            outcomes(results), times.after(queuedNanos), new WorkReport(group.isShared(), work)));
+            outcomes, times.after(queuedNanos), new WorkReport(group.isShared(), work)));
   }
 
   private List<Outcome> outcomes(List<CommandResult> results) {

@@ -28,11 +28,15 @@ import java.util.function.Supplier;
  * another group.
  *
  * <p>A participant writes when it resolves, so resolves are paced too, by what their prepares have
- * cost. They release locks, so the gate can only delay them. Thread-safe and non-blocking.
+ * cost. Decides and resolves lead to the release of locks, so they go first, and the gate can only
+ * delay them. Thread-safe and non-blocking.
  */
 final class StepPacer {
   /** Well within the timeout of any call between groups. */
   private static final long DEFAULT_PATIENCE_MS = 500;
+
+  /** A cut waits for decides, and the commits of all tenants wait for the cut. */
+  private static final long DECIDE_PATIENCE_MS = 100;
 
   private static final int MAX_REMEMBERED = 4_096;
 
@@ -77,9 +81,13 @@ final class StepPacer {
 
   private CompletionStage<TxnReply> proposePart(
       Command.CommitStep step, Operation part, long patienceMs) {
-    long estimate = work.estimates().of(part);
+    long estimate = Math.max(work.estimates().of(part), workOfKeys(part));
     work.contention().saw(part.tenantId(), estimate, clock.nanoTime());
-    return permit(part.tenantId(), estimate, patienceMs)
+    CompletionStage<Optional<WorkGate.Permit>> granted =
+        step.step().hasDecide()
+            ? urgentPermit(part.tenantId(), estimate, DECIDE_PATIENCE_MS).thenApply(Optional::of)
+            : permit(part.tenantId(), estimate, patienceMs);
+    return granted
         .thenCompose(
             permit ->
                 permit.isEmpty()
@@ -112,13 +120,22 @@ final class StepPacer {
       first.getResolveBuilder().addCommits(commit);
     }
     long estimate = sum;
-    return permit(command.getTenantId(), estimate, DEFAULT_PATIENCE_MS)
-        .thenCompose(
-            permit ->
-                run(
-                    Command.CommitStep.of(first.build()),
-                    estimate,
-                    permit.orElse(WorkGate.Permit.FREE)));
+    return urgentPermit(command.getTenantId(), estimate, DEFAULT_PATIENCE_MS)
+        .thenCompose(permit -> run(Command.CommitStep.of(first.build()), estimate, permit));
+  }
+
+  /** Locking a key costs about as much as writing it. */
+  private static long workOfKeys(Operation part) {
+    return part.plain() instanceof Operation.OfTxn of
+        ? (long) Work.WRITTEN_ROW * of.txn().size()
+        : 0;
+  }
+
+  private CompletionStage<WorkGate.Permit> urgentPermit(
+      int tenantId, long estimate, long patienceMs) {
+    CompletableFuture<WorkGate.Permit> granted = new CompletableFuture<>();
+    work.logGate().submitUrgent(tenantId, estimate, patienceMs, granted::complete);
+    return granted;
   }
 
   /** Completes without a permit if the gate rejects the step. */
@@ -160,8 +177,7 @@ final class StepPacer {
         Math.max(
             vote.getSuccess().getCost().getDeletedKeys(),
             vote.getFailure().getCost().getDeletedKeys());
-    resolveWork.put(
-        id, Math.max(Work.declared(part), prepared.getWork()) + deletedKeys * Work.WRITTEN_ROW);
+    resolveWork.put(id, prepared.getWork() + workOfKeys(part) + deletedKeys * Work.WRITTEN_ROW);
     if (resolveWork.size() > MAX_REMEMBERED) {
       resolveWork.remove(resolveWork.keySet().iterator().next());
     }

@@ -22,7 +22,7 @@ public final class TenantOperations {
   private static final double DROPPED = 0.2 / WINDOW_SECONDS;
 
   /** The most work that counts as one operation. It covers overwriting a value of 1 KiB. */
-  private static final int ORDINARY_WORK = 4 * Work.OPERATION;
+  private static final int ORDINARY_WORK = 6 * Work.OPERATION;
 
   private final LongSupplier nanoTime;
   private final Map<Integer, Counts> counts = new ConcurrentHashMap<>();

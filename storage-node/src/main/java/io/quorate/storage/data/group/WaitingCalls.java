@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
  * gateway's ordinary frames don't, because they have the operations of many tenants. Thread-safe
  * and non-blocking.
  */
-public record WaitingCalls(Group group, int waitMs) {
+public record WaitingCalls(Group group, int waitMs, long arrivedNanos) {
+  /** For one frame, whose waits together take at most that long from now. */
+  public WaitingCalls(Group group, int waitMs) {
+    this(group, waitMs, group.clock().nanoTime());
+  }
+
   /** For direct calls and restores. The Java client gives a node two seconds to respond. */
   public static WaitingCalls of(Group group) {
     return new WaitingCalls(group, 1_500);
@@ -40,7 +45,13 @@ public record WaitingCalls(Group group, int waitMs) {
     group.write(
         operations,
         patienceMs(),
-        first -> repeatLocked(first, operations, WRITES, group::write, written));
+        first ->
+            repeatLocked(
+                first,
+                operations,
+                WRITES,
+                (locked, again) -> group.write(locked, patienceMs(), again),
+                written));
   }
 
   /** The group refuses a transaction of several shards unless it has them all. */
@@ -61,7 +72,7 @@ public record WaitingCalls(Group group, int waitMs) {
     Consumer<Reply<Outcome>> withHint = group.replies(done);
     group
         .coordinator()
-        .run(transaction, waitMs)
+        .run(transaction, leftMs())
         .whenComplete(
             (outcome, error) -> withHint.accept(error == null ? Reply.of(outcome) : failed(error)));
   }
@@ -76,12 +87,7 @@ public record WaitingCalls(Group group, int waitMs) {
    */
   public void restore(List<Command.Data> writes, Consumer<Reply<Outcome>> done) {
     List<byte[]> encoded = writes.stream().map(Command.Data::encode).toList();
-    group.restore(
-        encoded,
-        patienceMs(),
-        first ->
-            repeatLocked(
-                first, encoded, WRITES, (locked, again) -> group.restore(locked, 0, again), done));
+    group.restore(encoded, first -> repeatLocked(first, encoded, WRITES, group::restore, done));
   }
 
   /** As {@link Group#read}. */
@@ -96,13 +102,19 @@ public record WaitingCalls(Group group, int waitMs) {
                 READS,
                 (locked, again) ->
                     group.read(
-                        new ReadFrames.Request(request.groupId(), request.stale(), locked), again),
+                        new ReadFrames.Request(request.groupId(), request.stale(), locked),
+                        patienceMs(),
+                        again),
                 done));
   }
 
   /** The wait for other tenants' work leaves time for the work itself. */
   private int patienceMs() {
-    return Math.max(1, waitMs * 2 / 3);
+    return Math.max(1, leftMs() * 2 / 3);
+  }
+
+  private int leftMs() {
+    return (int) Math.max(1, waitMs - (group.clock().nanoTime() - arrivedNanos) / 1_000_000);
   }
 
   /** What differs between reads and writes. */
@@ -161,7 +173,7 @@ public record WaitingCalls(Group group, int waitMs) {
             .locks()
             .inTurn(
                 union(locked.stream().map(access.request()).toList()),
-                waitMs,
+                leftMs(),
                 () -> {
                   CompletableFuture<Reply<R>> again = new CompletableFuture<>();
                   send.accept(locked, again::complete);

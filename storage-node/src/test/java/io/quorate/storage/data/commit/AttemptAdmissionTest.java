@@ -82,4 +82,12 @@ class AttemptAdmissionTest {
     pass(3_000);
     assertThat(states(stuck)).isEqualTo("aaaaaaaq");
   }
+
+  @Test
+  void waitersForAHotKeyLeaveRoomForOtherKeys() {
+    for (int i = 0; i < 40; i++) {
+      admission.enter(1, Work.TURN, 4_000).blocked();
+    }
+    assertThat(states(enter(1, 3, Work.TURN, 4_000))).isEqualTo("aaq");
+  }
 }

@@ -62,10 +62,10 @@ final class GroupWorkTest {
     WorkReport report = report(fixture.submit(append(TENANT), append(QUIET)));
     assertThat(report.isShared()).isTrue();
     assertThat(report.work()[0]).isGreaterThan(2L * LARGE);
-    assertThat(report.work()[1]).isLessThan(4L * Work.OPERATION);
+    assertThat(report.work()[1]).isLessThan(8L * Work.OPERATION);
     WorkEstimates estimates = fixture.group.work().estimates();
     assertThat(estimates.of(append(TENANT))).isEqualTo(report.work()[0]);
-    assertThat(estimates.of(append(QUIET))).isLessThan(4L * Work.OPERATION);
+    assertThat(estimates.of(append(QUIET))).isLessThan(8L * Work.OPERATION);
     assertThat(estimates.of(put(0, "a", "1"))).isLessThan(4L * Work.OPERATION);
     var rates = fixture.group.load().rates();
     assertThat(rates.get(TENANT).work()).isGreaterThan(3.0 * LARGE / 31);

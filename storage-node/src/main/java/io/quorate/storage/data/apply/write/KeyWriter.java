@@ -225,8 +225,7 @@ public final class KeyWriter {
         storeKeys,
         (storeKey, previous) -> {
           Version next = versions.of(storeKey, previous);
-          // Sorted rows share their leaves, so writing one costs little more than visiting it.
-          meter.add(storeKey, Work.VISITED_ROW + bytesOf(previous) + bytesOf(next));
+          meter.add(storeKey, Work.BATCHED_ROW + bytesOf(previous) + bytesOf(next));
           if (next != null) {
             count(storeKey, previous, next);
             if (expires(previous, next)) {
