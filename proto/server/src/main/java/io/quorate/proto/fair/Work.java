@@ -34,10 +34,10 @@ public final class Work {
   /**
    * How long a resource stays free for light requests after a task that could not be interrupted.
    * The larger the task, the more it harms a request that meets it. So the pause equals its
-   * duration at four turns, and grows to twice its duration at sixteen.
+   * duration at three turns, and grows to at most three times its duration.
    */
   public static long pauseNanos(long work, long tookNanos) {
-    double factor = work <= TURN ? 0 : Math.min(2, Math.log((double) work / TURN) / Math.log(4));
+    double factor = work <= TURN ? 0 : Math.min(3, Math.log((double) work / TURN) / Math.log(3));
     return Math.min(MAX_PAUSE_NANOS, Math.round(factor * tookNanos));
   }
 

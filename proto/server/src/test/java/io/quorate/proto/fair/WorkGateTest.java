@@ -85,7 +85,7 @@ final class WorkGateTest {
     submit(BUSY, COSTLY, 2);
     advance(40);
     running.remove().release(COSTLY);
-    advance(39);
+    advance(49);
     assertThat(started).hasSize(1);
     advance(1);
     assertThat(started).hasSize(2);

@@ -59,7 +59,7 @@ record EtcdLoads(EtcdConnection connection) {
           case "puts" -> number -> () -> put("w/" + number, 256);
           case "large-puts" -> number -> () -> put("big/" + number, WriteLoads.LARGE_BYTES);
           case "large-gets" -> number -> () -> get("large");
-          case "scans" -> ranges(allKeys().setLimit(10_000), 10_000);
+          case "scans" -> number -> () -> 10_000 * range(allKeys().setLimit(10_000), 10_000);
           case "counts" -> ranges(allKeys().setCountOnly(true), 0);
           case "guarded-puts" -> number -> this::guardedPut;
           case "batches" -> number -> () -> putAll(1_000, i -> "b/" + i);

@@ -23,7 +23,7 @@ final class ReadLoads {
         new BusyLoad(
             "large-gets", "Gets of 1 MB", 16, tenant -> gets(tenant, WriteLoads.LARGE_BYTES)),
         new BusyLoad("get-batches", "Gets of 1.5 MiB, in batches of 10", 4, ReadLoads::getBatches),
-        scan("scans", "Scans of 10,000 keys", "limit=10000", "\"key\":"),
+        new BusyLoad("scans", "Keys, in scans of 10,000", 16, ReadLoads::scans),
         scan("searches", "Pages of a search in 100,000 keys", "contains=absent", "\"items\":"),
         scan("counts", "Pages of a count of 100,000 keys", "count=true", "\"count\":"),
         scan(
@@ -57,6 +57,15 @@ final class ReadLoads {
     return number -> {
       TenantConnection http = tenant.http();
       return () -> http.batch(body, 10);
+    };
+  }
+
+  /** Counts keys, because a gateway returns shorter pages when many scans share its buffers. */
+  private static BusyLoad.Clients scans(BenchTenant tenant) throws IOException {
+    tenant.fill();
+    return number -> {
+      TenantConnection http = tenant.http();
+      return () -> http.count("GET", "/v1/kv?prefix=k/&limit=10000", NO_BODY, "\"key\":");
     };
   }
 
