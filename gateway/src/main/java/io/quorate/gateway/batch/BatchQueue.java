@@ -5,6 +5,7 @@ import io.quorate.proto.fair.Work;
 import io.quorate.proto.op.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * Operations pending for the next batch to a group: a fair queue between tenants, by work. It is
@@ -89,8 +90,13 @@ final class BatchQueue<O, R> {
     return overdue;
   }
 
-  /** Removes the operations of the next batch. */
-  List<PendingOperation<O, R>> take(int maxOperations, long maxWork) {
+  /**
+   * Removes the operations of the next batch.
+   *
+   * @param estimate the current estimate, which replies may have corrected since an operation was
+   *     queued
+   */
+  List<PendingOperation<O, R>> take(int maxOperations, long maxWork, ToLongFunction<O> estimate) {
     List<PendingOperation<O, R>> taken = new ArrayList<>(Math.min(waiting.size(), maxOperations));
     long takenBytes = 0;
     long work = 0;
@@ -100,14 +106,14 @@ final class BatchQueue<O, R> {
         && taken.size() < maxOperations
         && (taken.isEmpty()
             || (takenBytes + next.bytes <= Limits.MAX_REQUEST_BYTES
-                && work + next.work <= maxWork
+                && work + estimate.applyAsLong(next.operation) <= maxWork
                 && responseBytes + next.responseBytes <= BATCH_RESPONSE_BYTES))) {
       waiting.poll();
       left(next);
       if (!next.done() && next.requireWanted()) {
         taken.add(next);
         takenBytes += next.bytes;
-        work += next.work;
+        work += estimate.applyAsLong(next.operation);
         responseBytes += next.responseBytes;
       }
       next = waiting.peek();

@@ -229,7 +229,10 @@ final class GroupBatcher<O, R> {
     pumpDue = false;
     while (maySend() && !pause()) {
       List<PendingOperation<O, R>> taken =
-          queue.take(traits.maxOperations(), sharing.frameWork(isOfOneTenant));
+          queue.take(
+              traits.maxOperations(),
+              sharing.frameWork(isOfOneTenant),
+              operation -> type.estimate(shared.estimates(), operation));
       shedLate(taken);
       List<PendingOperation<O, R>> operations =
           WriteOrder.sendable(taken, timer, rerouter::resubmit);

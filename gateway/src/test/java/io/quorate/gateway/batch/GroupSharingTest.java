@@ -16,6 +16,8 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.vertx.core.Future;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,5 +140,23 @@ final class GroupSharingTest {
     nodes.last().written();
     assertThat(urgent.failed()).isTrue();
     assertThat(patient.succeeded()).isTrue();
+  }
+
+  @Test
+  void framesGrowWhenQueuedWritesTurnOutCheap() {
+    backlog(FormatLevel.LONG_RUNNING, true, 4L * Work.TURN, 1_000);
+    for (int i = 0; i < 25; i++) {
+      long[] work = new long[nodes.last().writes().size()];
+      Arrays.fill(work, 4L * Work.OPERATION);
+      nodes
+          .last()
+          .answer(
+              new Reply.Results<>(
+                  Collections.nCopies(work.length, new Outcome.Written(7, 7, 1)),
+                  null,
+                  new WorkReport(true, work)));
+      loop.run();
+    }
+    assertThat(nodes.last().writes()).hasSizeGreaterThan(50);
   }
 }

@@ -23,6 +23,7 @@ public final class WorkEstimates {
   private static final int FIRST_GUESS = Work.TURN * 3 / 4;
 
   // A shape is a kind, or for scans the magnitude of the limit, with these flags.
+  private static final int LARGE_PUT = 1 << 5;
   private static final int READ = 1 << 6;
   private static final int RANGE = 1 << 7;
   private static final int APPEND = 1 << 8;
@@ -104,6 +105,10 @@ public final class WorkEstimates {
     int kind = plain.kind().ordinal();
     if (plain instanceof Operation.OfTxn of) {
       return kind | flagsOf(of.txn());
+    }
+    if (plain instanceof Operation.Put put && put.value().length > Work.TURN / 16) {
+      // It usually replaces a large value, which says nothing about the small puts.
+      return kind | LARGE_PUT;
     }
     return plain instanceof Operation.DeleteRange ? kind | RANGE : kind;
   }

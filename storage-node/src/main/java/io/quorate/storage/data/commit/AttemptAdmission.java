@@ -1,5 +1,6 @@
 package io.quorate.storage.data.commit;
 
+import io.quorate.proto.fair.Work;
 import io.quorate.storage.data.group.TaskTimer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,10 @@ final class AttemptAdmission {
 
   private static final long SWEEP_MS = 50;
 
+  /** A decide waits only briefly for its turn, so this window is what protects a light tenant. */
+  private static final long SHARED_WINDOW = 2L * Work.TURN;
+
+  private final IntPredicate hasLightNeighbour;
   private final LongSupplier nanoTime;
   private final TaskTimer timer;
 
@@ -68,7 +74,9 @@ final class AttemptAdmission {
 
     /** Attempts that wait for one hot key leave half of the window to the others. */
     boolean isWindowFull() {
-      return work - blockedWork + Math.min(blockedWork, window.size() / 2) >= window.size();
+      long size =
+          hasLightNeighbour.test(tenantId) ? Math.min(SHARED_WINDOW, window.size()) : window.size();
+      return work - blockedWork + Math.min(blockedWork, size / 2) >= size;
     }
 
     TenantAttempts(int tenantId) {
@@ -137,7 +145,10 @@ final class AttemptAdmission {
         if (!tenant.running.remove(this)) {
           tenant.blockedWork -= weight;
         } else if (hasCommitted) {
-          boolean isLimiting = !tenant.queued.isEmpty() && tenant.isWindowFull();
+          boolean isLimiting =
+              !tenant.queued.isEmpty()
+                  && tenant.isWindowFull()
+                  && tenant.work >= tenant.window.size();
           tenant.window.committed(weight, msSince(startedNanos), isLimiting, overloaded.size());
         }
         tenant.work -= weight;
@@ -157,7 +168,8 @@ final class AttemptAdmission {
     }
   }
 
-  AttemptAdmission(LongSupplier nanoTime, TaskTimer timer) {
+  AttemptAdmission(IntPredicate hasLightNeighbour, LongSupplier nanoTime, TaskTimer timer) {
+    this.hasLightNeighbour = hasLightNeighbour;
     this.nanoTime = nanoTime;
     this.timer = timer;
   }

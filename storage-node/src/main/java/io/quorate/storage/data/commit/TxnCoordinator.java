@@ -70,7 +70,12 @@ public final class TxnCoordinator implements Coordinator {
     this.resolver = new CommitResolver(group, peers);
     this.orphans = new OrphanedIntents(group, peers);
     this.suspects = new SuspectGroups(group.clock(), peers);
-    this.admission = new AttemptAdmission(group.clock()::nanoTime, group.clock().timer());
+    this.admission =
+        new AttemptAdmission(
+            tenantId ->
+                group.work().contention().hasLightNeighbour(tenantId, group.clock().nanoTime()),
+            group.clock()::nanoTime,
+            group.clock().timer());
     this.turns = new PrepareTurns(group.locks(), group.clock().timer());
     this.seen = group.machine().transactions();
   }

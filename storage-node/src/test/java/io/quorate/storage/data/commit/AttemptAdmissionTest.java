@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 class AttemptAdmissionTest {
   private final List<Runnable> timers = new ArrayList<>();
   private long nowMs;
+  private boolean hasNeighbour;
   private final AttemptAdmission admission =
       new AttemptAdmission(
+          tenantId -> hasNeighbour,
           () -> nowMs * 1_000_000,
           (delayMs, task) -> {
             timers.add(task);
@@ -89,5 +91,11 @@ class AttemptAdmissionTest {
       admission.enter(1, Work.TURN, 4_000).blocked();
     }
     assertThat(states(enter(1, 3, Work.TURN, 4_000))).isEqualTo("aaq");
+  }
+
+  @Test
+  void aLightNeighbourNarrowsTheWindow() {
+    hasNeighbour = true;
+    assertThat(states(enter(1, 4, Work.TURN, 4_000))).isEqualTo("aaqq");
   }
 }

@@ -74,9 +74,14 @@ final class Partition implements Fault {
   static Partition gatewayFromNode(FaultContext context) {
     return new Partition(
         context,
-        cut -> { String leader = context.pick(context.cluster().groupsNow().stream().map(AdminApi.Group::leader).toList());
- String node = leader.isEmpty() ? context.pick(context.cluster().nodeIds()) : leader;
- return Network.between(List.of(cut.victim(context.takeGateway())), List.of(node)); }, 100);
+        cut -> {
+          String leader =
+              context.pick(
+                  context.cluster().groupsNow().stream().map(AdminApi.Group::leader).toList());
+          String node = leader.isEmpty() ? context.pick(context.cluster().nodeIds()) : leader;
+          return Network.between(List.of(cut.victim(context.takeGateway())), List.of(node));
+        },
+        100);
   }
 
   /** Every link between nodes loses some packets. */
