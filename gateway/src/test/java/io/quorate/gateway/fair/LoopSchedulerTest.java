@@ -37,11 +37,19 @@ final class LoopSchedulerTest {
   @Test
   void besideALightTenantCostlyTasksTakeHalfOfTheTime() {
     scheduler.saw(QUIET);
-    submit(BUSY, 16, 4L * Work.TURN);
+    submit(BUSY, 16, 2L * Work.TURN);
     loop.advance(80);
     assertThat(ran).hasSize(8);
     loop.advance(80);
     assertThat(ran).hasSize(16);
+  }
+
+  @Test
+  void theLargestTasksTakeAQuarterOfTheTime() {
+    scheduler.saw(QUIET);
+    submit(BUSY, 16, 64L * Work.TURN);
+    loop.advance(80);
+    assertThat(ran).hasSize(4);
   }
 
   @Test

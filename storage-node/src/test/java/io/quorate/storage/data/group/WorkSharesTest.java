@@ -51,7 +51,7 @@ final class WorkSharesTest {
     try (GroupFixture fixture = new GroupFixture(directory, GroupLimits.DEFAULT)) {
       Operation large = GroupFixture.put(0, "large", "v".repeat(600_000));
       GroupFixture.Answers<Outcome> restored = new GroupFixture.Answers<>();
-      fixture.group.restore(List.of(GroupFixture.bytes(large)), 0, restored::accept);
+      fixture.group.restore(List.of(GroupFixture.bytes(large)), restored::accept);
       assertThat(restored.results()).hasSize(1);
 
       var rate = fixture.group.load().rates().get(GroupFixture.TENANT);

@@ -208,7 +208,7 @@ class LogContractTest {
       ConfigurationManager configurations = new ConfigurationManager();
       log = Entries.open(shared, "g", configurations);
       assertThat(configurations.getLastConfiguration().getId().getIndex()).isEqualTo(3);
-      assertThat(log.configuration().getPeers())
+      assertThat(log.configuration().getConf().getPeers())
           .containsExactly(PeerIds.of("n1"), PeerIds.of("n2"));
     }
 
