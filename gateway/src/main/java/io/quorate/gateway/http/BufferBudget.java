@@ -48,6 +48,10 @@ public final class BufferBudget {
     return shares.size();
   }
 
+  public long limitBytes() {
+    return limitBytes;
+  }
+
   public long usedBytes() {
     return usedBytes;
   }

@@ -56,6 +56,10 @@ public final class ScanRoute {
   private static final long MAX_PAGE_BYTES = 4L << 20;
 
   private static final long MIN_PAGE_BYTES = 64L << 10;
+  private static final long USUAL_ROW_BYTES = 128;
+
+  /** The response buffer has room for at least so many large pages. */
+  private static final int LEAST_PAGES = 32;
 
   private static final long PAGE_NANOS = 2_000_000_000L;
 
@@ -174,9 +178,18 @@ public final class ScanRoute {
         page.listing());
   }
 
+  /**
+   * A large page waits for room rather than shrink far, since each page searches all shards again.
+   */
+  private long leastBytes(Page page) {
+    long wanted =
+        Math.min(page.limit() * USUAL_ROW_BYTES, plane.answers().limitBytes() / LEAST_PAGES);
+    return Math.max(MIN_PAGE_BYTES, wanted);
+  }
+
   private void respond(Page page) {
     BufferBudget.Share buffers = plane.answers().of(page.tenantId());
-    long reserved = buffers.reservePart(MIN_PAGE_BYTES, MAX_PAGE_BYTES);
+    long reserved = buffers.reservePart(leastBytes(page), MAX_PAGE_BYTES);
     if (reserved == 0) {
       enqueue(page);
       return;
