@@ -82,7 +82,12 @@ final class GroupBatcher<O, R> {
       long sinceNanos,
       long queuedNanos,
       long sentNanos,
-      boolean waits) {}
+      boolean waits) {
+    /** The time until the earliest deadline of its operations. */
+    long leastLeftNanos(long now) {
+      return operations.stream().mapToLong(each -> each.deadlineNanos - now).min().orElse(0);
+    }
+  }
 
   private static final long LEAST_ATTEMPT_NANOS = 50_000_000;
 
@@ -293,9 +298,7 @@ final class GroupBatcher<O, R> {
     long timeoutMs = Math.max(1, (latest - now) / 1_000_000);
     if (isOfOneTenant) {
       // Each caller must learn in time that nothing was applied.
-      long leftMs =
-          operations.stream().mapToLong(each -> each.deadlineNanos - now).min().orElse(0)
-              / 1_000_000;
+      long leftMs = frame.leastLeftNanos(now) / 1_000_000;
       bytes =
           Buffer.buffer(
                   WriteFrames.writePatience((int) Math.max(1, leftMs / 2), new ByteWriter(8))
@@ -510,8 +513,7 @@ final class GroupBatcher<O, R> {
 
   /** A frame was as patient as its most urgent operation, so those with far more time try again. */
   private void overloaded(Frame<O, R> frame, String detail, long now) {
-    long leastLeft =
-        frame.operations().stream().mapToLong(each -> each.deadlineNanos - now).min().orElse(0);
+    long leastLeft = frame.leastLeftNanos(now);
     for (PendingOperation<O, R> pending : frame.operations()) {
       if (!isOfOneTenant
           || pending.deadlineNanos - now <= 2 * Math.max(leastLeft, LEAST_ATTEMPT_NANOS)) {

@@ -9,7 +9,7 @@ import java.util.List;
  * A user authenticated by an external issuer, with the tenant and roles granted here.
  *
  * @param username {@code issuer:name}, so that it can't collide with a local user
- * @param displayName empty if there is none
+ * @param displayName empty if the token has no name
  * @param expiresAtSeconds expiry of the external token, which tokens issued for it must not outlive
  */
 public record ExternalIdentity(

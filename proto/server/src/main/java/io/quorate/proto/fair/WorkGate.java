@@ -67,7 +67,7 @@ public final class WorkGate {
   /**
    * @param windowTurns how many costly tasks may run at once
    * @param queuedTurns the capacity of the queue
-   * @param contention is told of all requests by the caller, also of those that skip the gate
+   * @param contention the caller records all requests in it, including those that skip the gate
    */
   public WorkGate(
       int windowTurns,

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * @param isShared whether several tenants are using the group
  * @param work for each operation; 0 for one that did not run. The array is not copied.
  */
-@SuppressWarnings("ArrayRecordComponent")
+@SuppressWarnings("ArrayRecordComponent") // Avoids boxing; equals compares the contents.
 public record WorkReport(boolean isShared, long[] work) {
   void write(ByteWriter out) {
     out.u8(isShared ? 1 : 0);

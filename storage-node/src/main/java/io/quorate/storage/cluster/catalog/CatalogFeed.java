@@ -64,7 +64,7 @@ public final class CatalogFeed {
   /**
    * Returns the current view, to authorize a client.
    *
-   * @throws QuorateException UNAVAILABLE if there is none, or it is older than the operator allows
+   * @throws QuorateException UNAVAILABLE if the catalog is missing, or exceeds its maximum age
    */
   public CatalogView requireUnexpired() {
     CatalogView view = require();

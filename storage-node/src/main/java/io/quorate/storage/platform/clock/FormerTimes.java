@@ -80,7 +80,7 @@ final class FormerTimes {
     times.removeIf(time -> time.untilMs() <= monotonicMs);
   }
 
-  /** The largest step to an offset that is in doubt, or 0. A later time after a restart is none. */
+  /** The largest step to an offset that is in doubt, or 0. Downtime does not count as a step. */
   long largestStepMs(long offsetMs) {
     return times.stream()
         .filter(time -> !time.isRefuted())
