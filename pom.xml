@@ -77,6 +77,10 @@
     <!-- Protobuf-util and Playwright ask for different ones. -->
     <gson.version>2.13.2</gson.version>
     <snakeyaml.version>2.4</snakeyaml.version>
+    <!-- The line 1.5 runs on Jackson 2. -->
+    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <java-diff-utils.version>4.16</java-diff-utils.version>
+    <dotenv.version>3.2.0</dotenv.version>
     <micrometer.version>1.15.12</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -536,6 +540,21 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.cdimascio</groupId>
+        <artifactId>dotenv-java</artifactId>
+        <version>${dotenv.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
