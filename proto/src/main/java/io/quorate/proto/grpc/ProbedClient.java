@@ -32,6 +32,7 @@ public final class ProbedClient implements HttpClient {
 
   private final HttpClient pool;
   private final ChannelGroup channels;
+  private final PoolCloser closer;
   private final long waitMs;
 
   public ProbedClient(Vertx vertx, HttpClientOptions options, int pingIntervalMs) {
@@ -52,6 +53,7 @@ public final class ProbedClient implements HttpClient {
             .withConnectHandler(connection -> ConnectionProbe.start(connection, pingIntervalMs))
             .build();
     this.channels = channelsOf(pool);
+    this.closer = PoolCloser.of(pool);
   }
 
   @Override
@@ -111,6 +113,6 @@ public final class ProbedClient implements HttpClient {
 
   @Override
   public Future<Void> shutdown(long timeout, TimeUnit unit) {
-    return pool.shutdown(timeout, unit);
+    return closer.shutdown(timeout, unit);
   }
 }

@@ -13,12 +13,15 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 final class ProbedClientTest {
@@ -46,10 +49,27 @@ final class ProbedClientTest {
             .actualPort();
     ProbedClient client = new ProbedClient(vertx, NodeConnections.options(5_000), 100, 200);
 
-    vertx.setPeriodic(
-        100, timer -> client.request(new RequestOptions().setHost("127.0.0.1").setPort(port)));
+    long calls =
+        vertx.setPeriodic(
+            100, timer -> client.request(new RequestOptions().setHost("127.0.0.1").setPort(port)));
 
     assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
+    vertx.cancelTimer(calls);
+  }
+
+  @RepeatedTest(5)
+  void vertxClosesWhileAHandshakeHasOutlastedItsCall() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      HttpClient client = new ProbedClient(vertx, NodeConnections.options(5_000), 100, 100);
+
+      assertThat(
+              client
+                  .request(HttpMethod.GET, silent.getLocalPort(), "127.0.0.1", "/")
+                  .toCompletionStage())
+          .failsWithin(Duration.ofSeconds(20));
+
+      assertThat(vertx.close().toCompletionStage()).succeedsWithin(Duration.ofSeconds(20));
+    }
   }
 
   @Test
