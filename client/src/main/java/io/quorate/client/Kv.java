@@ -233,6 +233,22 @@ public final class Kv {
     return Watch.open(transport, request);
   }
 
+  /** As {@link #liveMap(String, LiveMapOptions)}, with the default bounds. */
+  public LiveMap liveMap(String prefix) {
+    return liveMap(prefix, LiveMapOptions.DEFAULT);
+  }
+
+  /**
+   * Loads the keys with a prefix into memory, and keeps them current until the map is closed.
+   *
+   * @throws QuorateException as a scan does; with {@link ErrorCode#RANGE_TOO_LARGE} if the keys
+   *     exceed the bounds; with {@link ErrorCode#UNAVAILABLE} if a revert or a restore of the keys
+   *     outlasts the client's timeout
+   */
+  public LiveMap liveMap(String prefix, LiveMapOptions options) {
+    return LiveMap.open(transport, prefix, options);
+  }
+
   /**
    * Sends a batch with an idempotency key, so that a retry does not apply it twice. The results are
    * in the order of the operations.

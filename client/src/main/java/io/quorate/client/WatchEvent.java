@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes to the watched keys at one revision of a group. A transaction has one event for each
- * group in which it changed keys.
+ * group in which it changed keys. With {@link WatchRequest#withAtomic}, it has one event in all,
+ * with the group and the revision of one of its parts.
  *
  * @param resumeToken resumes a later watch of the same keys after this event
  * @param transactionId of a transaction that changed keys in several groups, as in its result; else

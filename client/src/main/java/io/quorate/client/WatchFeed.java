@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchFeed implements Emitter.Source {
   /** The server sends a heartbeat every 15 seconds. */
-  private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(45);
+  static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(15);
 

@@ -14,6 +14,7 @@ import io.quorate.proto.op.Limits;
  * @param startRevision the first revision to deliver, which requires all keys to be in one group; 0
  *     for none
  * @param transactions see {@link #withTransactions}
+ * @param atomic see {@link #withAtomic}
  */
 public record WatchRequest(
     byte[] start,
@@ -23,16 +24,33 @@ public record WatchRequest(
     boolean previousValues,
     String after,
     long startRevision,
-    boolean transactions) {
+    boolean transactions,
+    boolean atomic) {
   private static final byte[] NONE = {};
 
   public WatchRequest {
+    if (transactions && atomic) {
+      throw new IllegalArgumentException("watch whole transactions or their parts, not both");
+    }
     if (!puts && !deletes) {
       throw new IllegalArgumentException("a watch must include puts, deletes or both");
     }
     if (!after.isEmpty() && startRevision != 0) {
       throw new IllegalArgumentException("set a resume token or a start revision, not both");
     }
+  }
+
+  /** Creates a request without {@link #withAtomic}. */
+  public WatchRequest(
+      byte[] start,
+      byte[] end,
+      boolean puts,
+      boolean deletes,
+      boolean previousValues,
+      String after,
+      long startRevision,
+      boolean transactions) {
+    this(start, end, puts, deletes, previousValues, after, startRevision, transactions, false);
   }
 
   /** Creates a request without {@link #withTransactions}. */
@@ -66,17 +84,18 @@ public record WatchRequest(
 
   public WatchRequest putsOnly() {
     return new WatchRequest(
-        start, end, true, false, previousValues, after, startRevision, transactions);
+        start, end, true, false, previousValues, after, startRevision, transactions, atomic);
   }
 
   public WatchRequest deletesOnly() {
     return new WatchRequest(
-        start, end, false, true, previousValues, after, startRevision, transactions);
+        start, end, false, true, previousValues, after, startRevision, transactions, atomic);
   }
 
   /** Returns a request whose changes include each key's previous value. */
   public WatchRequest withPreviousValues() {
-    return new WatchRequest(start, end, puts, deletes, true, after, startRevision, transactions);
+    return new WatchRequest(
+        start, end, puts, deletes, true, after, startRevision, transactions, atomic);
   }
 
   /**
@@ -85,16 +104,27 @@ public record WatchRequest(
    * transaction then arrives as exactly {@link WatchEvent#parts} events.
    */
   public WatchRequest withTransactions() {
-    return new WatchRequest(start, end, puts, deletes, previousValues, after, startRevision, true);
+    return new WatchRequest(
+        start, end, puts, deletes, previousValues, after, startRevision, true, atomic);
+  }
+
+  /**
+   * Returns a request that gets each transaction as one event, even if it changed keys in several
+   * groups. A gateway of version 0.5.0 or earlier rejects it.
+   */
+  public WatchRequest withAtomic() {
+    return new WatchRequest(
+        start, end, puts, deletes, previousValues, after, startRevision, transactions, true);
   }
 
   public WatchRequest after(String resumeToken) {
     return new WatchRequest(
-        start, end, puts, deletes, previousValues, resumeToken, 0, transactions);
+        start, end, puts, deletes, previousValues, resumeToken, 0, transactions, atomic);
   }
 
   public WatchRequest fromRevision(long revision) {
-    return new WatchRequest(start, end, puts, deletes, previousValues, "", revision, transactions);
+    return new WatchRequest(
+        start, end, puts, deletes, previousValues, "", revision, transactions, atomic);
   }
 
   /** The URL path and query that resume after a token. */
@@ -107,6 +137,9 @@ public record WatchRequest(
     }
     if (transactions) {
       query.append("&transactions=true");
+    }
+    if (atomic) {
+      query.append("&atomic=true");
     }
     if (!puts || !deletes) {
       query.append("&filter=").append(puts ? "put" : "delete");

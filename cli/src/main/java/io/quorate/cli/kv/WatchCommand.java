@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs until Ctrl-C. It reconnects after failures and shows each change once. With --json",
       "each line is an event, with a resume_token from which --after resumes. An event has a",
-      "transaction's changes in one Raft group."
+      "transaction's changes in one Raft group, or with --atomic in all groups."
     },
     footer = {
       "  quorate kv watch jobs/next",
@@ -55,6 +55,11 @@ final class WatchCommand extends GatewayCommand {
       names = "--transactions",
       description = "Also show a transaction's parts without watched keys.")
   boolean transactions;
+
+  @Option(
+      names = "--atomic",
+      description = "Show each transaction as one event, even if it spans Raft groups.")
+  boolean atomic;
 
   @Option(
       names = "--after",
@@ -116,6 +121,10 @@ final class WatchCommand extends GatewayCommand {
     } else if (startRevision != 0) {
       request = request.fromRevision(startRevision);
     }
+    UsageChecks.check(!atomic || !transactions, "--atomic can't be combined with --transactions");
+    if (atomic) {
+      request = request.withAtomic();
+    }
     if (transactions) {
       request = request.withTransactions();
     }
@@ -127,7 +136,9 @@ final class WatchCommand extends GatewayCommand {
     if (json) {
       out.println(json(event));
     } else {
-      if (event.transactionId() != 0) {
+      if (event.transactionId() != 0 && atomic) {
+        out.println("txn    %s  %s".formatted(event.transactionId(), event.resumeToken()));
+      } else if (event.transactionId() != 0) {
         out.println(
             "txn    %s  %s:%s  one of %s parts"
                 .formatted(event.transactionId(), event.group(), event.revision(), event.parts()));
@@ -142,7 +153,7 @@ final class WatchCommand extends GatewayCommand {
     KeyValue before = change.previous();
     StringBuilder line = new StringBuilder();
     line.append(put == null ? "delete " : "put    ").append(RecordFormatter.text(change.key()));
-    line.append("  ").append(event.group()).append(':').append(event.revision());
+    line.append("  ").append(atomic ? event.resumeToken() : event.group() + ':' + event.revision());
     // Scripts parse the short form.
     if (isLong || shell.outIsTerminal()) {
       line.append(

@@ -33,6 +33,11 @@ public record DataLineage(TenantDirectory tenants, int tenantId) {
         .reduce(tenants.find(tenantId).map(TenantRecord::getFormerFloor).orElse(0L), Math::max);
   }
 
+  /** The last job that began to revert the tenant's keys or to restore them in place; 0 if none. */
+  public long lastInPlaceJob() {
+    return Math.max(lastInPlaceJob(tenantId), lastInPlaceJob(Principal.SYSTEM_TENANT_ID));
+  }
+
   private long lastInPlaceJob(int id) {
     return tenants.find(id).map(TenantRecord::getLastInPlaceJob).orElse(0L);
   }

@@ -9,9 +9,12 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.TransactionPart;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.RevisionChanges;
+import io.quorate.v1.WatchStatus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A watch as server-sent events:
@@ -42,12 +45,22 @@ final class ChangeEvents {
         });
   }
 
-  static Buffer progress(Positions at) {
+  static Buffer progress(Positions at, @Nullable WatchStatus status) {
     JsonObject revisions = new JsonObject();
     for (int part = 0; part < at.count(); part++) {
       revisions.put(at.group(part), at.at(part));
     }
-    return event("progress", at, new JsonObject().put("revisions", revisions));
+    JsonObject data = new JsonObject().put("revisions", revisions);
+    if (status != null) {
+      data.put("state", status.getState().name().toLowerCase(Locale.ROOT))
+          .put("lineage", status.getLineage());
+      if (status.getState() == WatchStatus.State.CURRENT) {
+        data.put("lag_ms", status.getLagMs());
+      } else if (!status.getDetail().isEmpty()) {
+        data.put("detail", status.getDetail());
+      }
+    }
+    return event("progress", at, data);
   }
 
   /** The last event of a stream that is not ended by its client. */

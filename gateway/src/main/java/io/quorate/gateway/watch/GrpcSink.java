@@ -7,17 +7,31 @@ import io.quorate.proto.rpc.WatchMessages;
 import io.quorate.proto.rpc.WatchResponses;
 import io.quorate.proto.watch.Positions;
 import io.quorate.v1.WatchResponse;
+import io.quorate.v1.WatchStatus;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A watch as a gRPC stream; a page for many watchers is serialized once.
- *
- * @param reply the only way by which the stream is ended
- */
-record GrpcSink(GrpcReply<WatchResponse> reply, BufferBudget.Share queued) implements WatchSink {
+/** A watch as a gRPC stream; a page for many watchers is serialized once. */
+final class GrpcSink implements StatusSink {
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
+
+  /** The only way by which the stream is ended. */
+  private final GrpcReply<WatchResponse> reply;
+
+  private final BufferBudget.Share queued;
+  private @Nullable WatchStatus status;
+
+  GrpcSink(GrpcReply<WatchResponse> reply, BufferBudget.Share queued) {
+    this.reply = reply;
+    this.queued = queued;
+  }
+
+  @Override
+  public void setStatus(WatchStatus next) {
+    status = next;
+  }
 
   @Override
   public void begin(Positions at, Runnable whenGone) {
@@ -45,7 +59,11 @@ record GrpcSink(GrpcReply<WatchResponse> reply, BufferBudget.Share queued) imple
 
   @Override
   public void progress(Positions at) {
-    write(Buffer.buffer(WatchMessages.progress(at).toByteArray()));
+    WatchResponse progress = WatchMessages.progress(at);
+    if (status != null) {
+      progress = progress.toBuilder().setStatus(status).build();
+    }
+    write(Buffer.buffer(progress.toByteArray()));
   }
 
   @Override

@@ -6,9 +6,11 @@ import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.WatchMessages;
+import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
+import io.vertx.core.Future;
 
 /** {@code Watch/Watch}: the same watches as over HTTP. */
 public record GrpcWatch(WatchHub hub) {
@@ -24,6 +26,11 @@ public record GrpcWatch(WatchHub hub) {
             Authorizer.requireRead(
                 call.requireStill(Permission.DATA_READ), keys.start(), keys.end());
     GrpcSink sink = new GrpcSink(call.reply(), hub.budget().of(keys.tenantId()));
-    hub.open(keys, WatchMessages.start(request), access, sink).onFailure(call.reply()::fail);
+    WatchStart start = WatchMessages.start(request);
+    Future<?> opened =
+        request.getAtomic()
+            ? hub.openAtomic(keys, start, access, sink)
+            : hub.open(keys, start, access, sink);
+    opened.onFailure(call.reply()::fail);
   }
 }

@@ -2,8 +2,12 @@ package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.fair.LoopScheduler;
+import io.quorate.gateway.scan.Scanner;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchedKeys;
@@ -44,6 +48,8 @@ final class HistoryReads {
 
   /** Reads of the current revision that wait for a slot. */
   private final Map<Source, Future<ReadResult>> unsent = new HashMap<>();
+
+  private final Map<WatchedKeys, Future<Map<String, Long>>> unsentScans = new HashMap<>();
 
   /** Changes of the same keys in the same shards of a group. */
   private record Source(WatchedKeys keys, String groupId, IntBuffer shards, long epoch) {}
@@ -140,6 +146,60 @@ final class HistoryReads {
               read.handle(ended);
             });
     return read.future();
+  }
+
+  /**
+   * As {@link #read}, but ends with the cursor's layout, and fails if the group rejects the read.
+   */
+  Future<ReadResult.Changed> changes(WatchedKeys keys, WatchCursor cursor, int part) {
+    return read(keys, cursor, part)
+        .map(
+            response -> {
+              ReadResult result = cursor.within(part, response.result());
+              if (result instanceof ReadResult.Changed changed) {
+                return changed;
+              }
+              throw WatchErrors.of(cursor.at().group(part), result);
+            });
+  }
+
+  /**
+   * Reads revisions by group that include all acknowledged writes, and only whole transactions. A
+   * scan of one row finds them. Watches that are notified together share it.
+   */
+  Future<Map<String, Long>> wholePosition(WatchedKeys keys) {
+    Future<Map<String, Long>> queued = unsentScans.get(keys);
+    if (queued != null) {
+      return queued;
+    }
+    Promise<Void> due = Promise.promise();
+    Future<Map<String, Long>> read =
+        due.future()
+            .compose(
+                now ->
+                    slots.run(
+                        keys.tenantId(),
+                        keys.layout(dispatcher.routing().table()).groupIds().get(0),
+                        () -> scanOneRow(keys)));
+    unsentScans.put(keys, read);
+    read.onComplete(ended -> unsentScans.remove(keys, read));
+    dispatcher.timer().soon(due::complete);
+    return read;
+  }
+
+  private Future<Map<String, Long>> scanOneRow(WatchedKeys keys) {
+    unsentScans.remove(keys);
+    // The successor of the longest key is too long for a scan, and no key has that key as a proper
+    // prefix.
+    byte[] end =
+        keys.end().length > Limits.MAX_KEY_BYTES ? KeyPrefix.end(keys.start()) : keys.end();
+    Scanner scan =
+        Scanner.begin(
+            dispatcher, keys.tenantId(), new ScanRange(keys.start(), end, true, false), false);
+    return scan.next(
+            new Scanner.Budget(
+                1, PAGE_BYTES, dispatcher.timer().nanoTime() + timeoutNanos, timeoutNanos))
+        .map(row -> scan.revisions());
   }
 
   /** Joins a read that is in flight, or begins one. */

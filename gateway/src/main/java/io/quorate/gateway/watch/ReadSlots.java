@@ -2,7 +2,6 @@ package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.ReadResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -36,7 +35,7 @@ final class ReadSlots {
   }
 
   /** Starts a read when it has a slot; fails with OVERLOADED if that has taken too long. */
-  Future<ReadResult> run(int tenantId, String groupId, Supplier<Future<ReadResult>> read) {
+  <T> Future<T> run(int tenantId, String groupId, Supplier<Future<T>> read) {
     Key key = new Key(tenantId, groupId);
     Reads reads = active.computeIfAbsent(key, none -> new Reads());
     Promise<Void> slot = Promise.promise();

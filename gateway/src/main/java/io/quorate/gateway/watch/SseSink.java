@@ -6,14 +6,16 @@ import io.quorate.gateway.http.MediaTypes;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.watch.Positions;
+import io.quorate.v1.WatchStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
+import org.jspecify.annotations.Nullable;
 
 /** A watch as a stream of server-sent events; a full write queue is its backpressure. */
-final class SseSink implements WatchSink {
+final class SseSink implements StatusSink {
   /** Bytes queued on a connection before backpressure applies. */
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
 
@@ -21,6 +23,7 @@ final class SseSink implements WatchSink {
   private final HttpServerResponse response;
   private final BufferBudget.Share queued;
   private Future<Void> end = Future.succeededFuture();
+  private @Nullable WatchStatus status;
 
   /** Creates the sink without starting the response. */
   SseSink(Exchange exchange, BufferBudget.Share queued) {
@@ -48,7 +51,12 @@ final class SseSink implements WatchSink {
     response.closeHandler(closed -> whenGone.run());
     response.exceptionHandler(broken -> whenGone.run());
     // Sends the start position, so that the client can resume from it.
-    write(ChangeEvents.progress(at));
+    write(ChangeEvents.progress(at, status));
+  }
+
+  @Override
+  public void setStatus(WatchStatus next) {
+    status = next;
   }
 
   @Override
@@ -58,7 +66,7 @@ final class SseSink implements WatchSink {
 
   @Override
   public void progress(Positions at) {
-    write(ChangeEvents.progress(at));
+    write(ChangeEvents.progress(at, status));
   }
 
   @Override

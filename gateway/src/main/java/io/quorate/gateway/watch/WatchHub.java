@@ -86,6 +86,28 @@ public final class WatchHub {
    */
   public Future<OpenWatch> open(
       WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
+    return openPlain(keys, start, access, sink).map(watcher -> watcher);
+  }
+
+  /** As {@link #open}, for a watch that delivers whole transactions. */
+  Future<?> openAtomic(WatchedKeys keys, WatchStart start, Runnable access, StatusSink sink) {
+    if (keys.filter().transactions()) {
+      return Future.failedFuture(
+          QuorateException.invalidField("atomic", "excludes 'transactions'"));
+    }
+    // The groups' current revisions can lie between the parts of a transaction.
+    Future<WatchStart> whole =
+        start instanceof WatchStart.Now
+            ? history
+                .wholePosition(keys)
+                .map(now -> new WatchStart.Resume(Positions.of(now).text()))
+            : Future.succeededFuture(start);
+    AtomicWatch atomic = new AtomicWatch(this, dispatcher, keys, sink);
+    return whole.compose(from -> openPlain(keys, from, access, atomic)).onSuccess(atomic::follow);
+  }
+
+  private Future<Watcher> openPlain(
+      WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
     if (watchers.size() >= MAX_WATCHES
         || watchersOf.getOrDefault(keys.tenantId(), 0) >= MAX_TENANT_WATCHES) {
       return Future.failedFuture(

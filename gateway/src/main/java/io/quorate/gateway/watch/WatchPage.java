@@ -25,7 +25,7 @@ public final class WatchPage {
   /** Cache of the last suffix requested, since many watchers may be at the same position. */
   private @Nullable WatchPage rest;
 
-  private WatchPage(Positions before, Positions after, List<RevisionChanges> transactions) {
+  WatchPage(Positions before, Positions after, List<RevisionChanges> transactions) {
     this.before = before;
     this.after = after;
     this.transactions = transactions;

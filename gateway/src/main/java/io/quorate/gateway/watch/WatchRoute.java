@@ -16,6 +16,7 @@ import io.quorate.proto.op.Keys;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;
 
@@ -32,7 +33,8 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
           "start_revision",
           "previous",
           "filter",
-          "transactions");
+          "transactions",
+          "atomic");
 
   /**
    * Handles GET and HEAD.
@@ -45,12 +47,13 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
     WatchedKeys keys = keys(caller.tenantId(), query);
     Authorizer.requireRead(caller, keys.start(), keys.end());
     Runnable access = () -> plane.requireStillReads(caller, exchange, keys.start(), keys.end());
-    hub.open(
-            keys,
-            start(exchange.request(), query),
-            access,
-            new SseSink(exchange, hub.budget().of(caller.tenantId())))
-        .onFailure(exchange::fail);
+    WatchStart start = start(exchange.request(), query);
+    SseSink sink = new SseSink(exchange, hub.budget().of(caller.tenantId()));
+    Future<?> opened =
+        query.flag("atomic")
+            ? hub.openAtomic(keys, start, access, sink)
+            : hub.open(keys, start, access, sink);
+    opened.onFailure(exchange::fail);
   }
 
   private static WatchedKeys keys(int tenantId, RawQuery query) {

@@ -241,6 +241,11 @@ public final class RoutingTable {
     return operation;
   }
 
+  /** The catalog from which this table was built. */
+  public TenantDirectory directory() {
+    return directory;
+  }
+
   public boolean hasGroup(String groupId) {
     return groups.containsKey(groupId);
   }

@@ -51,6 +51,9 @@ public final class WatchResponses {
         KeyChange message = WatchMessages.message(change);
         int size = message.getSerializedSize();
         if (bytes > 0 && bytes + size > Limits.MAX_GRPC_RESPONSE_BYTES) {
+          if (transaction != null) {
+            transaction.setContinued(true);
+          }
           out.accept(response.setResumeToken(complete.text()).build());
           response = WatchResponse.newBuilder();
           bytes = 0;

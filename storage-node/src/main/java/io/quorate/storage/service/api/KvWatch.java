@@ -49,6 +49,10 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
 
   @Override
   protected void start(WatchRequest request) {
+    if (request.getAtomic()) {
+      throw ErrorCode.METHOD_NOT_ALLOWED.error(
+          "a storage node serves no atomic watches; use a gateway");
+    }
     start(WatchMessages.keys(session.tenantId(), request), WatchMessages.start(request), false);
   }
 
