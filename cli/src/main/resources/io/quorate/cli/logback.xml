@@ -8,6 +8,7 @@
     </encoder>
   </appender>
   <logger name="com.password4j" level="OFF"/>
+  <logger name="com.networknt" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

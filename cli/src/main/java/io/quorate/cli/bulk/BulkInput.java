@@ -59,6 +59,10 @@ final class BulkInput implements Closeable {
       Path path = Path.of(argument);
       if (isStdin) {
         input.read(shell.in());
+      } else if (Files.isDirectory(path)) {
+        throw CliException.error(
+            "%s is a directory; to store each file as a key, run: quorate kv push %s --prefix PREFIX"
+                .formatted(argument, Shell.quoted(argument)));
       } else if (Files.isRegularFile(path)) {
         input.read(FileChannel.open(path));
       } else {

@@ -9,6 +9,7 @@ import io.quorate.cli.context.GatewayCommand;
 import io.quorate.client.ScanRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,7 +44,7 @@ public final class ExportCommand extends GatewayCommand {
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "The file to write (default: standard output).")
-  @Nullable Path output;
+  @Nullable String output;
 
   @Option(
       names = "--state",
@@ -58,7 +59,7 @@ public final class ExportCommand extends GatewayCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path file = output == null || Shell.isStream(output) ? null : output;
+    Path file = file();
     UsageChecks.check(
         file != null || state == null, "--state is for an export into a file: give -o");
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);
@@ -100,5 +101,17 @@ public final class ExportCommand extends GatewayCommand {
     }
     shell.say(exporter.summary(" into " + file));
     return ExitCode.OK;
+  }
+
+  /** Null for standard output. The option is text, because a path drops its trailing slash. */
+  private @Nullable Path file() {
+    if (output == null || output.equals("-")) {
+      return null;
+    }
+    UsageChecks.check(
+        !output.endsWith("/") && !Files.isDirectory(Path.of(output)),
+        "-o names a directory, but an export is one file; for a file for each key, run: quorate kv pull %s --prefix %s"
+            .formatted(Shell.quoted(output), prefix == null ? "PREFIX" : Shell.quoted(prefix)));
+    return Path.of(output);
   }
 }

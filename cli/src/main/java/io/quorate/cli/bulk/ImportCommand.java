@@ -7,6 +7,7 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bulk.Conversion.Records;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.diff.DiffOption;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Auth;
 import io.quorate.client.BulkAdvice;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "Each line is {\"key\":\"…\",\"value\":\"…\"}, as `kv export` and `kv scan -o jsonl`",
       "print it; bytes that are not UTF-8 are {\"base64\":\"…\"}. Lines with the same key are",
       "applied in file order. A JSON array of such records is read too.",
+      "For a directory, or a .env, properties or YAML file, use `quorate kv push`.",
       "",
       "\"expires_in_ms\" becomes the key's time to live. Keys attached to a lease, such as locks",
       "and elections, are skipped.",
@@ -52,6 +55,7 @@ import picocli.CommandLine.Parameters;
       "  quorate kv import records.ndjson",
       "  quorate kv import records.ndjson --keep-going --connections 8",
       "  quorate kv import etcd-snapshot.db.gz",
+      "  quorate kv import app.json --map --prefix app/ --skip-equal",
       "  zstdcat records.ndjson.zst | quorate kv import - --state records.state",
       "  quorate kv import records.ndjson --dry-run"
     })
@@ -92,7 +96,9 @@ public final class ImportCommand extends ResultCommand {
           "How long to retry a request while the cluster is unavailable (default: ${DEFAULT-VALUE}).")
   int retryForSeconds;
 
-  @Option(names = "--dry-run", description = "Check all lines without writing any.")
+  @Option(
+      names = "--dry-run",
+      description = "Check all lines and list the changes, without writing any.")
   boolean dryRun;
 
   @Option(names = "--map", description = "Read one JSON object that maps keys to values.")
@@ -104,11 +110,22 @@ public final class ImportCommand extends ResultCommand {
           "Store objects, arrays, numbers, booleans and null as their JSON text. {\"base64\":…} still means bytes.")
   boolean jsonValues;
 
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Put this text before each key.")
+  String prefix = "";
+
+  @Option(
+      names = "--skip-equal",
+      description =
+          "Read each key first, and don't write it if it has the same value and no expiry.")
+  boolean skipsEqual;
+
+  @Mixin DiffOption diff = new DiffOption();
   @Mixin ConversionOptions conversionOptions = new ConversionOptions();
 
   /** The machine-readable output of an import. */
   private record Report(
       long imported,
+      long unchanged,
       long skipped,
       long rejected,
       long oversized,
@@ -119,6 +136,7 @@ public final class ImportCommand extends ResultCommand {
   /** The output of a dry run. */
   private record Checked(
       long records,
+      long unchanged,
       long skipped,
       long rejected,
       long oversized,
@@ -154,7 +172,7 @@ public final class ImportCommand extends ResultCommand {
     }
     LineReader.check(in.stream(), in.name());
     if (in.size() <= CHECKED_FIRST_BYTES) {
-      RecordParser.check(Channels.newInputStream(in.file().position(0)), in.name());
+      RecordParser.check(Channels.newInputStream(in.file().position(0)), in.name(), prefix);
     }
     return new Records(Channels.newInputStream(in.file().position(0)), in.size(), 0, 0, 0);
   }
@@ -168,18 +186,37 @@ public final class ImportCommand extends ResultCommand {
     Kv kv = target.client().kv();
     Duration retryFor = Duration.ofSeconds(retryForSeconds);
     ImportCheckpoint resumption =
-        new ImportCheckpoint(stateFile(target.label(), target.client().auth(), retryFor), progress);
+        new ImportCheckpoint(
+            stateFile(
+                target.label() + (prefix.isEmpty() ? "" : " --prefix " + prefix),
+                target.client().auth(),
+                retryFor),
+            progress);
     InputPosition start =
-        resumption.start(reader, restart, new SkippedKeys(kv, retryFor, progress));
+        resumption.start(
+            reader, restart, new SkippedKeys(kv, retryFor, progress, new RecordParser(prefix)));
     if (start.lines() > 0) {
       shell.say("continuing after line " + start.lines());
     }
     BulkSender sender = BulkSender.connect(kv, retryFor);
     boolean replacesEtcd =
         in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1 && raise(kv);
+    ImportUndo undo = new ImportUndo(sender, kv);
+    // A resumed import has missed the state before its first write, and a compaction discards it.
+    WindowWriter.Sender writes = start.lines() > 0 || replacesEtcd ? sender : undo;
+    AtomicLong unchanged = new AtomicLong();
     Importer importer =
-        new Importer(reader, sender, sender.advice(), resumption, progress, keepGoing, connections);
-    Thread onSignal = new Thread(() -> interrupted(importer, resumption, progress), "import-stop");
+        new Importer(
+            reader,
+            new RecordParser(prefix),
+            skipsEqual ? new EqualValueFilter(writes, kv, retryFor, unchanged) : writes,
+            sender.advice(),
+            resumption,
+            progress,
+            keepGoing,
+            connections);
+    Thread onSignal =
+        new Thread(() -> interrupted(importer, resumption, progress, undo), "import-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     Importer.Outcome outcome;
     try {
@@ -187,6 +224,7 @@ public final class ImportCommand extends ResultCommand {
     } catch (CliException | QuorateException e) {
       progress.clear();
       resumption.interrupted();
+      undo.show(shell, connection.arguments());
       throw e;
     } finally {
       Signals.release(onSignal);
@@ -201,7 +239,8 @@ public final class ImportCommand extends ResultCommand {
     }
     Report report =
         new Report(
-            outcome.imported(),
+            outcome.imported() - unchanged.get(),
+            unchanged.get(),
             outcome.skipped(),
             outcome.rejected() + start.rejected(),
             records.oversized(),
@@ -209,6 +248,8 @@ public final class ImportCommand extends ResultCommand {
             start.lines(),
             progress.elapsedMs());
     print(report, ImportCommand::text);
+    shell.out().flush();
+    undo.show(shell, connection.arguments());
     return report.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
   }
 
@@ -240,10 +281,15 @@ public final class ImportCommand extends ResultCommand {
             Units.count(report.imported(), "record"),
             report.elapsedMs() / 1e3,
             report.imported() * 1_000 / report.elapsedMs())
+        + unchangedText(report.unchanged())
         + Exporter.skippedText(report.skipped())
         + (report.rejected() == 0
             ? ""
             : String.format(Locale.ROOT, ", rejected %,d", report.rejected()));
+  }
+
+  private static String unchangedText(long records) {
+    return records == 0 ? "" : ", skipped " + Units.count(records, "equal value");
   }
 
   private @Nullable StateFile<ImportState> stateFile(String target, Auth auth, Duration retryFor)
@@ -257,7 +303,8 @@ public final class ImportCommand extends ResultCommand {
   }
 
   /** The shutdown hook for a signal; the signal determines the exit code. */
-  private void interrupted(Importer importer, ImportCheckpoint resumption, Progress progress) {
+  private void interrupted(
+      Importer importer, ImportCheckpoint resumption, Progress progress, ImportUndo undo) {
     try {
       importer.stop(Duration.ofSeconds(3));
     } catch (InterruptedException e) {
@@ -265,16 +312,18 @@ public final class ImportCommand extends ResultCommand {
     }
     progress.say("interrupted; imported " + Units.count(importer.imported(), "record"));
     resumption.interrupted();
+    undo.show(shell, connection.arguments());
   }
 
   /** Runs a dry run: parses all lines and discards the requests. */
   private int check(Records records) throws IOException, InterruptedException {
     Progress progress = new Progress(shell, "checked", records.bytes());
-    OverwriteCount existing = new OverwriteCount();
+    ImportPreview existing = new ImportPreview(shell, diff, skipsEqual);
     ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);
     Importer.Outcome outcome =
         new Importer(
                 new LineReader(records.lines()),
+                new RecordParser(prefix),
                 existing,
                 BulkAdvice.UNAVAILABLE,
                 unsaved,
@@ -283,24 +332,25 @@ public final class ImportCommand extends ResultCommand {
                 1)
             .run();
     progress.clear();
-    Long overwritten = existing.read(() -> client().kv(), shell);
+    Long overwritten = existing.read(() -> client().kv());
+    long imported = outcome.imported() - existing.unchanged();
     String text =
         "%s would be imported, %s rejected"
-                .formatted(
-                    Units.count(outcome.imported(), "record"),
-                    Units.count(outcome.rejected(), "line"))
+                .formatted(Units.count(imported, "record"), Units.count(outcome.rejected(), "line"))
             + (overwritten == null || overwritten == 0
                 ? ""
                 : ", " + Units.count(overwritten, "existing key") + " overwritten");
     print(
         new Checked(
-            outcome.imported(),
+            imported,
+            existing.unchanged(),
             outcome.skipped(),
             outcome.rejected(),
             records.oversized(),
             records.flagsDropped(),
             overwritten),
-        checked -> text + Exporter.skippedText(checked.skipped()));
+        checked ->
+            text + unchangedText(checked.unchanged()) + Exporter.skippedText(checked.skipped()));
     return outcome.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
   }
 }

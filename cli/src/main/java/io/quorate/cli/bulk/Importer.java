@@ -25,7 +25,7 @@ final class Importer {
   private final BulkAdvice advice;
   private final boolean keepGoing;
   private final int connections;
-  private final RecordParser parser = new RecordParser();
+  private final RecordParser parser;
   private final CountDownLatch ended = new CountDownLatch(1);
   private ImportWindow window;
 
@@ -43,6 +43,7 @@ final class Importer {
    */
   Importer(
       LineReader reader,
+      RecordParser parser,
       WindowWriter.Sender sender,
       BulkAdvice advice,
       ImportCheckpoint checkpoint,
@@ -50,6 +51,7 @@ final class Importer {
       boolean keepGoing,
       int connections) {
     this.reader = reader;
+    this.parser = parser;
     this.writer = new WindowWriter(sender, checkpoint, progress, keepGoing, connections);
     this.advice = advice;
     this.keepGoing = keepGoing;

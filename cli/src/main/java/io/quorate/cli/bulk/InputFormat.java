@@ -25,7 +25,7 @@ enum InputFormat {
 
   /** The error for text that does not even begin as JSON. */
   static final String NOT_A_RECORD =
-      "expected {\"key\":…,\"value\":…}; the formats are NDJSON or a JSON array of such records, a JSON object (--map), and the exports of etcd and Consul, but not YAML, CSV or .env";
+      "expected {\"key\":…,\"value\":…}; the formats are NDJSON or a JSON array of such records, a JSON object (--map), and the exports of etcd and Consul, but not YAML, CSV or .env (`quorate kv push` reads YAML, .env and properties)";
 
   private static final Set<String> ETCD_MEMBERS = Set.of("header", "kvs", "count", "more");
 

@@ -1,5 +1,7 @@
 package io.quorate.cli.bulk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -15,6 +17,7 @@ import io.quorate.proto.queue.QueueName;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordParser {
   private final JsonFactory json = new JsonFactory();
+  private final byte[] prefix;
+
+  RecordParser() {
+    this("");
+  }
+
+  /** Creates a parser that puts a prefix before each key. */
+  RecordParser(String prefix) {
+    this.prefix = prefix.getBytes(UTF_8);
+  }
 
   /**
    * A key with its value and expiry.
@@ -38,8 +51,8 @@ final class RecordParser {
   }
 
   /** Fails at the first line that is not a record. */
-  static void check(InputStream in, String name) throws IOException {
-    RecordParser parser = new RecordParser();
+  static void check(InputStream in, String name, String prefix) throws IOException {
+    RecordParser parser = new RecordParser(prefix);
     LineReader reader = new LineReader(in);
     while (reader.next()) {
       try {
@@ -144,21 +157,28 @@ final class RecordParser {
     }
   }
 
-  private static ParsedRecord checked(
+  private ParsedRecord checked(
       byte @Nullable [] key, byte @Nullable [] value, long expiresInMs, boolean hasLease)
       throws MalformedJsonException {
     if (key == null || value == null) {
       throw new MalformedJsonException("no \"" + (key == null ? "key" : "value") + "\"");
     }
-    if (key.length == 0 || key.length > Limits.MAX_KEY_BYTES) {
+    if (key.length == 0 || key.length > Limits.MAX_KEY_BYTES - prefix.length) {
       throw new MalformedJsonException(
-          "the key has %s bytes, not 1 to %s".formatted(key.length, Limits.MAX_KEY_BYTES));
+          "the key has %s bytes, not 1 to %s"
+              .formatted(key.length, Limits.MAX_KEY_BYTES - prefix.length));
     }
     if (value.length > Limits.MAX_VALUE_BYTES) {
       throw new MalformedJsonException(
           "the value has %s bytes, more than %s".formatted(value.length, Limits.MAX_VALUE_BYTES));
     }
     // Older exports have the queue keys of locks and elections without their leases.
-    return new ParsedRecord(key, value, expiresInMs, hasLease || QueueName.isPlace(key));
+    return new ParsedRecord(prefixed(key), value, expiresInMs, hasLease || QueueName.isPlace(key));
+  }
+
+  private byte[] prefixed(byte[] key) {
+    return prefix.length == 0
+        ? key
+        : ByteBuffer.allocate(prefix.length + key.length).put(prefix).put(key).array();
   }
 }

@@ -22,11 +22,12 @@ final class SkippedKeys {
   private final Kv kv;
   private final Duration retryFor;
   private final Progress progress;
-  private final RecordParser parser = new RecordParser();
+  private final RecordParser parser;
   private final List<byte[]> keys = new ArrayList<>();
   private int malformed;
 
-  SkippedKeys(Kv kv, Duration retryFor, Progress progress) {
+  SkippedKeys(Kv kv, Duration retryFor, Progress progress, RecordParser parser) {
+    this.parser = parser;
     this.kv = kv;
     this.retryFor = retryFor;
     this.progress = progress;

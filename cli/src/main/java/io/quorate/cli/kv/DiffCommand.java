@@ -3,6 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayCommand;
+import io.quorate.cli.diff.ValueDiff;
 import io.quorate.client.KeyValue;
 import java.util.List;
 import picocli.CommandLine.Command;

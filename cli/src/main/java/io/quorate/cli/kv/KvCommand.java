@@ -4,6 +4,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.bulk.ConvertCommand;
 import io.quorate.cli.bulk.ExportCommand;
 import io.quorate.cli.bulk.ImportCommand;
+import io.quorate.cli.push.PushCommand;
 import io.quorate.cli.txn.TxnCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -39,6 +40,7 @@ public final class KvCommand extends CommandGroup {
           IncrementCommand.class,
           AppendCommand.class,
           TxnCommand.class,
+          PushCommand.class,
           ImportCommand.class,
           ConvertCommand.class,
           ExportCommand.class);

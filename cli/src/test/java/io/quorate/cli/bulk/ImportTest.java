@@ -30,6 +30,8 @@ class ImportTest {
   @BeforeEach
   void start() throws IOException {
     gateway = new FakeGateway();
+    // The scan for the undo command must not use up the refusals that are meant for writes.
+    gateway.respond("/v1/kv", "{\"items\":[],\"revisions\":{\"g1\":7}}");
     cli = Cli.signedIn(home, gateway);
   }
 
@@ -44,10 +46,36 @@ class ImportTest {
     Cli.Result result = cli.run("kv", "import", file.toString());
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(result.out()).startsWith("imported 4,500 records in ");
-    assertThat(result.err()).isEmpty();
+    assertThat(result.err())
+        .hasLineCount(1)
+        .endsWith(": quorate kv revert --prefix k0000 --before g1:7\n");
     assertThat(gateway.batchSizes()).containsExactlyInAnyOrder(1_000, 1_000, 1_000, 1_000, 500);
     assertThat(gateway.store().text("k00004499")).isEqualTo("v4499");
     assertThat(state(file)).doesNotExist();
+  }
+
+  @Test
+  void equalValuesBelowAPrefixAreSkipped() throws IOException {
+    gateway.store().put("app/a", "1");
+    gateway.store().put("app/b", "old");
+    String map = "{\"a\":\"1\",\"b\":\"2\",\"c\":\"3\"}";
+    assertThat(
+            importText(map, "--map", "--prefix=app/", "--skip-equal", "--dry-run", "--diff").err())
+        .contains("update app/b", "-old", "+2", "create app/c")
+        .doesNotContain("app/a");
+
+    assertThat(importText(map, "--map", "--prefix=app/", "--skip-equal").out())
+        .contains("imported 2 records", "skipped 1 equal value");
+    assertThat(version("app/a")).isEqualTo(1);
+    assertThat(gateway.store().text("app/b")).isEqualTo("2");
+  }
+
+  @Test
+  void directoriesAreForPushAndPull() {
+    assertThat(cli.run("kv", "import", home.toString()).err()).contains("quorate kv push");
+    assertThat(cli.run("kv", "export", "-o", home + "/out/").err()).contains("quorate kv pull");
+    assertThat(cli.run("kv", "export", "-o", home.toString()).err()).contains("quorate kv pull");
+    assertThat(home).isEmptyDirectory();
   }
 
   @Test

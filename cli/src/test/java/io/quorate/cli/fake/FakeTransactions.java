@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.RangeDigest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -58,6 +59,18 @@ final class FakeTransactions {
   }
 
   private boolean holds(JsonNode compare) {
+    if (compare.has("digest")) {
+      byte[] start = FakeStore.bytes(compare.path("start"));
+      byte[] end = FakeStore.bytes(compare.path("end"));
+      return RangeDigest.parse(compare.path("digest").asText())
+          == store.all().stream()
+              .filter(
+                  row ->
+                      Arrays.compareUnsigned(row.key(), start) >= 0
+                          && Arrays.compareUnsigned(row.key(), end) < 0)
+              .mapToLong(row -> RangeDigest.of(row.key(), row.modRevision()))
+              .sum();
+    }
     FakeStore.Row row = store.get(FakeStore.bytes(compare.path("key")));
     if (compare.has("exists")) {
       return compare.path("exists").asBoolean() == (row != null);

@@ -1,4 +1,4 @@
-package io.quorate.cli.kv;
+package io.quorate.cli.diff;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,5 +75,19 @@ class ValueDiffTest {
   void binaryValuesAreNotPrinted() {
     assertThat(ValueDiff.of(new byte[] {-1}, new byte[0], true))
         .isEqualTo("The binary values differ: 1 and 0 bytes.\n");
+  }
+
+  @Test
+  void aTextWithTooManyChangesIsReplacedBetweenItsEqualEnds() {
+    String before = lines(IntStream.range(0, 3_000));
+    String after = lines(IntStream.range(0, 3_000).map(i -> i < 10 || i > 2_900 ? i : -i));
+    String diff = diff(before, after);
+    assertThat(diff).startsWith("@@ -8,");
+    assertThat(patch(before, diff)).isEqualTo(after);
+  }
+
+  @Test
+  void anEmptyTextBeginsAtLineZero() {
+    assertThat(diff("", "a\n")).isEqualTo("@@ -0,0 +1,1 @@\n+a\n");
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.cli.kv;
+package io.quorate.cli.diff;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Compares two values of a key. Pure. */
-final class ValueDiff {
+public final class ValueDiff {
   private ValueDiff() {}
 
   /**
@@ -21,7 +21,7 @@ final class ValueDiff {
    *
    * @param indents whether JSON on a single line is indented first
    */
-  static String of(byte[] before, byte[] after, boolean indents) {
+  public static String of(byte[] before, byte[] after, boolean indents) {
     if (Arrays.equals(before, after)) {
       return "";
     }

@@ -1,0 +1,88 @@
+package io.quorate.cli.push;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.quorate.cli.CliException;
+import io.quorate.cli.output.RecordFormatter;
+import io.quorate.cli.output.Units;
+import io.quorate.client.KeyValue;
+import io.quorate.client.ScanRequest;
+import io.quorate.proto.op.Limits;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The keys and values that a prefix is to have. They are in memory, so that a push writes exactly
+ * what it has checked.
+ */
+final class DesiredKeys {
+  static final int MAX_KEYS = 100_000;
+  private static final long MAX_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 4);
+
+  private final String prefix;
+  private final NamePatterns excluded;
+  private final Map<ByteString, byte[]> values = new HashMap<>();
+  private long bytes;
+
+  DesiredKeys(String prefix, NamePatterns excluded) {
+    this.prefix = prefix;
+    this.excluded = excluded;
+  }
+
+  /** Adds a key, unless it is excluded. Errors begin with {@code place}. */
+  void add(String place, String name, byte[] value) {
+    if (excluded.matches(name)) {
+      return;
+    }
+    ByteString key = ByteString.copyFromUtf8(prefix + name);
+    if (key.size() > Limits.MAX_KEY_BYTES) {
+      throw CliException.error(
+          place + ": the key is longer than " + Units.bytes(Limits.MAX_KEY_BYTES));
+    }
+    if (value.length > Limits.MAX_VALUE_BYTES) {
+      throw oversized(place);
+    }
+    bytes += key.size() + value.length;
+    if (values.size() == MAX_KEYS || bytes > MAX_BYTES) {
+      throw tooMany();
+    }
+    if (values.putIfAbsent(key, value) != null) {
+      throw CliException.error(
+          place
+              + ": an earlier setting also gives the key "
+              + RecordFormatter.text(key.toByteArray()));
+    }
+  }
+
+  static CliException oversized(String place) {
+    return CliException.error(
+        place
+            + ": a value can have at most "
+            + Units.bytes(Limits.MAX_VALUE_BYTES)
+            + "; skip it with --exclude");
+  }
+
+  static CliException tooMany() {
+    return CliException.error(
+        "a push handles at most %s and %s; push each folder separately, or use `quorate kv import`"
+            .formatted(Units.count(MAX_KEYS, "key"), Units.bytes(MAX_BYTES)));
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  ScanRequest range() {
+    return ScanRequest.prefix(prefix.getBytes(UTF_8));
+  }
+
+  Map<ByteString, byte[]> values() {
+    return Collections.unmodifiableMap(values);
+  }
+
+  boolean excludes(KeyValue stored) {
+    return excluded.matches(stored.keyText().substring(prefix.length()));
+  }
+}

@@ -1,0 +1,52 @@
+package io.quorate.cli.push;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Properties;
+import java.util.regex.Pattern;
+
+/**
+ * Parses Java properties one at a time, because the JDK reports neither lines nor repeated names.
+ * Pure.
+ */
+final class PropertiesSource {
+  private static final Pattern COMMENT = Pattern.compile("[ \t\f]*[#!]");
+
+  private PropertiesSource() {}
+
+  static SourceNode parse(String file, String text) throws IOException {
+    SourceNode settings = SourceNode.object(new SourceLine(file, 1));
+    List<String> lines = text.lines().toList();
+    for (int start = 0, end; start < lines.size(); start = end) {
+      end = start + 1;
+      SourceLine line = new SourceLine(file, start + 1);
+      if (lines.get(start).startsWith("<<<<<<<")) {
+        throw line.error("resolve the merge conflict");
+      }
+      if (COMMENT.matcher(lines.get(start)).lookingAt()) {
+        continue;
+      }
+      while (end < lines.size() && continues(lines.get(end - 1))) {
+        end++;
+      }
+      Properties one = new Properties();
+      try {
+        one.load(new StringReader(String.join("\n", lines.subList(start, end))));
+      } catch (IllegalArgumentException e) {
+        throw line.error("a Unicode escape needs four hexadecimal digits; write a backslash twice");
+      }
+      one.forEach(
+          (name, value) -> settings.put((String) name, SourceNode.string(line, (String) value)));
+    }
+    return settings;
+  }
+
+  private static boolean continues(String line) {
+    int end = line.length();
+    while (end > 0 && line.charAt(end - 1) == '\\') {
+      end--;
+    }
+    return (line.length() - end) % 2 == 1;
+  }
+}

@@ -1,0 +1,250 @@
+package io.quorate.cli.push;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.cli.Signals;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.diff.DiffOption;
+import io.quorate.cli.output.RecordFormatter;
+import io.quorate.cli.output.Units;
+import io.quorate.client.Kv;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Scan;
+import io.quorate.proto.error.QuorateException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate kv push}: makes the keys with a prefix match files. */
+@Command(
+    name = "push",
+    header = "Make the keys with a prefix match a directory, or a file of settings.",
+    description = {
+      "Each file of DIR becomes one key. Text is stored as UTF-8 with LF, and JSON and YAML must",
+      "be valid. The files of git, editors and `kv pull` are skipped. Each setting of a .env,",
+      "properties, YAML or JSON FILE becomes one key, such as db/port, and keeps its spelling.",
+      "",
+      "It shows the differences, asks, writes only what differs, and prints its undo command.",
+      "Up to 128 changes and about 4 MiB are one transaction; a larger push is not atomic.",
+      "Exit code 6: another client has changed the keys since the preview."
+    },
+    footer = {
+      "  quorate kv push conf/ --prefix config/ --dry-run --diff",
+      "  quorate kv push conf/ --prefix config/ --prune --yes",
+      "  quorate kv push conf/ --prefix config/ --prune --exit-code",
+      "  quorate kv push conf/ --prefix config/ --schema cart.json=cart.schema.json",
+      "  quorate kv push .env --prefix env/shop/"
+    })
+public final class PushCommand extends ResultCommand {
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      required = true,
+      description = "The folder of the keys, such as config/.")
+  String prefix;
+
+  @Option(
+      names = "--prune",
+      description = "Delete the keys that the files lack, except those with a lease or a TTL.")
+  boolean prunes;
+
+  @Option(
+      names = "--max-deletes",
+      paramLabel = "N",
+      description = "How many deletions --yes confirms (default: half of the keys).")
+  @Nullable Integer maxDeletes;
+
+  @Option(
+      names = "--exit-code",
+      description = "Do a dry run, and exit with 9 if the keys differ from the files.")
+  boolean reportsDrift;
+
+  @Mixin PushSource source = new PushSource();
+  @Mixin DiffOption diff = new DiffOption();
+  @Mixin DryRun dryRun = new DryRun();
+  @Mixin Confirmation confirmation = new Confirmation();
+
+  private record Row(String action, byte[] key, @Nullable String diff) {
+    String text() {
+      return action + " " + RecordFormatter.text(key) + "\n" + (diff == null ? "" : diff.indent(2));
+    }
+  }
+
+  private record Report(
+      boolean dryRun,
+      List<Row> changes,
+      long unchanged,
+      boolean atomic,
+      @Nullable String undoBefore) {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    long startNanos = System.nanoTime();
+    DesiredKeys desired = readFiles();
+    QuorateClient client = client();
+    PushPlan plan =
+        new PushPlan(
+            desired,
+            prunes,
+            client.kv().scan(desired.range()),
+            (before, after) -> diff.of(shell, before, after));
+    List<List<PushChange>> transactions = plan.transactions();
+    List<Row> rows =
+        plan.changes().stream()
+            .map(change -> new Row(change.action(), change.key(), change.diff()))
+            .toList();
+    String preview = rows.stream().map(Row::text).collect(Collectors.joining());
+    boolean isAtomic = transactions.size() <= 1;
+    String changes =
+        Units.count(rows.size(), "change")
+            + (isAtomic ? " in one transaction" : " in " + transactions.size() + " transactions");
+    boolean isDryRun = dryRun.isRequested() || reportsDrift;
+    if (rows.isEmpty() || isDryRun) {
+      print(
+          new Report(isDryRun, rows, plan.unchanged(), isAtomic, null),
+          planned ->
+              rows.isEmpty()
+                  ? "No changes: the keys match the files."
+                  : preview + "This would apply " + changes + ". This was a dry run.");
+      shell.out().flush();
+      warn(plan, isAtomic);
+      return reportsDrift && !rows.isEmpty() ? ExitCode.DIFFERENT : ExitCode.OK;
+    }
+    shell.err().print(preview);
+    warn(plan, isAtomic);
+    confirm(plan, changes);
+    PushUndo undo = new PushUndo(client, plan);
+    undo.separateFromEarlierWrites(startNanos);
+    String position = write(client.kv(), plan, transactions);
+    String before = undoPoint(undo, transactions.get(0), position);
+    print(
+        new Report(false, rows, plan.unchanged(), isAtomic, before),
+        applied -> "Applied " + changes + ".");
+    shell.out().flush();
+    shell.say("To undo this: " + revertCommand(before));
+    return ExitCode.OK;
+  }
+
+  private DesiredKeys readFiles() throws IOException {
+    UsageChecks.check(!prefix.isEmpty(), "--prefix is empty; name a folder, such as config/");
+    UsageChecks.check(
+        prefix.matches("(?s).*[/:.]"),
+        "--prefix %s would also cover keys such as %s2/a; end it with a slash: %s/"
+            .formatted(prefix, prefix, prefix));
+    UsageChecks.check("--max-deletes", maxDeletes, 0, Integer.MAX_VALUE);
+    shell.warnIfIgnored(
+        maxDeletes != null && !prunes, "--max-deletes", "only --prune deletes keys");
+    DesiredKeys desired = source.read(prefix, shell);
+    if (desired.values().isEmpty() && !prunes) {
+      throw CliException.error(source.input + " has nothing to push; check its name");
+    }
+    return desired;
+  }
+
+  private void warn(PushPlan plan, boolean isAtomic) {
+    diff.explain(shell);
+    if (plan.others() > 0) {
+      shell.say(
+          "note: keeping "
+              + Units.count(plan.others(), "key")
+              + " that the files lack"
+              + (prunes
+                  ? ", because of a lease, a TTL or an excluded name"
+                  : "; --prune deletes such keys"));
+    }
+    if (!isAtomic) {
+      shell.say(
+          "warning: this push is not atomic, because it exceeds one transaction; readers can see a part of it");
+    }
+    if (deletesTooMany(plan)) {
+      shell.say(
+          "warning: this deletes %s of %s; check the directory and the prefix"
+              .formatted(plan.deletions(), Units.count(plan.managed(), "key")));
+    }
+  }
+
+  private boolean deletesTooMany(PushPlan plan) {
+    return plan.deletions() > Objects.requireNonNullElse(maxDeletes, plan.managed() / 2);
+  }
+
+  private void confirm(PushPlan plan, String changes) {
+    if (deletesTooMany(plan) && (confirmation.isSkipped() || shell.console() == null)) {
+      throw new CliException(
+          ExitCode.CONFIRMATION_NEEDED,
+          "nothing was changed; confirm so many deletions with --yes --max-deletes "
+              + plan.deletions());
+    }
+    confirmation.ask(
+        shell,
+        "This applies "
+            + changes
+            + (plan.deletions() == 0
+                ? "."
+                : ", and deletes " + Units.count(plan.deletions(), "key") + "."),
+        deletesTooMany(plan) ? prefix : "push");
+  }
+
+  /** Returns the position before the first write. */
+  private String write(Kv kv, PushPlan plan, List<List<PushChange>> transactions)
+      throws InterruptedException {
+    Scan current = kv.scan(plan.desired().range().withKeysOnly(true));
+    plan.requireCurrent(current);
+    String undo = "To undo this: " + revertCommand(current.position());
+    PushWriter writer = new PushWriter(kv, plan);
+    Thread onSignal =
+        new Thread(
+            () -> shell.say("\ninterrupted; the same command applies the rest\n" + undo),
+            "push-stop");
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      transactions.forEach(writer::commit);
+    } catch (QuorateException | CliException e) {
+      shell.say(
+          writer.applied() == 0 && !writer.isUncertain()
+              ? "nothing was changed"
+              : "stopped after %s of %s%s; the same command applies the rest\n%s"
+                  .formatted(
+                      writer.applied(),
+                      Units.count(plan.changes().size(), "change"),
+                      writer.isUncertain() ? ", and one more transaction may be applied" : "",
+                      undo));
+      throw e;
+    } finally {
+      Signals.release(onSignal);
+    }
+    return current.position();
+  }
+
+  /** The push has succeeded, so a failure of these reads must not fail the command. */
+  private String undoPoint(PushUndo undo, List<PushChange> first, String position) {
+    String before = position;
+    try {
+      before = undo.timeBefore(first).map(Instant::toString).orElse(position);
+      if (undo.lacksVersionRule()) {
+        shell.say(
+            "note: the undo works only within the history window. To keep versions for later pushes: quorate kv version-rule set "
+                + Shell.quoted(prefix)
+                + " 10"
+                + connection.arguments());
+      }
+    } catch (QuorateException e) {
+      shell.say("warning: the undo may work only within the history window: " + e.detail());
+    }
+    return before;
+  }
+
+  private String revertCommand(String before) {
+    return "quorate kv revert --prefix %s --before %s%s"
+        .formatted(Shell.quoted(prefix), before, connection.arguments());
+  }
+}

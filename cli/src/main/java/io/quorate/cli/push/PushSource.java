@@ -1,0 +1,216 @@
+package io.quorate.cli.push;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.FileErrors;
+import io.quorate.cli.Shell;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.output.Units;
+import io.quorate.proto.file.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The options that name the files of a push. It reads and checks them all, without a cluster.
+ * Single-use.
+ */
+final class PushSource {
+  private static final int MAX_ERRORS = 50;
+  private static final int MAX_FILE_BYTES = 8 << 20;
+
+  @Parameters(
+      paramLabel = "DIR|FILE",
+      description = "A directory, a file of settings, or - for standard input.")
+  String input;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = "The format of FILE: env, properties, yaml or json (default: by its name).")
+  @Nullable SourceFormat format;
+
+  @Option(
+      names = "--schema",
+      paramLabel = "[GLOB=]FILE",
+      description =
+          "Check the matching files against a JSON Schema (default: all JSON and YAML files). Repeatable.")
+  List<String> schemaArguments = new ArrayList<>();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "GLOB",
+      description = "Neither write nor delete the keys with these names. Repeatable.")
+  List<String> exclusions = new ArrayList<>();
+
+  @Option(
+      names = "--raw",
+      paramLabel = "GLOB",
+      description = "Store these files of DIR byte for byte, without any check. Repeatable.")
+  List<String> rawNames = new ArrayList<>();
+
+  private final List<SchemaCheck> schemas = new ArrayList<>();
+  private final Set<String> errors = new LinkedHashSet<>();
+
+  DesiredKeys read(String prefix, Shell shell) throws IOException {
+    UsageChecks.check(
+        !input.isEmpty(), "the name of the directory is empty; for the current one, give .");
+    for (String argument : schemaArguments) {
+      schemas.add(new SchemaCheck(argument));
+    }
+    Path path = Path.of(input);
+    DesiredKeys keys =
+        Files.isDirectory(path) ? directory(path, prefix, shell) : settings(path, prefix, shell);
+    if (!errors.isEmpty()) {
+      throw CliException.error(
+          "invalid files; nothing was changed:\n  "
+              + errors.stream().limit(MAX_ERRORS).collect(Collectors.joining("\n  "))
+              + (errors.size() > MAX_ERRORS ? "\n  and more" : ""));
+    }
+    schemas.forEach(SchemaCheck::requireUsed);
+    return keys;
+  }
+
+  private DesiredKeys directory(Path root, String prefix, Shell shell) throws IOException {
+    UsageChecks.check(format == null, "--format is for one file, not for a directory");
+    NamePatterns excluded =
+        new NamePatterns(
+            Stream.concat(NamePatterns.IGNORED.stream(), exclusions.stream()).toList());
+    NamePatterns raw = new NamePatterns(rawNames);
+    DesiredKeys keys = new DesiredKeys(prefix, excluded);
+    int converted = 0;
+    for (Map.Entry<String, Path> entry : SourceDirectory.list(root, excluded).entrySet()) {
+      String file = entry.getValue().toString();
+      try {
+        if (Files.size(entry.getValue()) > MAX_FILE_BYTES) {
+          throw DesiredKeys.oversized(file);
+        }
+        byte[] bytes = Files.readAllBytes(entry.getValue());
+        byte[] value = raw.matches(entry.getKey()) ? bytes : checked(file, entry.getKey(), bytes);
+        converted += Arrays.equals(bytes, value) ? 0 : 1;
+        keys.add(file, entry.getKey(), value);
+      } catch (CliException e) {
+        errors.add(String.valueOf(e.getMessage()));
+      } catch (IOException e) {
+        errors.add(FileErrors.text(e));
+      }
+      if (errors.size() > MAX_ERRORS) {
+        break;
+      }
+    }
+    if (converted > 0) {
+      shell.say(
+          "note: converted "
+              + Units.count(converted, "file")
+              + " to plain UTF-8 with LF; --raw keeps the bytes");
+    }
+    return keys;
+  }
+
+  /** Returns the value for a file of a directory. */
+  private byte[] checked(String file, String name, byte[] bytes) throws IOException {
+    Optional<SourceFormat> known = SourceFormat.of(name);
+    boolean isParsed = known.filter(SourceFormat::hasTypes).isPresent();
+    if (!isParsed && schemas.stream().noneMatch(schema -> schema.appliesTo(name, false))) {
+      return FileContent.normalized(file, bytes);
+    }
+    String text = TextFile.decode(file + ", ", bytes);
+    SourceFormat its = known.orElse(SourceFormat.JSON);
+    documents(its, file, text).forEach(document -> validate(document, its, name, isParsed));
+    return text.getBytes(UTF_8);
+  }
+
+  private DesiredKeys settings(Path path, String prefix, Shell shell) throws IOException {
+    String file = Shell.isStream(path) ? "the input" : input;
+    byte[] bytes;
+    try (InputStream in = Shell.isStream(path) ? shell.in() : Files.newInputStream(path)) {
+      bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+    }
+    UsageChecks.check(
+        rawNames.isEmpty(),
+        "--raw is for a directory; `quorate kv put` stores one file as one key");
+    SourceFormat its =
+        Optional.ofNullable(format)
+            .or(() -> SourceFormat.of(input))
+            .orElseThrow(
+                () ->
+                    CliException.usage(
+                        "the format of "
+                            + file
+                            + " is unknown; give --format, or store it as one key with `quorate kv put`"));
+    if (bytes.length > MAX_FILE_BYTES) {
+      throw CliException.error(
+          file + " is larger than " + Units.bytes(MAX_FILE_BYTES) + "; use `quorate kv import`");
+    }
+    List<SourceNode> documents = documents(its, file, TextFile.decode(file + ", ", bytes));
+    SourceNode root = documents.get(0);
+    if (documents.size() > 1) {
+      throw documents
+          .get(1)
+          .line()
+          .error("a second YAML document begins; push each one separately");
+    }
+    if (!root.json().isObject()) {
+      throw root.line().error("expected names with values, not a list or a single value");
+    }
+    validate(root, its, String.valueOf(path.getFileName()), true);
+    DesiredKeys keys = new DesiredKeys(prefix, new NamePatterns(exclusions));
+    flatten(root, "", keys);
+    return keys;
+  }
+
+  /** An empty YAML file counts as an empty mapping, so that a schema can reject it. */
+  private static List<SourceNode> documents(SourceFormat format, String file, String text)
+      throws IOException {
+    List<SourceNode> documents = format.parse(file, text);
+    return documents.isEmpty() ? List.of(SourceNode.object(new SourceLine(file, 1))) : documents;
+  }
+
+  private void validate(SourceNode document, SourceFormat its, String name, boolean isParsed) {
+    schemas.stream()
+        .filter(schema -> schema.appliesTo(name, isParsed))
+        .forEach(schema -> errors.addAll(schema.check(document, its)));
+  }
+
+  private static void flatten(SourceNode parent, String folder, DesiredKeys keys) {
+    parent
+        .children()
+        .forEach(
+            (name, node) -> {
+              if (name.isEmpty()
+                  || name.matches("(?s)\\h.*|.*\\h|.*[\\p{Cc}\\x{200b}\\x{feff}].*")) {
+                throw node.line()
+                    .error(
+                        "the name is empty, or has an invisible character such as a no-break space");
+              }
+              if (node.json().isPojo()) {
+                throw node.line()
+                    .error("a key can't store a YAML tag; quote a value that begins with !");
+              }
+              if (!UTF_8.newEncoder().canEncode(name + "=" + node.text())) {
+                throw node.line().error("an escape gives half of a Unicode surrogate pair");
+              }
+              String path = folder + Normalizer.normalize(name, Normalizer.Form.NFC);
+              if (node.children().isEmpty()) {
+                keys.add(node.line().toString(), path, node.text().getBytes(UTF_8));
+              } else {
+                flatten(node, path + "/", keys);
+              }
+            });
+  }
+}
