@@ -96,7 +96,7 @@ class Versions extends Page {
     this.open(
       plainAction(
         `Purge the earlier versions of ${label(this.key)}`,
-        "They are deleted permanently; a current value stays. This also ends the history window of the whole tenant: no earlier change of any key can then be undone or reverted, and only kept versions of other keys remain. Backups still have the key's earlier values.",
+        "They are deleted permanently; a current value stays. Other keys keep their history, if all servers are upgraded. Each existing backup, and the change archive, may still have the key's earlier values.",
         'POST',
         '/v1/compact',
         `kv purge ${argument(this.key)}`,

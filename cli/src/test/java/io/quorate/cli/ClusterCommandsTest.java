@@ -668,6 +668,7 @@ class ClusterCommandsTest {
     Cli.Result result = cli.run("quota", "set", "acme", "--warn-percent", "70");
     assertThat(result.code()).isZero();
     assertThat(result.err()).contains("--warn-percent is ignored");
+    assertThat(result.out()).startsWith("acme has no storage quota");
   }
 
   @Test

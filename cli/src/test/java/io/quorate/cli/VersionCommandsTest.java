@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.fake.FakeGateway;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -149,12 +151,17 @@ class VersionCommandsTest {
     assertThat(kv("purge --prefix= --yes").code()).isEqualTo(ExitCode.USAGE);
     assertThat(kv("compact").err()).contains("all kept versions are deleted");
     assertThat(gateway.requests()).doesNotContain("POST /v1/compact");
+    gateway.staff(
+        "GET /admin/v1/backups",
+        json("{'items':[{'backup_id':'default-1','parts':[],'tenants':[]}]}"));
+    List<String> bodies = new CopyOnWriteArrayList<>();
+    gateway.beforeRequest(request -> bodies.add(gateway.lastBody()));
     Cli.Result purged = kv("purge k --yes");
     assertThat(purged.out()).contains("deleted 3 kept versions");
-    assertThat(purged.err()).contains("current value stays");
-    assertThat(gateway.lastBody()).isEqualTo(json("{'key':'k'}"));
+    assertThat(purged.err()).contains("current value stays", "1 backup", "default-1");
+    assertThat(bodies).contains(json("{'key':'k'}"));
     assertThat(kv("purge --prefix p --yes").code()).isZero();
-    assertThat(gateway.lastBody()).isEqualTo(json("{'prefix':'p'}"));
+    assertThat(bodies).contains(json("{'prefix':'p'}"));
     assertThat(kv("compact --yes").out()).contains("deleted 3 kept versions");
   }
 

@@ -203,8 +203,9 @@ public final class Kv {
   }
 
   /**
-   * Deletes the kept versions of a key, and compacts the history window of the whole tenant. The
-   * current value stays, and backups are not changed. It needs the right to write all keys.
+   * Deletes the earlier values of a key, both kept ones and those in the history window. Other keys
+   * keep their history, unless the result is {@link PurgeResult#compacted}. The current value
+   * stays, and backups are not changed. It needs the right to write all keys.
    */
   public PurgeResult purge(byte[] key) {
     return Blocking.write(async.purge(key));

@@ -90,7 +90,8 @@ final class KvResponses {
   /** A gateway that keeps no versions sends no count. */
   static PurgeResult purge(byte[] body) {
     JsonNode json = Json.object(body);
-    return new PurgeResult(numberOrZero(json, "purged"), revisions(json));
+    return new PurgeResult(
+        numberOrZero(json, "purged"), revisions(json), json.path("compacted").asBoolean(true));
   }
 
   /** Decodes a transaction's result, and checks that it matches the transaction's operations. */

@@ -10,6 +10,11 @@ import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Units;
 import io.quorate.client.PurgeResult;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.ScanRequest;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests;
+import io.quorate.proto.error.QuorateException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,12 +26,15 @@ import picocli.CommandLine.Parameters;
     name = "purge",
     header = "Delete the earlier versions of a key, such as a leaked secret.",
     description = {
-      "Deletes the versions that rules have kept of these keys, and compacts the history window of",
-      "the whole tenant. Current values stay, so first overwrite or delete the key. Backups are",
-      "not changed. It needs the role owner, or without rules the right to write all keys."
+      "Deletes the earlier values of these keys, both kept ones and those in the history window.",
+      "Other keys keep their history. Current values stay, so first overwrite or delete the key.",
+      "Backups are not changed. It needs the role owner, or without rules the right to write all",
+      "keys."
     },
     footer = {"  quorate kv purge config/database", "  quorate kv purge --prefix config/ --yes"})
 final class PurgeCommand extends ResultCommand {
+  private static final int SHOWN_BACKUPS = 10;
+
   @Mixin KeyOption keys = new KeyOption();
   @Mixin Confirmation confirmation = new Confirmation();
   @Mixin DryRun dryRun = new DryRun();
@@ -47,24 +55,15 @@ final class PurgeCommand extends ResultCommand {
         !named.isEmpty(), "the key or prefix is empty; `quorate kv compact` purges all keys");
     byte[] bytes = keys.bytes(named);
     QuorateClient client = client();
-    boolean exists = false;
-    if (key != null) {
-      // A mistyped key would leave the secret, and end the history window for nothing.
-      exists =
-          HistoryRow.of(client.browse(), bytes)
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      CliException.notFound(
-                          "the key has no versions, so nothing was purged; check its name"))
-              .isCurrent();
-    } else if (dryRun.isRequested()) {
-      var unused = client.auth().whoami(); // Fails without a gateway or a valid session.
-    }
+    boolean exists = key == null ? hasCurrentKeys(client, bytes) : isCurrent(client, bytes);
+    String stays =
+        key == null
+            ? "Current values under the prefix stay. If one is the secret, overwrite or delete it, and purge again."
+            : "The key's current value stays. If that is the secret, overwrite or delete it, and purge again.";
     dryRun.confirm(
         shell,
         confirmation,
-        "This deletes the kept versions of %s, and ends the history window of all keys of the tenant."
+        "This permanently deletes the earlier values of %s. Other keys keep their history, if all servers are upgraded."
             .formatted(
                 key == null ? RecordFormatter.prefix(bytes) : "key " + RecordFormatter.text(bytes)),
         "purge");
@@ -74,12 +73,54 @@ final class PurgeCommand extends ResultCommand {
         done ->
             "deleted "
                 + Units.count(done.purged(), "kept version")
-                + ", and compacted the history window");
-    shell.say("The old values leave the nodes' files within a day, and stay in backups.");
+                + (done.compacted()
+                    ? ", and compacted the history window of all keys, because not all servers are upgraded"
+                    : ", and any earlier values in the history window"));
+    shell.say("The old values leave the nodes' files within a day.");
+    shell.say(backups(client));
     if (exists) {
-      shell.say(
-          "The key's current value stays. If that is the secret, overwrite or delete it, and purge again.");
+      shell.say(stays);
     }
     return ExitCode.OK;
+  }
+
+  /** Rejects a key without versions, because a mistyped one would leave the secret. */
+  private static boolean isCurrent(QuorateClient client, byte[] key) {
+    return HistoryRow.of(client.browse(), key)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                CliException.notFound(
+                    "the key has no versions, so nothing was purged; check its name"))
+        .isCurrent();
+  }
+
+  private static boolean hasCurrentKeys(QuorateClient client, byte[] prefix) {
+    return client.kv().scan(ScanRequest.prefix(prefix).withKeysOnly(true).withLimit(1)).hasNext();
+  }
+
+  /** Any backup may have a purged value, as a current or a kept version. */
+  private static String backups(QuorateClient client) {
+    String others =
+        "Backups of the cluster or of a group, and the change archive, may still have them.";
+    List<String> ids;
+    try {
+      ids =
+          client.admin().call(new BackupRequests.ListBackups()).stream()
+              .map(BackupInfo::backupId)
+              .toList();
+    } catch (QuorateException e) {
+      return "Backups and the change archive may still have them. The backups can't be listed: "
+          + e.detail();
+    }
+    if (ids.isEmpty()) {
+      return "The tenant has no backups. " + others;
+    }
+    return "They may be in %s of the tenant, which `quorate backup delete` deletes: %s%s\n%s"
+        .formatted(
+            Units.count(ids.size(), "backup"),
+            String.join(", ", ids.subList(0, Math.min(ids.size(), SHOWN_BACKUPS))),
+            ids.size() > SHOWN_BACKUPS ? ", and the older ones in `quorate backup list`" : "",
+            others);
   }
 }

@@ -31,7 +31,10 @@ final class Quantities {
             usage.name(),
             usage.complete() ? "" : "at least ",
             usage.keys(),
-            Units.bytes(usage.bytes()),
+            Units.bytes(usage.bytes())
+                + (usage.keptBytes() == 0
+                    ? ""
+                    : ", including " + Units.bytes(usage.keptBytes()) + " of kept versions"),
             text(usage.quota()),
             usage.quotaState().equals("ok") ? "" : " (" + usage.quotaState() + ")",
             usage.complete() ? "" : "; some groups have not reported yet");

@@ -36,9 +36,9 @@ public final class QuotaCommand extends CommandGroup {
       name = "set",
       header = "Set the quota and rate limits of a tenant; limits that are not given stay.",
       description = {
-        "Keys and current values count toward the quota; history does not. A tenant that has",
-        "reached its quota can still read, delete, and write values that are no larger than the",
-        "current ones."
+        "Keys, current values and kept versions count toward the quota; history does not. A tenant",
+        "that has reached its quota can still read, delete and purge. It can also write values that",
+        "are no larger than the current ones, except under a version rule, which keeps both."
       },
       footer = {
         "  quorate quota set acme --max-bytes 10GiB --requests-per-second 2000",
@@ -75,8 +75,9 @@ public final class QuotaCommand extends CommandGroup {
                     rates.changes())),
         info ->
             info.name()
-                + " may store: "
-                + Quantities.text(info.quota())
+                + (info.quota() == null
+                    ? " has no storage quota"
+                    : " may store: " + Quantities.text(info.quota()))
                 + RateOptions.text(info.rates()));
   }
 }

@@ -306,6 +306,14 @@ public final class Dispatcher {
     return submit(former.group(), writes, tenantId, compact, deadlineNanos);
   }
 
+  /** Purges some keys in a group that had some of their tenant's shards. */
+  public Future<Outcome> purgeAtFormerOwner(
+      int tenantId, TenantRoute.GroupShards former, byte[] names, long deadlineNanos) {
+    Operation purge =
+        Operation.Revise.purge(tenantId, former.shards()[0], ReadOperation.FORMER_OWNER, names);
+    return submit(former.group(), writes, tenantId, purge, deadlineNanos);
+  }
+
   /** Retries a request with a newer routing table while its route is stale. */
   public <T> Future<T> retryStale(long deadlineNanos, Supplier<Future<T>> request) {
     return retryStale(deadlineNanos, request, 2);

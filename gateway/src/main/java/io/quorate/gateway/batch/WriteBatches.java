@@ -42,7 +42,8 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
       case TRANSACT, TRANSACT_SHARDS ->
           OVERHEAD_BYTES + ((Operation.OfTxn) operation).txn().bytes();
       case INGEST -> OVERHEAD_BYTES + ((Operation.Ingest) operation).block().encodedBytes();
-      case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE, REVISE -> OVERHEAD_BYTES;
+      case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> OVERHEAD_BYTES;
+      case REVISE -> OVERHEAD_BYTES + ((Operation.Revise) operation).names().length;
       case IDEMPOTENT -> bytesOf(((Operation.Idempotent) operation).operation());
     };
   }

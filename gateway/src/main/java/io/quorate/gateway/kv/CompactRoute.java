@@ -24,13 +24,15 @@ import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /v1/compact}: makes a tenant's earlier revisions unreadable, and can raise its
- * revision. It first deletes the kept versions of all keys, of a prefix or of one key.
+ * revision. It first deletes the kept versions of all keys, of a prefix or of one key. With a
+ * prefix or a key, the other keys keep their history.
  */
 public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int purgeTimeoutMs) {
   private static final int MAX_BODY_BYTES = 8 * Limits.MAX_KEY_BYTES;
@@ -49,6 +51,13 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
      */
     boolean keepsVersions() {
       return hasRevision || raise;
+    }
+
+    /** What the names of the purged versions begin with; empty for all keys. */
+    byte[] names() {
+      return key != null
+          ? KeptNames.ofKey(key)
+          : KeptNames.ofPrefix(Objects.requireNonNullElse(prefix, new byte[0]));
     }
 
     Request read(StrictJson json) throws IOException {
@@ -103,11 +112,7 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
               .compose(
                   purged ->
                       compact(requestKey, request, actor)
-                          .map(
-                              revisions ->
-                                  new JsonObject()
-                                      .put("revisions", revisions)
-                                      .put("purged", purged)))
+                          .map(response -> response.put("purged", purged)))
               .onComplete(exchange::json, exchange::fail);
         });
   }
@@ -138,7 +143,7 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
             plane,
             exchange,
             step -> requestKey.part(~step).ofKeptVersions(),
-            KeyRange.ofPrefix(key == null ? KeptNames.ofPrefix(prefix) : KeptNames.ofKey(key)),
+            KeyRange.ofPrefix(request.names()),
             (step, shard) -> {});
     int first = key == null ? 0 : tenant.shardOf(key);
     return deletion
@@ -157,11 +162,23 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
   }
 
   private Future<JsonObject> compact(RequestKey requestKey, Request request, Actor actor) {
+    byte[] names = request.names();
+    if (names.length > 0 && plane.dispatcher().routing().table().hasKeyPurges()) {
+      return new KeyPurge(plane.dispatcher(), requestKey, names, plane.deadline())
+          .run()
+          .map(revisions -> response(revisions, false));
+    }
     long raiseTo = request.raise ? RevisionLimits.IMPORT_FLOOR : 0;
     return new TenantCompaction(
             plane.dispatcher(), requestKey, request.revision, raiseTo, plane.deadline())
         .run()
         .onSuccess(revisions -> journal.compacted(actor, revisions.values().iterator().next()))
-        .map(revisions -> new JsonObject(new TreeMap<String, Object>(revisions)));
+        .map(revisions -> response(revisions, true));
+  }
+
+  private static JsonObject response(Map<String, Long> revisions, boolean isCompacted) {
+    return new JsonObject()
+        .put("revisions", new JsonObject(new TreeMap<String, Object>(revisions)))
+        .put("compacted", isCompacted);
   }
 }

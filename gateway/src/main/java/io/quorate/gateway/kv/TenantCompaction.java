@@ -126,7 +126,7 @@ public record TenantCompaction(
     return Future.all(replies).mapEmpty();
   }
 
-  private static Outcome requireCompacted(Outcome outcome) {
+  static Outcome requireCompacted(Outcome outcome) {
     if (!(outcome instanceof Outcome.Refused refused)
         || refused.code() == ErrorCode.REVISION_COMPACTED) {
       return outcome;
@@ -136,7 +136,7 @@ public record TenantCompaction(
         : Refusals.of(outcome);
   }
 
-  private static long revisionOf(Outcome outcome) {
+  static long revisionOf(Outcome outcome) {
     return Refusals.expect(Outcome.Revised.class, outcome).revision();
   }
 }

@@ -83,7 +83,15 @@ public final class RevertScans {
    */
   public Future<RevertPreview> preview(RevertScope scope, byte[] start, int limit) {
     PreviewPage page =
-        new PreviewPage(scope, new ScanRange(start, RevertWorks.end(scope), false, false), limit);
+        new PreviewPage(
+            scope,
+            new ScanRange(
+                start,
+                RevertWorks.end(scope),
+                false,
+                false,
+                dispatcher.routing().table().hasKeyPurges()),
+            limit);
     BufferBudget.Share share = memory.of(scope.getTenantId());
     if (!share.reserve(PREVIEW_BYTES)) {
       throw ErrorCode.OVERLOADED.error(

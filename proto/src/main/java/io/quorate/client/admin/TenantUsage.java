@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public record TenantUsage(
     String name,
     long keys,
-    @Schema("Bytes of keys and their current values") long bytes,
+    @Schema("Bytes of keys, their current values and their kept versions") long bytes,
     @Schema("False: a group has not reported, so `keys` and `bytes` are only lower bounds")
         boolean complete,
     @Schema("null: no limits") @Nullable StorageQuota quota,
@@ -17,10 +17,25 @@ public record TenantUsage(
         String quotaState,
     @Schema("null: the leader of one of its groups did not report it")
         @Nullable RetainedHistory history,
-    @Schema("Its work in each of its groups whose leader has reported it") List<WorkShare> work) {
+    @Schema("Its work in each of its groups whose leader has reported it") List<WorkShare> work,
+    @Schema("The part of `bytes` that kept versions take; an estimate during a move")
+        long keptBytes) {
 
   public TenantUsage {
     work = Lists.copyOrEmpty(work);
+  }
+
+  /** The usage of a tenant without kept versions. */
+  public TenantUsage(
+      String name,
+      long keys,
+      long bytes,
+      boolean complete,
+      @Nullable StorageQuota quota,
+      String quotaState,
+      @Nullable RetainedHistory history,
+      List<WorkShare> work) {
+    this(name, keys, bytes, complete, quota, quotaState, history, work, 0);
   }
 
   /** The usage of a tenant whose work is not known. */

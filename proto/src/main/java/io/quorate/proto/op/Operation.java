@@ -312,9 +312,14 @@ public sealed interface Operation {
   /**
    * Changes how a tenant's revisions in one group are counted or kept. It changes no key. The shard
    * is one that the group owns.
+   *
+   * @param names the keys of a purge, as {@link io.quorate.proto.key.KeptNames} encodes them; empty
+   *     for the other actions
    */
-  record Revise(int tenantId, int shard, long epoch, Action action, long revision)
+  record Revise(int tenantId, int shard, long epoch, Action action, long revision, byte[] names)
       implements Operation {
+    private static final byte[] NO_NAMES = {};
+
     /** What is changed. */
     public enum Action {
       /**
@@ -326,7 +331,20 @@ public sealed interface Operation {
       /** Rejects the tenant's reads below the revision from now on; 0 is the current revision. */
       COMPACT,
       /** Moves the group's revision ahead to at least this one. */
-      RAISE
+      RAISE,
+      /**
+       * Makes the replaced and deleted values of some keys unreadable. It needs the format level
+       * {@code LONG_RUNNING}.
+       */
+      PURGE
+    }
+
+    public Revise(int tenantId, int shard, long epoch, Action action, long revision) {
+      this(tenantId, shard, epoch, action, revision, NO_NAMES);
+    }
+
+    public static Revise purge(int tenantId, int shard, long epoch, byte[] names) {
+      return new Revise(tenantId, shard, epoch, Action.PURGE, 0, names);
     }
 
     public Revise {
@@ -337,7 +355,7 @@ public sealed interface Operation {
 
     @Override
     public Revise withEpoch(long other) {
-      return new Revise(tenantId, shard, other, action, revision);
+      return new Revise(tenantId, shard, other, action, revision, names);
     }
 
     @Override

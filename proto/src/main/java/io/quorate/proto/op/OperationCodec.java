@@ -26,6 +26,7 @@ import java.util.List;
  * ingest(10)  = mode block                                           (see {@link SortedBlock})
  * revise(11)  = (0 (track) | 1 (compact) | 2 (raise)) revision:varint
  * txn  (12)   = log2Shards:u8 txn                                    (of several shards)
+ * purge(16)   = names:bytes
  * mode        = 0 (overwrite) | 1 (if absent) | 2 revision:varint (if unchanged)
  *             | 3 revision:varint (if untouched)
  * condition   = 0 (always) | 1 (absent) | 2 (exists) | 3 count:varint revision:varint{count}
@@ -49,6 +50,9 @@ public final class OperationCodec {
   private static final int INGEST = 10;
   private static final int REVISE = 11;
   private static final int TRANSACT_SHARDS = 12;
+
+  // The numbers in between begin a context.
+  private static final int PURGE = 16;
 
   private static final List<Action> ACTIONS = List.of(Action.TRACK, Action.COMPACT, Action.RAISE);
 
@@ -97,6 +101,9 @@ public final class OperationCodec {
           header(REVOKE_LEASE, operation, out).varint(((Operation.OfLease) operation).leaseId());
       case REVISE -> {
         Operation.Revise revise = (Operation.Revise) operation;
+        if (revise.action() == Action.PURGE) {
+          yield header(PURGE, revise, out).bytes(revise.names());
+        }
         yield header(REVISE, revise, out)
             .u8(ACTIONS.indexOf(revise.action()))
             .varint(revise.revision());
@@ -174,6 +181,9 @@ public final class OperationCodec {
         Action action = ACTIONS.get(in.boundedVarint("action", ACTIONS.size() - 1));
         yield new Operation.Revise(tenantId, shard, epoch, action, number("revision", in));
       }
+      case PURGE ->
+          Operation.Revise.purge(
+              tenantId, shard, epoch, in.bytes("names", Limits.MAX_KEPT_KEY_BYTES));
       default -> throw new MalformedException("unknown operation kind " + kind);
     };
   }

@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 public final class OperationLevel {
   private OperationLevel() {}
 
+  /** Whether an operation is a purge of some keys, which needs the level {@code LONG_RUNNING}. */
+  public static boolean isKeyPurge(Operation operation) {
+    return operation.plain() instanceof Operation.Revise revise
+        && revise.action() == Operation.Revise.Action.PURGE;
+  }
+
   /** Whether an operation needs the level {@code TRANSACTIONS}. */
   public static boolean needsTransactions(Operation operation) {
     return operation.plain() instanceof Operation.TransactShards

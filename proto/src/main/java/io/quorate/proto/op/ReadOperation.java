@@ -36,6 +36,8 @@ public sealed interface ReadOperation {
    * @param limit rows at most; the server may stop earlier at its own row, byte and time budget
    * @param maxBytes stops after the row that reaches this many bytes of keys and values
    * @param reverse from the end of the range downwards
+   * @param listsPurged lists a purged version as an expired one without a value, instead of
+   *     rejecting the scan; needs the format level {@code LONG_RUNNING}
    */
   record Scan(
       int tenantId,
@@ -47,10 +49,26 @@ public sealed interface ReadOperation {
       int limit,
       int maxBytes,
       boolean keysOnly,
-      boolean reverse)
+      boolean reverse,
+      boolean listsPurged)
       implements ReadOperation {
     /** Longer than any history window. Anything below its negation is an invalid revision. */
     public static final long MAX_AGE_MS = 365L * 24 * 3_600_000;
+
+    public Scan(
+        int tenantId,
+        int[] shards,
+        long epoch,
+        long revision,
+        byte[] start,
+        byte[] end,
+        int limit,
+        int maxBytes,
+        boolean keysOnly,
+        boolean reverse) {
+      this(
+          tenantId, shards, epoch, revision, start, end, limit, maxBytes, keysOnly, reverse, false);
+    }
 
     public static boolean isAge(long revision) {
       return revision < 0 && revision >= -MAX_AGE_MS;

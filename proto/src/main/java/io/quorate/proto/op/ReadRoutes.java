@@ -52,6 +52,7 @@ public final class ReadRoutes {
         scan.limit(),
         scan.maxBytes(),
         scan.keysOnly(),
-        scan.reverse());
+        scan.reverse(),
+        scan.listsPurged());
   }
 }

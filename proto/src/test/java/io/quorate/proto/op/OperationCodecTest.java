@@ -145,6 +145,7 @@ class OperationCodecTest {
     samples.put("track", new Operation.Revise(7, 3, 2, Operation.Revise.Action.TRACK, 0));
     samples.put("compact", new Operation.Revise(7, 3, 2, Operation.Revise.Action.COMPACT, 300));
     samples.put("raise", new Operation.Revise(7, 3, 2, Operation.Revise.Action.RAISE, 300));
+    samples.put("purge", Operation.Revise.purge(7, 3, 2, new byte[] {107, 0, 0}));
     List<Compare> sums =
         List.of(
             new Compare.OfCounter(key, Relation.GREATER_OR_EQUAL, -10),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.DeleteTenantRequest;
+import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Searches all files of all nodes for purged values. The values are random, so LZ4 stores them
  * unchanged; the searches before the erasure show that for each kind of file.
  */
-@SlowTest(seconds = 90)
+@SlowTest(seconds = 110)
 class ErasureTest {
   private static final String DEADLINE = "QUORATE_ERASURE_DEADLINE_MS";
   private static final long DEADLINE_MS = 40_000;
@@ -125,6 +126,32 @@ class ErasureTest {
     changeHolds(StoredHolds.release(9));
     awaitErased("n1", PATIENCE_MS);
     Await.until(() -> overdue().isEmpty(), 60);
+  }
+
+  @Test
+  void purgedKeysLeaveTheFilesAndTheTenantsOtherKeysKeepTheirHistory() {
+    cluster = newCluster(1).archiving().with(DEADLINE, 10_000);
+    cluster.startAndAwaitReady();
+    int owner = plant();
+    long leaked = put(owner, "key", secret);
+    long earlier = put(owner, "other", "earlier");
+    put(owner, "other", "later");
+    put(owner, "key", "harmless");
+    List<String> secrets = List.of(secret, largeSecret);
+    assertThat(filesWith("n1", secrets)).isNotEmpty();
+
+    write(epoch -> Operation.Revise.purge(owner, 0, epoch, KeptNames.ofKey(bytes("key"))));
+    write(epoch -> Operation.Revise.purge(owner, 0, epoch, KeptNames.ofPrefix(bytes("la"))));
+
+    TestCluster.eventually(
+        PATIENCE_MS, "erasure", () -> assertThat(filesWith("n1", secrets)).isEqualTo(List.of()));
+    cluster.stopAll();
+    cluster.startAndAwaitReady();
+    try (StateView view = leader("g1").machine().view().redacted()) {
+      assertThat(view.get(StoreKeys.of(owner, 0, bytes("key")), leaked).isPurged()).isTrue();
+      assertThat(view.get(StoreKeys.of(owner, 0, bytes("other")), earlier).value())
+          .isEqualTo(bytes("earlier"));
+    }
   }
 
   private TestCluster newCluster(int nodes) {

@@ -282,7 +282,7 @@ final class KeyVersionsIT {
       assertThat(direct.kv().get("config/direct").flatMap(KeyValue::modifiedBy))
           .hasValue(new Author("service", key.id(), 0));
     }
-    admin.send("POST", "/v1/compact", "{\"prefix\":\"undo/\"}").expect(200);
+    admin.send("POST", "/v1/compact", "{\"revision\":0}").expect(200);
     assertThat(admin.history("config/direct")).containsExactly("2 by service", "1 by service");
   }
 

@@ -104,7 +104,8 @@ public record TenantReports(
         measured.history().orElse(null),
         measured.work().entrySet().stream()
             .map(group -> WorkFigures.of(group.getKey(), tenant.getName(), group.getValue()))
-            .toList());
+            .toList(),
+        usage.getKeptBytes());
   }
 
   private static String quotaState(TenantRecord tenant, io.quorate.internal.v1.TenantUsage usage) {

@@ -24,7 +24,8 @@ import java.util.List;
  *             count:varint operation{count}
  * operation = 1 tenant:varint shard:varint epoch:varint revision:varint withoutValue:u8 key:bytes
  *           | 2 tenant:varint epoch:varint revision:varint count:varint shard:varint{count}
- *             start:bytes end:bytes limit:varint maxBytes:varint flags:u8 (1 keys only, 2 reverse)
+ *             start:bytes end:bytes limit:varint maxBytes:varint
+ *             flags:u8 (1 keys only, 2 reverse, 4 lists purged)
  *           | 3 tenant:varint epoch:varint after:varint count:varint shard:varint{count}
  *             start:bytes end:bytes maxBytes:varint waitMs:varint
  *             flags:u8 (1 from now, 2 no puts, 4 no deletes, 8 previous values,
@@ -163,7 +164,7 @@ public final class ReadFrames {
       out.u8(SCAN).varint(scan.tenantId()).varint(scan.epoch()).varint(scan.revision());
       writeShards(scan.shards(), out);
       out.bytes(scan.start()).bytes(scan.end()).varint(scan.limit()).varint(scan.maxBytes());
-      out.u8((scan.keysOnly() ? 1 : 0) | (scan.reverse() ? 2 : 0));
+      out.u8((scan.keysOnly() ? 1 : 0) | (scan.reverse() ? 2 : 0) | (scan.listsPurged() ? 4 : 0));
     } else if (operation instanceof ReadOperation.Changes changes) {
       out.u8(CHANGES).varint(changes.tenantId()).varint(changes.epoch()).varint(changes.after());
       writeShards(changes.shards(), out);
@@ -265,7 +266,7 @@ public final class ReadFrames {
     int limit = in.boundedVarint("limit", Limits.MAX_SCAN_ROWS);
     int maxBytes = in.boundedVarint("maxBytes", Limits.MAX_FRAME_BYTES);
     int flags = in.u8();
-    if (flags > 3) {
+    if (flags > 7) {
       throw new MalformedException("a scan with flags " + flags);
     }
     return new ReadOperation.Scan(
@@ -278,7 +279,8 @@ public final class ReadFrames {
         limit,
         maxBytes,
         (flags & 1) != 0,
-        (flags & 2) != 0);
+        (flags & 2) != 0,
+        (flags & 4) != 0);
   }
 
   private static ReadOperation readChanges(ByteReader in) {

@@ -206,6 +206,11 @@ public final class RoutingTable {
     return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());
   }
 
+  /** Whether all nodes can purge some keys without compacting their tenant. */
+  public boolean hasKeyPurges() {
+    return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());
+  }
+
   /** Whether a tenant has rules for keeping versions. */
   public boolean keepsVersions(int tenantId) {
     return directory.find(tenantId).filter(tenant -> tenant.getVersionRulesCount() > 0).isPresent();

@@ -106,7 +106,7 @@ public final class GroupCursor {
       next++;
     }
     if (Arrays.compareUnsigned(rest.start(), key) < 0) {
-      rest = new ScanRange(key, rest.end(), rest.keysOnly(), false);
+      rest = new ScanRange(key, rest.end(), rest.keysOnly(), false, rest.listsPurged());
       more = more && !rest.empty();
       boolean wasOneFolder = before <= 1 && next > before;
       maxRows = wasOneFolder ? ROWS_AFTER_SKIP : maxRows;
@@ -141,7 +141,8 @@ public final class GroupCursor {
         Math.min(limit, maxRows),
         maxBytes,
         rest.keysOnly(),
-        rest.reverse());
+        rest.reverse(),
+        rest.listsPurged());
   }
 
   /**

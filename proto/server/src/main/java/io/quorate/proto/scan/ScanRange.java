@@ -14,8 +14,13 @@ import java.util.Arrays;
  * @param start inclusive
  * @param end exclusive; empty: no end
  * @param reverse from the end downwards
+ * @param listsPurged see {@link io.quorate.proto.op.ReadOperation.Scan}
  */
-public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reverse) {
+public record ScanRange(
+    byte[] start, byte[] end, boolean keysOnly, boolean reverse, boolean listsPurged) {
+  public ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reverse) {
+    this(start, end, keysOnly, reverse, false);
+  }
 
   public ScanRange {
     // A page may resume at the successor of the longest key, which is one byte longer.
@@ -32,8 +37,8 @@ public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reve
   /** Returns the rest of the range after a key, in scan direction. */
   public ScanRange after(byte[] key) {
     return reverse
-        ? new ScanRange(start, key, keysOnly, true)
-        : new ScanRange(Keys.successor(key), end, keysOnly, false);
+        ? new ScanRange(start, key, keysOnly, true, listsPurged)
+        : new ScanRange(Keys.successor(key), end, keysOnly, false, listsPurged);
   }
 
   public boolean contains(byte[] key) {

@@ -6,6 +6,7 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.platform.clock.ClusterTime;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
@@ -168,7 +169,9 @@ final class ArchiveWriter {
   /** The revision after which the replica has the changes of every tenant. */
   private static long oldestOfAllTenants(StateView view) {
     KeyRange tenants = new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants());
-    return Math.min(view.position().revision(), view.compactRevisions().of(List.of(tenants)));
+    CompactRevisions compact = view.compactRevisions();
+    long erased = compact.erasable(compact.purges().last());
+    return Math.min(view.position().revision(), Math.max(erased, compact.of(List.of(tenants))));
   }
 
   /** Looks at {@code meta} only, since every running copy of a cluster writes cuts there. */

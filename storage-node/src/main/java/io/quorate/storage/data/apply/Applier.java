@@ -443,7 +443,21 @@ final class Applier {
     return new CommandResult.Stepped(reply);
   }
 
+  private Outcome purge(Operation.Revise purge) {
+    if (ownership.move(purge.tenantId()).isPaused()) {
+      // A former owner that has not learned of the handover still takes its rows for current ones.
+      return new Outcome.Refused(ErrorCode.REVISION_IN_FUTURE);
+    }
+    var unused = erase(new Command.Erase(Command.Erase.Step.ENABLE));
+    revision++;
+    purges.purgedKeys(purge.tenantId(), purge.names(), position());
+    return new Outcome.Revised(tenants.of(purge.tenantId()).current(revision));
+  }
+
   private Outcome revise(Operation.Revise operation) {
+    if (operation.action() == Operation.Revise.Action.PURGE) {
+      return purge(operation);
+    }
     boolean isEmpty = usage.of(operation.tenantId()).keys() == 0;
     long before = revision;
     TenantRevisions.Applied applied = tenants.apply(writer, operation, isEmpty, revision);

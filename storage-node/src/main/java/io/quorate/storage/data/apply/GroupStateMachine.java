@@ -247,7 +247,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       }
       PublishedState now = published;
       if (now.handle().acquire()) {
-        return new StateView(now.handle(), now.position(), now.ownership(), now.transactions());
+        return new StateView(
+            now.handle(), now.position(), now.ownership(), now.transactions(), false);
       }
       if (closed) {
         throw ErrorCode.UNAVAILABLE.error("this replica is closed");

@@ -1,6 +1,7 @@
 package io.quorate.storage.data.group;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.ReadOperation;
@@ -93,7 +94,9 @@ final class ReadExecutor {
         if (!isStale && isLocked(view, operation)) {
           return refused(ErrorCode.KEY_LOCKED, "");
         }
-        ReadResult result = read(view, operation, maxBytes, false, unreturned);
+        boolean isCurrentGet = operation instanceof ReadOperation.Get && operation.revision() == 0;
+        ReadResult result =
+            read(isCurrentGet ? view : view.redacted(), operation, maxBytes, false, unreturned);
         if (!isStale
             && operation instanceof ReadOperation.Scan
             && operation.revision() == 0
@@ -105,6 +108,11 @@ final class ReadExecutor {
         return operation.revision() > 0 && result instanceof ReadResult.Page page
             ? new ReadResult.Page(operation.revision(), page.more(), page.entries())
             : result;
+      } catch (QuorateException e) {
+        if (e.code() != ErrorCode.REVISION_COMPACTED) {
+          throw e;
+        }
+        return refused(e.code(), e.detail());
       } catch (RevisionException e) {
         if (e.position().compactRevision() > machine.position().revision()) {
           // The entry that discards this value is still being applied, so the caller retries later.
@@ -191,11 +199,11 @@ final class ReadExecutor {
     if (operation instanceof ReadOperation.Get get) {
       return get(view, get, revision, unreturned);
     } else if (operation instanceof ReadOperation.Versions versions) {
-      return new VersionReader(
-              view,
-              versions,
-              Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId())),
-              clock)
+      long oldest =
+          Math.max(view.oldestRevision(versions), oldestReadable(view, versions.tenantId()));
+      long purgedAt =
+          view.purgedAt(StoreKeys.of(versions.tenantId(), versions.shard(), versions.key()));
+      return new VersionReader(view, versions, Math.max(oldest, purgedAt), clock)
           .page(revision, limits.scanTimeMs());
     } else if (operation instanceof ReadOperation.KeptVersions kept) {
       return KeptVersionReader.page(view, kept);
@@ -241,7 +249,7 @@ final class ReadExecutor {
     if (version == null) {
       return new ReadResult.Absent(revision);
     }
-    Version shown = get.withoutValue() ? version.withoutValue() : version;
+    Version shown = get.withoutValue() && !version.isPurged() ? version.withoutValue() : version;
     unreturned.accept(version.value().length - shown.value().length);
     return new ReadResult.Found(
         view.entry(get.tenantId(), get.key(), shown, clock.nowMs(view.position())));

@@ -113,6 +113,9 @@ record ScanMerge(
     if (version == null) {
       throw new IllegalStateException("a key of a scan is absent at the scan's revision");
     }
+    if (scan.listsPurged() && version.isPurged()) {
+      return version.entry(StoreKeys.keyOf(row.key()), nowMs);
+    }
     return view.entry(scan.tenantId(), StoreKeys.keyOf(row.key()), version, nowMs);
   }
 }

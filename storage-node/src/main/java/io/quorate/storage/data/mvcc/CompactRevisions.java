@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * the keyspace's own if that is higher. Immutable.
  *
  * <p>A keyspace's own compact revision is a record of the store, so it is replicated, checksummed
- * and snapshotted like any key. A store applies such a record when it is published.
+ * and snapshotted like any key. A store applies such a record when it is published. The {@link
+ * PurgeMark}s are records of the same kind.
  *
  * <pre>
  * key   = tenant:i32=0 kind:u16=7 keyspace:i64
@@ -22,9 +23,13 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class CompactRevisions {
-  public static final CompactRevisions NONE = new CompactRevisions(0, new TreeMap<>());
+  public static final CompactRevisions NONE =
+      new CompactRevisions(0, new TreeMap<>(), PurgeMarks.NONE);
 
-  private static final byte[] PREFIX = {0, 0, 0, 0, 0, 7};
+  /** The kind of these records among the group's own. */
+  public static final int KIND = 7;
+
+  private static final byte[] PREFIX = {0, 0, 0, 0, 0, KIND};
 
   private final long group;
 
@@ -32,8 +37,10 @@ public final class CompactRevisions {
   private final NavigableMap<Long, Long> own;
 
   private final long highest;
+  private final PurgeMarks purges;
 
-  private CompactRevisions(long group, NavigableMap<Long, Long> own) {
+  private CompactRevisions(long group, NavigableMap<Long, Long> own, PurgeMarks purges) {
+    this.purges = purges;
     this.group = group;
     this.own = own;
     this.highest = own.values().stream().reduce(group, Math::max);
@@ -59,9 +66,13 @@ public final class CompactRevisions {
 
   /** These revisions after a key was written; the same object unless that key is a record. */
   public CompactRevisions after(byte[] key, Version version) {
-    if (key.length != PREFIX.length + Long.BYTES
-        || !Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length)
-        || version.isDeleted()) {
+    if (key.length < PREFIX.length + Long.BYTES
+        || !Arrays.equals(key, 0, PREFIX.length, PREFIX, 0, PREFIX.length)) {
+      return this;
+    } else if (PurgeMark.isMark(key)) {
+      PurgeMarks next = purges.with(PurgeMark.read(key, version));
+      return next.equals(purges) ? this : new CompactRevisions(group, own, next);
+    } else if (version.isDeleted()) {
       return this;
     }
     long keyspace = new ByteReader(key, PREFIX.length, Long.BYTES).i64();
@@ -71,7 +82,7 @@ public final class CompactRevisions {
     }
     NavigableMap<Long, Long> more = new TreeMap<>(own);
     more.put(keyspace, revision);
-    return new CompactRevisions(group, more);
+    return new CompactRevisions(group, more, purges);
   }
 
   /** These revisions after the whole group was compacted; the same object if nothing rises. */
@@ -81,7 +92,7 @@ public final class CompactRevisions {
     }
     NavigableMap<Long, Long> above = new TreeMap<>(own);
     above.values().removeIf(compact -> compact <= revision);
-    return new CompactRevisions(revision, above);
+    return new CompactRevisions(revision, above, purges);
   }
 
   /** The group's compact revision, below which no keyspace is readable. */
@@ -109,5 +120,18 @@ public final class CompactRevisions {
       }
     }
     return revision;
+  }
+
+  public PurgeMarks purges() {
+    return purges;
+  }
+
+  /**
+   * Limits the revision of a purge to the part whose values may leave the files. Backups, moves and
+   * the archive still read the rest. A round of erasure waits for them, and then compacts the
+   * keyspace of these records.
+   */
+  public long erasable(long purgedUpTo) {
+    return purgedUpTo == 0 ? 0 : Math.min(purgedUpTo, of(Keyspaces.ofOwn(KIND)));
   }
 }

@@ -166,8 +166,9 @@ public interface MvccStore extends AutoCloseable {
   Optional<Runnable> reclaim();
 
   /**
-   * Rewrites the files that may have data which was deleted and compacted by a revision. Blocks a
-   * background thread while the store stays in use, and stops early when the store is closed.
+   * Rewrites the files that may have data which was deleted and compacted, or purged, by a
+   * revision. Blocks a background thread while the store stays in use, and stops early when the
+   * store is closed.
    *
    * @return false if it must wait for an older pin, for kept changes or for {@link #reclaim}
    * @throws IOException if the disk lacks the space, or the copy can't catch up with the writes

@@ -28,6 +28,9 @@ public record Version(
     byte[] value) {
   private static final byte[] NOTHING = new byte[0];
 
+  /** Compared by identity. */
+  private static final byte[] PURGED = new byte[0];
+
   /** A version that is written in this group, without a stamp. */
   public Version(
       long modRevision,
@@ -60,6 +63,15 @@ public record Version(
   /** The same version with an empty value, for scans of keys only. */
   public Version withoutValue() {
     return withValue(NOTHING);
+  }
+
+  /** What a reader gets instead of a purged version. It has expired, so no revert writes it. */
+  public Version purged() {
+    return new Version(modRevision, createRevision, version, 1, 0, originRevision, stamp, PURGED);
+  }
+
+  public boolean isPurged() {
+    return value == PURGED;
   }
 
   /** A copy with another value, for engines that store values out of line. */

@@ -175,7 +175,9 @@ public final class ClusterUsage {
     groups.put(group.getGroupId(), new Told(nodeId, told.tenants(), nowMs));
     for (TenantUsage tenant : group.getTenantsList()) {
       UsageShare after =
-          new UsageShare(new Usage(tenant.getKeys(), tenant.getBytes()), tenant.getHandoverEpoch());
+          new UsageShare(
+              new Usage(tenant.getKeys(), tenant.getBytes(), tenant.getKeptBytes()),
+              tenant.getHandoverEpoch());
       UsageShare before =
           after.equals(UsageShare.NONE)
               ? told.tenants().remove(tenant.getTenantId())
@@ -190,7 +192,11 @@ public final class ClusterUsage {
     Usage sum =
         totals
             .getOrDefault(tenantId, Usage.NONE)
-            .plus(new Usage(after.keys() - before.keys(), after.bytes() - before.bytes()));
+            .plus(
+                new Usage(
+                    after.keys() - before.keys(),
+                    after.bytes() - before.bytes(),
+                    after.keptBytes() - before.keptBytes()));
     if (sum.equals(Usage.NONE)) {
       totals.remove(tenantId);
     } else {

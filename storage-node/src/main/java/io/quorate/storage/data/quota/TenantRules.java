@@ -45,6 +45,7 @@ public final class TenantRules implements Admission {
   private volatile boolean hasEtcdApi;
   private volatile boolean hasTransactions;
   private volatile boolean hasAuthors;
+  private volatile boolean hasKeyPurges;
 
   public TenantRules(UsageLedger ledger) {
     this.ledger = ledger;
@@ -55,6 +56,7 @@ public final class TenantRules implements Admission {
     hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(learned.view());
     hasTransactions = FormatLevel.TRANSACTIONS.isActiveIn(learned.view());
     hasAuthors = FormatLevel.AUTHORS.isActiveIn(learned.view());
+    hasKeyPurges = FormatLevel.LONG_RUNNING.isActiveIn(learned.view());
   }
 
   @Override
@@ -97,7 +99,8 @@ public final class TenantRules implements Admission {
 
   @Override
   public @Nullable ErrorCode refusalOfFormat(Operation operation) {
-    if (!hasTransactions && OperationLevel.needsTransactions(operation)) {
+    if ((!hasTransactions && OperationLevel.needsTransactions(operation))
+        || (!hasKeyPurges && OperationLevel.isKeyPurge(operation))) {
       // The sender has checked the level, so this node's catalog is about to have it too.
       return ErrorCode.UNAVAILABLE;
     }
@@ -149,7 +152,8 @@ public final class TenantRules implements Admission {
             && machine.tenantRevision(tenantId).isTracked()
             && usage.bytes() - quota.getMaxBytes() < quota.getMaxBytes() / 100 * GROWTH_PERCENT;
     if (hasAllBytes && growth != UsageGrowth.NONE && !mayGrow) {
-      return QuotaRefusals.ofBytes(usage.bytes(), quota.getMaxBytes(), 0);
+      return QuotaRefusals.ofBytes(
+          usage, quota.getMaxBytes(), 0, tenant.getVersionRulesCount() > 0);
     }
     return hasAllKeys && growth == UsageGrowth.KEYS
         ? QuotaRefusals.ofKeys(usage.keys(), quota.getMaxKeys(), 0)
@@ -187,17 +191,18 @@ public final class TenantRules implements Admission {
   /** A block may be far larger than what is left of a quota, so it must fit as a whole. */
   private static Outcome.@Nullable Refused refusalOfBlock(
       Operation.Ingest ingest, TenantRecord tenant, Usage usage, GroupStateMachine machine) {
-    StorageQuota quota = tenant.getStorageQuota();
     Usage most = new Usage(ingest.block().keys(), ingest.block().dataBytes());
     // Only a block that may not fit is compared with the current keys.
-    return excess(quota, usage, most) == null
+    return excess(tenant, usage, most) == null
         ? null
-        : excess(quota, usage, evaluate(ingest, tenant, machine, UsageGrowth::addedBy));
+        : excess(tenant, usage, evaluate(ingest, tenant, machine, UsageGrowth::addedBy));
   }
 
-  private static Outcome.@Nullable Refused excess(StorageQuota quota, Usage usage, Usage added) {
+  private static Outcome.@Nullable Refused excess(TenantRecord tenant, Usage usage, Usage added) {
+    StorageQuota quota = tenant.getStorageQuota();
     if (added.bytes() > 0 && isExceeded(quota.getMaxBytes(), usage.bytes() + added.bytes())) {
-      return QuotaRefusals.ofBytes(usage.bytes(), quota.getMaxBytes(), added.bytes());
+      return QuotaRefusals.ofBytes(
+          usage, quota.getMaxBytes(), added.bytes(), tenant.getVersionRulesCount() > 0);
     }
     return added.keys() > 0 && isExceeded(quota.getMaxKeys(), usage.keys() + added.keys())
         ? QuotaRefusals.ofKeys(usage.keys(), quota.getMaxKeys(), added.keys())

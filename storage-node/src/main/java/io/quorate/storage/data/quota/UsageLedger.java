@@ -48,7 +48,10 @@ public final class UsageLedger {
     UsageShare part = reported == null ? null : reported.of(tenantId);
     if (part == null || part.handoverEpoch() != here.handoverEpoch()) {
       // This node has become the leader, or shards have moved, so its part of the sum is unknown.
-      return new Usage(Math.max(sum.keys(), own.keys()), Math.max(sum.bytes(), own.bytes()));
+      return new Usage(
+          Math.max(sum.keys(), own.keys()),
+          Math.max(sum.bytes(), own.bytes()),
+          Math.max(sum.keptBytes(), own.keptBytes()));
     }
     return own.plus(sum.beyond(part.usage()));
   }
@@ -95,7 +98,9 @@ public final class UsageLedger {
     }
     Map<Integer, Usage> sums = new HashMap<>();
     for (TenantUsage tenant : answer.getTenantsList()) {
-      sums.put(tenant.getTenantId(), new Usage(tenant.getKeys(), tenant.getBytes()));
+      sums.put(
+          tenant.getTenantId(),
+          new Usage(tenant.getKeys(), tenant.getBytes(), tenant.getKeptBytes()));
     }
     known = new Totals(Map.copyOf(sums), Map.copyOf(told));
   }
@@ -110,6 +115,7 @@ public final class UsageLedger {
         .setTenantId(tenantId)
         .setKeys(usage.keys())
         .setBytes(usage.bytes())
+        .setKeptBytes(Math.min(usage.keptBytes(), usage.bytes()))
         .build();
   }
 }

@@ -75,7 +75,7 @@ public final class ChangePages {
         return new ReadResult.Compacted(after, oldest);
       }
       from = Math.max(after, retained);
-      page = view.changes(ranges(request), from, budget);
+      page = view.redacted().changes(ranges(request), from, budget);
     } catch (RevisionException e) {
       return e.isCompacted()
           ? new ReadResult.Compacted(after, e.position().compactRevision())
@@ -89,10 +89,46 @@ public final class ChangePages {
         return new ReadResult.Compacted(unchangedUpTo, windowStart);
       }
     }
+    MvccStore.Change purged = request.filter().puts() ? firstPurged(page) : null;
+    if (purged != null) {
+      List<MvccStore.Change> earlier =
+          page.changes().stream()
+              .takeWhile(change -> change.revision() < purged.revision())
+              .toList();
+      if (earlier.isEmpty()) {
+        return endAt(view, purged);
+      }
+      page = new ChangePage(purged.revision() - 1, earlier);
+    }
     ReadResult.Changed changed =
         changed(view, page, request, history.record().compactRevision(), nowMs);
     PartMarks marks = new PartMarks(view, request.tenantId());
     return request.filter().transactions() ? marks.all(changed, from) : marks.ofChanges(changed);
+  }
+
+  private static MvccStore.@Nullable Change firstPurged(ChangePage page) {
+    for (MvccStore.Change change : page.changes()) {
+      if (isPurged(change)) {
+        return change;
+      }
+    }
+    return null;
+  }
+
+  private static boolean isPurged(MvccStore.Change change) {
+    Version next = change.next();
+    return next != null && next.isPurged();
+  }
+
+  /**
+   * Ends a watch at the put of a purged value, since skipping it would show a state that never
+   * existed.
+   */
+  private static ReadResult endAt(StateView view, MvccStore.Change purged) {
+    long purgedAt = Math.max(purged.revision(), view.purgedAt(purged.key()));
+    long replacedAt = view.lastSuperseded(purged.key(), purged.revision(), purgedAt);
+    return new ReadResult.Compacted(
+        purged.revision() - 1, replacedAt == 0 ? purgedAt : replacedAt - 1);
   }
 
   private static ReadResult.Changed changed(
@@ -103,6 +139,9 @@ public final class ChangePages {
       long nowMs) {
     List<Change> changes = new ArrayList<>(page.changes().size());
     for (MvccStore.Change change : page.changes()) {
+      if (isPurged(change)) {
+        continue; // The watch wants no puts.
+      }
       Change shown = change(view, change, nowMs);
       if (request.waitMs() == 0 && change.revision() <= compactRevision) {
         shown = withoutPreviousValue(shown);

@@ -194,6 +194,7 @@ class KeptVersionsTest {
     as("a", delete("config/x\0"));
     Usage both = group.machine().usage(TENANT);
     assertThat(both.keys()).isZero();
+    assertThat(both.keptBytes()).isEqualTo(both.bytes());
 
     purge(KeptNames.ofKey(bytes("config/x")));
     assertThat(kept("config/x")).isEmpty();

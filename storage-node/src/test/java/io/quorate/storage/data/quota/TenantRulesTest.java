@@ -13,8 +13,11 @@ import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.internal.v1.VersionRule;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
@@ -25,6 +28,8 @@ import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.VersionRules;
+import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.MachineFixture;
 import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
@@ -139,6 +144,34 @@ class TenantRulesTest {
         .startsWith("the tenant uses 2 of 4 keys, and the write adds 3;");
     limit(1, 0);
     assertThat(detail(put("c", ""))).containsPattern("^the tenant uses \\d+ of 1 bytes;");
+  }
+
+  @Test
+  void aRefusalNamesTheKeptBytesAndHowToFreeThem() {
+    VersionRules keep =
+        VersionRuleRecords.of(
+            TenantRecord.newBuilder()
+                .addVersionRules(VersionRule.newBuilder().setVersions(5))
+                .build());
+    fixture.apply(new Command.Data(put("a", "4321"), WriteContext.change(null, keep)));
+    limit(10, 0);
+
+    assertThat(detail(put("c", "")))
+        .contains(
+            "kept versions take " + (fixture.machine().usage(TENANT).bytes() - 10) + " bytes",
+            "kv purge");
+  }
+
+  @Test
+  void aPurgeOfKeysWaitsForItsFormatLevel() {
+    Operation purge = Operation.Revise.purge(TENANT, 0, 1, new byte[1]);
+    CatalogView.Builder view = CatalogView.newBuilder();
+    view.getClusterBuilder().setFormatLevel(FormatLevel.AUTHORS.number());
+    rules.learn(TenantDirectory.of(view.build()));
+    assertThat(rules.refusalOfFormat(purge)).isEqualTo(ErrorCode.UNAVAILABLE);
+    view.getClusterBuilder().setFormatLevel(FormatLevel.LONG_RUNNING.number());
+    rules.learn(TenantDirectory.of(view.build()));
+    assertThat(rules.refusalOfFormat(purge)).isNull();
   }
 
   @Test

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.main.QuorateCli;
+import io.quorate.system.harness.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,12 +57,11 @@ final class VersionRulesTest {
   }
 
   @Test
-  void versionsOutlastTheHistoryWindowUntilTheyArePurged() {
+  void versionsOutlastTheHistoryWindowUntilTheyArePurged() throws Exception {
     run("kv put config/timeout 30s");
     run("kv version-rule set config/ 10");
     run("kv put config/timeout 3s");
-    // This ends the history window of all keys.
-    assertThat(run("kv purge --prefix other --yes")).contains("deleted 0 kept versions");
+    run("kv compact --raise --yes"); // Ends the history window, and deletes no kept version.
 
     assertThat(run("kv history config/timeout -o table"))
         .containsPattern("2 +\\d+ +rule +\\w.*Z +put +30s");
@@ -68,14 +70,37 @@ final class VersionRulesTest {
     assertThat(run("kv get config/timeout --json")).contains("30s", "modified_at", "modified_by");
 
     run("kv delete config/timeout");
-    run("kv purge --prefix other --yes");
+    run("kv compact --raise --yes");
     run("kv rollback config/timeout");
     assertThat(run("kv get config/timeout")).isEqualTo("30s");
 
+    Await.untilTrue(
+        "the usage has kept bytes", () -> run("tenant usage default").contains("of kept versions"));
     run("kv version-rule delete config/");
     assertThat(run("kv history config/timeout -o table")).contains(" 3s");
     assertThat(run("kv purge config/timeout --yes")).containsPattern("deleted [1-9] kept versions");
     assertThat(run("kv history config/timeout -o table")).contains("30s").doesNotContain(" 3s");
+  }
+
+  @Test
+  void aPurgeLeavesTheUndoOfOtherKeys() {
+    run("kv put app/db secret");
+    run("kv put app/url good");
+    Matcher undo =
+        Pattern.compile("quorate (kv revert .*)").matcher(run("kv delete --prefix app/ --yes"));
+    assertThat(undo.find()).isTrue();
+    run("kv put app/db harmless");
+
+    assertThat(run("kv purge app/db --yes"))
+        .contains("current value stays")
+        .doesNotContain("compacted");
+
+    String revert = undo.group(1).replace("'", "").replace(" --only-deleted", "");
+    assertThat(run(revert + " --dry-run")).containsPattern("skip +app/db");
+    run(revert + " --yes");
+    assertThat(run("kv get app/url")).isEqualTo("good");
+    assertThat(run("kv get app/db")).isEqualTo("harmless");
+    assertThat(run("kv history app/db -o table")).doesNotContain("secret");
   }
 
   @Test

@@ -165,7 +165,7 @@ final class KeyHistoryUiIT {
           .containsPattern("Deleted\\s+.* by ada")
           .contains("by mistake");
       screen.shoot("history-deleted").button("Purge earlier versions…").click();
-      screen.waitForText("also ends the history window of the whole tenant");
+      screen.waitForText("Other keys keep their history");
       assertThat(screen.shoot("history-purge").axe()).isEmpty();
       screen.typeAt("Type purge to confirm", "purge\n");
       screen.waitForText("The history has no version of this key.");

@@ -42,7 +42,7 @@ public record RevertHistory(StateView view, HeldRevision held) {
       throw ErrorCode.UNAVAILABLE.error(
           "group %s does not hold its history for job %s yet".formatted(group.groupId(), jobId));
     }
-    return new RevertHistory(view, held);
+    return new RevertHistory(view.redacted(), held);
   }
 
   /** Serves another group's read, at the leader. */

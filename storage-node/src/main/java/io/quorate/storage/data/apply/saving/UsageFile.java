@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   i64 magic with the format version | i64 appliedIndex | i64 revision | i64 checksum
- *   varint tenants | per tenant: i32 tenant, varint keys, varint bytes | i64 XXH64 of all this
+ *   varint tenants | per tenant: i32 tenant, varint keys, varint bytes, varint keptBytes
+ *   i64 XXH64 of all this
  * </pre>
  *
  * Equal positions mean equal states, so the file is only a cache: it is never removed, and it is
@@ -35,10 +36,12 @@ public final class UsageFile {
   private static final String NAME = "usage";
 
   /** "QUSAGE" and the version of the format. */
-  private static final long MAGIC = 0x5155_5341_4745_0001L;
+  private static final long MAGIC = 0x5155_5341_4745_0002L;
+
+  private static final long MAGIC_WITHOUT_KEPT_BYTES = 0x5155_5341_4745_0001L;
 
   private static final int HASH_BYTES = 8;
-  private static final int LEAST_TENANT_BYTES = 6;
+  private static final int LEAST_TENANT_BYTES = 7;
 
   private final Path file;
 
@@ -78,7 +81,8 @@ public final class UsageFile {
     out.i64(MAGIC).i64(position.appliedIndex()).i64(position.revision()).i64(position.checksum());
     out.varint(usages.size());
     usages.forEach(
-        (tenantId, usage) -> out.i32(tenantId).varint(usage.keys()).varint(usage.bytes()));
+        (tenantId, usage) ->
+            out.i32(tenantId).varint(usage.keys()).varint(usage.bytes()).varint(usage.keptBytes()));
     return out.i64(XxHash64.hash(out.array(), 0, out.size())).toByteArray();
   }
 
@@ -89,14 +93,17 @@ public final class UsageFile {
       throw new MalformedException("it fails its checksum");
     }
     ByteReader in = new ByteReader(bytes, 0, hashed);
-    if (in.i64() != MAGIC) {
+    long magic = in.i64();
+    if (magic == MAGIC_WITHOUT_KEPT_BYTES) {
+      return Optional.empty();
+    } else if (magic != MAGIC) {
       throw new MalformedException("it is of another format");
     }
     long[] of = {in.i64(), in.i64(), in.i64()};
     Map<Integer, Usage> usages = new TreeMap<>();
     int count = in.boundedVarint("tenants", in.remaining() / LEAST_TENANT_BYTES);
     for (int i = 0; i < count; i++) {
-      usages.put(in.i32(), new Usage(in.varint(), in.varint()));
+      usages.put(in.i32(), new Usage(in.varint(), in.varint(), in.varint()));
     }
     in.end();
     long[] wanted = {position.appliedIndex(), position.revision(), position.checksum()};

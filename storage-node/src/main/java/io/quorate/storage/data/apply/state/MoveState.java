@@ -137,7 +137,10 @@ public record MoveState(
   Usage counted(Usage stored) {
     return !hides(move.getFirstShard())
         ? stored
-        : new Usage(less(stored.keys(), digest.keys()), less(stored.bytes(), digest.bytes()));
+        : new Usage(
+            less(stored.keys(), digest.keys()),
+            less(stored.bytes(), digest.bytes()),
+            Math.min(stored.keptBytes(), less(stored.bytes(), digest.bytes())));
   }
 
   private static long less(long all, long hidden) {

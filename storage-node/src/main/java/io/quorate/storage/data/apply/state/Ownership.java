@@ -89,7 +89,8 @@ public final class Ownership {
     boolean isOfHistory =
         write.epoch() == ReadOperation.FORMER_OWNER
             && write instanceof Operation.Revise revise
-            && revise.action() == Operation.Revise.Action.COMPACT;
+            && (revise.action() == Operation.Revise.Action.COMPACT
+                || revise.action() == Operation.Revise.Action.PURGE);
     return isOfHistory
         ? epochOf(write.tenantId(), write.shard()) != 0
         : owns(write.tenantId(), write.shard(), write.epoch());

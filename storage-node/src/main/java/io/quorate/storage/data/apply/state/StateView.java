@@ -26,15 +26,34 @@ import org.jspecify.annotations.Nullable;
  * until it is closed, so hold it for one request only.
  *
  * @param handle acquired for this view, which releases it
+ * @param isRedacted see {@link #redacted}
  */
 public record StateView(
-    StoreHandle handle, Position position, Ownership ownership, OpenTransactions transactions)
+    StoreHandle handle,
+    Position position,
+    Ownership ownership,
+    OpenTransactions transactions,
+    boolean isRedacted)
     implements AutoCloseable {
+  /**
+   * This view without purged values, for all reads of the past on behalf of clients. Close only one
+   * of the two.
+   */
+  public StateView redacted() {
+    return new StateView(handle, position, ownership, transactions, true);
+  }
+
+  /** The revision of the last purge of a key; 0 if the history has none. */
+  public long purgedAt(byte[] storeKey) {
+    return compactRevisions().purges().of(storeKey);
+  }
+
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#get}. */
   public @Nullable Version get(byte[] storeKey, long revision) {
     Version found = handle.store().get(storeKey, revision);
     handle.deleted().requireValue(found, revision, position);
-    return found;
+    PurgeFilter purges = PurgeFilter.after(this, revision);
+    return found == null || purges == null ? found : purges.version(storeKey, found, revision);
   }
 
   /** The time and the author of a tenant's version or deletion; null if it has no stamp. */
@@ -43,8 +62,14 @@ public record StateView(
     return handle.authors().of(tenantId, stamp, handle.store().position().revision());
   }
 
-  /** Converts a tenant's version to the entry that clients receive. */
+  /**
+   * Converts a tenant's version to the entry that clients receive; throws REVISION_COMPACTED for a
+   * purged one.
+   */
   public Entry entry(int tenantId, byte[] key, Version version, long nowMs) {
+    if (version.isPurged()) {
+      throw PurgeFilter.rejection(key);
+    }
     return version.entry(key, nowMs, modified(tenantId, version.stamp()));
   }
 
@@ -74,7 +99,14 @@ public record StateView(
     if (handle.deleted().affects(revision)) {
       rows.forEach(row -> handle.deleted().requireValue(row.version(), revision, position));
     }
-    return rows;
+    PurgeFilter purges = budget.keysOnly() ? null : PurgeFilter.after(this, revision);
+    return purges == null
+        ? rows
+        : rows.stream()
+            .map(
+                row ->
+                    new KeyVersion(row.key(), purges.version(row.key(), row.version(), revision)))
+            .toList();
   }
 
   /** As {@link io.quorate.storage.data.mvcc.MvccStore#changes}. */
@@ -86,7 +118,10 @@ public record StateView(
         handle.deleted().requireValue(change.previous(), after, position);
       }
     }
-    return page;
+    PurgeFilter purges = PurgeFilter.after(this, after);
+    return purges == null
+        ? page
+        : new ChangePage(page.upTo(), page.changes().stream().map(purges::change).toList());
   }
 
   /**

@@ -58,7 +58,8 @@ public final class UsageCounts {
 
   public static UsageCounts of(Map<Integer, Usage> usages) {
     UsageCounts counts = new UsageCounts();
-    usages.forEach((tenantId, usage) -> counts.add(tenantId, usage.keys(), usage.bytes()));
+    usages.forEach(
+        (tenantId, usage) -> counts.add(tenantId, usage.keys(), usage.bytes(), usage.keptBytes()));
     return counts;
   }
 
@@ -67,7 +68,7 @@ public final class UsageCounts {
     int keys = keys(storeKey, after) - keys(storeKey, before);
     long bytes = bytes(storeKey, after) - bytes(storeKey, before);
     if (keys != 0 || bytes != 0) {
-      add(StoreKeys.tenantOf(storeKey), keys, bytes);
+      add(StoreKeys.tenantOf(storeKey), keys, bytes, StoreKeys.isKept(storeKey) ? bytes : 0);
     }
   }
 
@@ -80,13 +81,15 @@ public final class UsageCounts {
     return version == null ? 0 : storeKey.length - StoreKeys.PREFIX_BYTES + version.value().length;
   }
 
-  private void add(int tenantId, long keys, long bytes) {
+  private void add(int tenantId, long keys, long bytes, long keptBytes) {
     Count count = latest;
     if (count == null || count.tenantId != tenantId) {
       count = counts.computeIfAbsent(tenantId, Count::new);
       latest = count;
     }
-    Usage usage = count.usage.plus(keys, bytes);
+    Usage before = count.usage;
+    Usage usage =
+        new Usage(before.keys() + keys, before.bytes() + bytes, before.keptBytes() + keptBytes);
     count.usage = usage;
     if (usage.equals(Usage.NONE)) {
       counts.remove(tenantId);

@@ -35,6 +35,7 @@ public final class ErasureRounds {
           StoreKeys.REQUESTS,
           StoreKeys.EXPIRATIONS,
           StoreKeys.LEASE_KEYS,
+          CompactRevisions.KIND,
           StoreKeys.INTENTS,
           StoreKeys.COMMIT_RECORDS);
 
@@ -143,6 +144,7 @@ public final class ErasureRounds {
     for (PurgeRow row : purges.rows()) {
       if (row.dueAt() <= compactRevision) {
         requests.forgetReads(row.tenantId(), Math.max(row.stampMs(), expiredMs), revision);
+        purges.marks().dropCompacted(row.tenantId(), compactRevision, revision);
       }
     }
     purges.put(state.begun(revision, compactRevision), revision);

@@ -10,8 +10,10 @@ import io.quorate.storage.data.apply.state.ErasureState;
 import io.quorate.storage.data.apply.state.MoveState;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.PurgeMark;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,6 +52,16 @@ public record PurgeTable(MvccStore store, KeyWriter writer) {
     add(new PurgeRow(tenantId, now.revision(), now.stampMs(), compactTo, true));
   }
 
+  /** Records that a tenant has given up the earlier values of some keys. */
+  public void purgedKeys(int tenantId, byte[] names, Position now) {
+    marks().add(new PurgeMark(Keyspaces.ofTenant(tenantId), names, now.revision()));
+    purged(tenantId, find(tenantId).map(PurgeRow::compactTo).orElse(0L), now);
+  }
+
+  PurgeMarkTable marks() {
+    return new PurgeMarkTable(store, writer);
+  }
+
   /** Records the steps in which the catalog drops a tenant's records. */
   public void catalogChanged(Command.CatalogUpdate update, Position now) {
     if (update.mutations().stream()
@@ -75,6 +87,8 @@ public record PurgeTable(MvccStore store, KeyWriter writer) {
     boolean drops =
         before.phase() == MovePhase.MOVE_PHASE_DROPPING
             || after.phase() == MovePhase.MOVE_PHASE_DROPPING;
+    boolean hasDroppedPurgedKeys =
+        drops && after.isDone() && marks().repeat(tenantId, before.revision(), now.revision());
     if (drops && compactTo >= before.revision()) {
       purged(tenantId, now.revision(), now);
     } else if (after.isDone()) {
@@ -84,7 +98,7 @@ public record PurgeTable(MvccStore store, KeyWriter writer) {
               now.revision(),
               now.stampMs(),
               compactTo,
-              row.filter(PurgeRow::isUrgent).isPresent()));
+              hasDroppedPurgedKeys || row.filter(PurgeRow::isUrgent).isPresent()));
     }
   }
 

@@ -175,6 +175,8 @@ public final class TenantRevisions {
           after = new TenantRevision(next, compact, isEmpty ? next : 0, List.of());
         }
       }
+      case PURGE ->
+          throw new IllegalArgumentException("a purge of keys changes no revision record");
       case RAISE -> {
         next = Math.max(next, Math.min(operation.revision(), Command.RaiseRevision.MAX_FLOOR));
         lastRaise = next;

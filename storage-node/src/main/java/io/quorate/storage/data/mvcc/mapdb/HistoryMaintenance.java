@@ -38,25 +38,32 @@ record HistoryMaintenance(History history, MergePolicy policy, LongSupplier usab
       if (usableBytes.getAsLong() < 2 * plan.bytes()) {
         continue;
       }
-      rewrite(plan.sources(), plan.records(), retention, progress);
+      rewrite(plan.sources(), plan.records(), retention, record -> false, progress);
     }
   }
 
   /**
-   * Rewrites each sealed file that has an unneeded record which was superseded by a revision.
-   * Blocks, and must not run beside {@link #merge}.
+   * Rewrites each sealed file that has an unneeded record or a purged value which was superseded by
+   * a revision. Blocks, and must not run beside {@link #merge}.
    */
   void erase(HistoryRetention retention, long revision, IntConsumer pace) throws IOException {
     IntConsumer progress = inSteps(pace);
     Predicate<KeyspaceSection> hasUnneeded =
         section ->
-            section.minSupersededBy() <= Math.min(revision, retention.floorOf(section.keyspace()));
+            section.minSupersededBy()
+                <= Math.min(
+                    revision,
+                    Math.max(
+                        retention.floorOf(section.keyspace()),
+                        retention.lastErasable(section.keyspace())));
+    Predicate<HistoryRecord> isPurged =
+        record -> record.supersededBy() <= Math.min(revision, retention.erasableUpTo(record.key()));
     for (Generation file : history.unretained()) {
       if (file.isSealed() && file.tryRetain()) {
         try {
           if (file.index().sections().stream().anyMatch(hasUnneeded)) {
             requireSpaceFor(file.usedBytes());
-            rewrite(List.of(file), file.index().records(), retention, progress);
+            rewrite(List.of(file), file.index().records(), retention, isPurged, progress);
           }
         } finally {
           file.release();
@@ -74,12 +81,17 @@ record HistoryMaintenance(History history, MergePolicy policy, LongSupplier usab
   }
 
   private void rewrite(
-      List<Generation> files, int records, HistoryRetention retention, IntConsumer progress)
+      List<Generation> files,
+      int records,
+      HistoryRetention retention,
+      Predicate<HistoryRecord> isPurged,
+      IntConsumer progress)
       throws IOException {
     try (Generations sources = history.retain(files)) {
       history.replace(
           sources.list(),
-          HistoryMerge.merge(sources, records, retention.filter(), history.nextFile(), progress));
+          HistoryMerge.merge(
+              sources, records, retention.filter(), isPurged, history.nextFile(), progress));
     }
   }
 

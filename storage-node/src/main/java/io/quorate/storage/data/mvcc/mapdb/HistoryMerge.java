@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +18,16 @@ final class HistoryMerge {
    * Returns the sealed generation, or null if no record is needed.
    *
    * @param maxRecords an upper bound of the needed records
+   * @param isPurged selects the records that are copied without their values
    * @param progress receives the size of each copied record, and may block or throw
    */
   static @Nullable Generation merge(
-      Generations sources, int maxRecords, RecordFilter needed, Path file, IntConsumer progress)
+      Generations sources,
+      int maxRecords,
+      RecordFilter needed,
+      Predicate<HistoryRecord> isPurged,
+      Path file,
+      IntConsumer progress)
       throws IOException {
     HistoryCursor records = sources.cursor(new byte[0], RevisionReader.NO_END, needed);
     if (records.peek() == null) {
@@ -36,7 +43,10 @@ final class HistoryMerge {
             record.isCreation()
                 ? log.appendCreation(record.key(), record.supersededBy(), record.value())
                 : log.append(
-                    record.key(), record.supersededBy(), record.version(false), record.deletion());
+                    record.key(),
+                    record.supersededBy(),
+                    record.version(isPurged.test(record)),
+                    record.deletion());
         index.add(record, offset);
         progress.accept(record.bytes());
       }

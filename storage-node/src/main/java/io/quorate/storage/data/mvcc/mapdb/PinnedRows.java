@@ -47,11 +47,12 @@ record PinnedRows(
             newest != null && (record == null || record.compareKey(key) != 0)
                 ? List.of(newest)
                 : VersionList.read(
-                    key,
-                    newest,
-                    cursor,
-                    () -> generations.cursor(key, Keys.successor(key), older),
-                    run -> {});
+                        key,
+                        newest,
+                        cursor,
+                        () -> generations.cursor(key, Keys.successor(key), older),
+                        run -> {})
+                    .erasedUpTo(compact.erasable(compact.purges().of(key)));
         if (!sink.accept(key, versions)) {
           return;
         }

@@ -20,6 +20,7 @@ final class VersionList extends AbstractList<Version> {
   private final @Nullable Version newest;
   private final Supplier<? extends RecordStream> records;
   private final int size;
+  private long erasedUpTo;
   private final @Nullable HistoryRecord oldest;
 
   // The current pass: the index of the next version, and the record that it follows from.
@@ -78,6 +79,12 @@ final class VersionList extends AbstractList<Version> {
         : new VersionList(newest, () -> RecordStream.of(kept), size, oldest);
   }
 
+  /** Leaves out the values that were superseded by a revision, and returns this list. */
+  VersionList erasedUpTo(long revision) {
+    erasedUpTo = revision;
+    return this;
+  }
+
   /** The record of the last version; null if that is the live one. */
   @Nullable HistoryRecord oldest() {
     return oldest;
@@ -112,7 +119,7 @@ final class VersionList extends AbstractList<Version> {
       if (nextIndex++ == index) {
         return isDeletion
             ? Version.tombstone(current.supersededBy(), current.deletion())
-            : current.version(false);
+            : current.version(current.supersededBy() <= erasedUpTo);
       }
     }
   }

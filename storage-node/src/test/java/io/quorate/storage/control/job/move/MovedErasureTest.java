@@ -4,12 +4,15 @@ import static io.quorate.storage.control.job.move.MoveCatalog.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.MovePhase;
+import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.storage.data.apply.MachineFixture;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.Command.Erase.Step;
 import java.io.IOException;
@@ -133,5 +136,32 @@ final class MovedErasureTest {
     assertThat(round(source)).isFalse();
     passWindow(source);
     assertThat(round(source)).isTrue();
+  }
+
+  @Test
+  void aFormerOwnerHidesAPurgedKeyBeforeAndAfterItDropsIt() {
+    cluster.put("g1", 1, SECRET, Lifetime.FOREVER);
+    long written = source.machine().position().revision();
+    Operation purge =
+        Operation.Revise.purge(
+            TENANT, 0, ReadOperation.FORMER_OWNER, KeptNames.ofKey(new byte[] {0}));
+    moveUntil(() -> source.machine().ownership().move(TENANT).isPaused());
+    assertThat(source.apply(purge)).isInstanceOf(Outcome.Refused.class);
+    moveUntil(
+        () -> source.machine().ownership().move(TENANT).phase() == MovePhase.MOVE_PHASE_DROPPING);
+
+    assertThat(source.apply(purge)).isInstanceOf(Outcome.Revised.class);
+
+    assertThat(List.of(isPurged(0, written), isPurged(1, written))).containsExactly(true, false);
+    assertThat(round(source)).isTrue();
+    move();
+    assertThat(round(source)).as("a round for the dropped rows").isTrue();
+    assertThat(List.of(isPurged(0, written), isPurged(1, written))).containsExactly(true, false);
+  }
+
+  private boolean isPurged(int key, long revision) {
+    try (StateView view = source.machine().view().redacted()) {
+      return view.get(StoreKeys.of(TENANT, key, new byte[] {(byte) key}), revision).isPurged();
+    }
   }
 }

@@ -97,12 +97,19 @@ class UsageTest {
   @Test
   void theFilesBytesStayTheSame() {
     TreeMap<Integer, Usage> usages =
-        new TreeMap<>(Map.of(1, new Usage(3, 300), 9, new Usage(1, 1)));
+        new TreeMap<>(Map.of(1, new Usage(3, 300, 5), 9, new Usage(1, 1)));
     byte[] bytes = UsageFile.bytes(POSITION, usages);
     assertThat(HexFormat.of().formatHex(bytes))
-        .isEqualTo(
-            "5155534147450001000000000000000900000000000000070000000000001234"
-                + "020000000103ac02000000090101d17a6d1ba5c87ccf");
+        .startsWith(
+            "5155534147450002000000000000000900000000000000070000000000001234"
+                + "020000000103ac020500000009010100")
+        .hasSize(112);
+    byte[] withoutKeptBytes =
+        HexFormat.of()
+            .parseHex(
+                "5155534147450001000000000000000900000000000000070000000000001234"
+                    + "020000000103ac02000000090101d17a6d1ba5c87ccf");
+    assertThat(UsageFile.parse(withoutKeptBytes, POSITION)).isEmpty();
     assertThat(UsageFile.parse(bytes, POSITION)).contains(usages);
     assertThat(UsageFile.parse(bytes, new Position(9, 2, 7, 3, 1_000, 4, 0x1235))).isEmpty();
     assertThatThrownBy(() -> UsageFile.parse(new byte[3], POSITION))

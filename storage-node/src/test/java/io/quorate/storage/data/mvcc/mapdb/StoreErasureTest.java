@@ -3,10 +3,14 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.key.KeptNames;
+import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.InMemoryStores;
+import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
+import io.quorate.storage.data.mvcc.PurgeMark;
 import io.quorate.storage.platform.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +80,36 @@ final class StoreErasureTest {
 
     assertThat(filesWithSecret()).isEmpty();
     assertThat(StoreWorkload.content(store)).isEqualTo(content);
+  }
+
+  @Test
+  void aPurgedValueLeavesFilesAndPinsWhileOtherKeysKeepTheirHistory() throws IOException {
+    String key = "\0\0\0\1\0\0db";
+    byte[] kept = {0, 0, 0, 1, (byte) 0x80, 0, 'd', 'b', 0, 0, 9};
+    Mutator write = new Mutator(store);
+    long leaked = write.next();
+    write.put(key, SECRET).put(kept, Mutator.bytes(SECRET)).put(key + "2", "old").next();
+    long purged = write.put(key, "harmless").delete(kept).put(key + "2", "new").next();
+    PurgeMark mark =
+        new PurgeMark(Keyspaces.ofTenant(1), KeptNames.ofKey(Mutator.bytes("db")), purged);
+    long finished = write.put(mark.recordKey(), CompactRevisions.recordValue(purged)).next();
+    write
+        .put(key, "later")
+        .put(
+            CompactRevisions.recordKey(Keyspaces.ofOwn(CompactRevisions.KIND)),
+            CompactRevisions.recordValue(purged))
+        .publish();
+    assertThat(filesWithSecret()).isNotEmpty();
+    try (MvccStore.PinnedView pin = store.pin()) {
+      assertThat(Mutator.rows(pin).toString()).contains("harmless", "old").doesNotContain(SECRET);
+    }
+
+    assertThat(store.erase(finished)).isTrue();
+
+    assertThat(filesWithSecret()).isEmpty();
+    store.verifyFiles(bytes -> {});
+    assertThat(Mutator.text(store.get(Mutator.bytes(key + "2"), leaked).value())).isEqualTo("old");
+    assertThat(Mutator.text(store.get(Mutator.bytes(key), purged).value())).isEqualTo("harmless");
   }
 
   @Test
