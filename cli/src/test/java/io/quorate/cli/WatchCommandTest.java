@@ -85,4 +85,16 @@ class WatchCommandTest {
     assertThat(gone.code()).isEqualTo(ExitCode.ERROR);
     assertThat(gone.err()).contains("as the test wants it");
   }
+
+  @Test
+  void showsAWholeTransactionWithItsPosition() {
+    var unused =
+        gateway.watchEvents(
+            "id: g1:5,g2:9\nevent: change\ndata: {\"group\":\"g1\",\"revision\":5,\"transaction_id\":70,\"parts\":2,\"changes\":[{\"type\":\"delete\",\"key\":\"b\",\"mod_revision\":9}]}\n\n");
+    assertThat(cli.run("kv", "watch", "--atomic", "--count", "1").out())
+        .isEqualTo("txn    70  g1:5,g2:9\ndelete b  g1:5,g2:9\n");
+    assertThat(gateway.requests()).contains("GET /v1/watch?atomic=true");
+    assertThat(cli.run("kv", "watch", "--atomic", "--transactions").code())
+        .isEqualTo(ExitCode.USAGE);
+  }
 }

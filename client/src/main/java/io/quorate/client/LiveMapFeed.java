@@ -32,7 +32,7 @@ final class LiveMapFeed {
   private String position = "";
 
   /** Identifies the data that the position belongs to; null if a new watch needs a new scan. */
-  private @Nullable String lineage;
+  private @Nullable String dataId;
 
   private @Nullable WatchConnection connection;
   private boolean isResuming;
@@ -58,7 +58,7 @@ final class LiveMapFeed {
             || !(e instanceof QuorateException error && isPositionLost(error))) {
           throw e;
         }
-        lineage = null;
+        dataId = null;
       }
     }
   }
@@ -91,7 +91,7 @@ final class LiveMapFeed {
 
   private WatchConnection connect() {
     if (connection == null) {
-      isResuming = lineage != null;
+      isResuming = dataId != null;
       if (!isResuming) {
         scan();
       }
@@ -144,12 +144,12 @@ final class LiveMapFeed {
   }
 
   private boolean progress(JsonNode data) {
-    String reported = data.path("lineage").asText();
-    if (isResuming && !reported.equals(lineage)) {
+    String reported = data.path("data_id").asText();
+    if (isResuming && !reported.equals(dataId)) {
       throw ErrorCode.REVISION_COMPACTED.error("the tenant's data was restored or replaced");
     }
     isResuming = false;
-    lineage = reported;
+    dataId = reported;
     switch (data.path("state").asText()) {
       case "current" -> {
         failures = 0;
@@ -178,7 +178,7 @@ final class LiveMapFeed {
     boolean isTooLarge = why.code() == ErrorCode.RANGE_TOO_LARGE;
     boolean hasExpired = why.code() == ErrorCode.TOKEN_EXPIRED;
     if (!why.code().isTransient() && !hasExpired) {
-      lineage = null;
+      dataId = null;
     }
     if (isPositionLost(why)) {
       map.fail(ErrorCode.UNAVAILABLE.error("reading the keys again: " + why.detail(), why));

@@ -205,8 +205,7 @@ final class AtomicWatch implements WatchSink {
   private WatchStatus.Builder status(State next) {
     return WatchStatus.newBuilder()
         .setState(next)
-        .setLineage(
-            new DataLineage(dispatcher.routing().table().directory(), keys.tenantId()).id());
+        .setDataId(new DataLineage(dispatcher.routing().table().directory(), keys.tenantId()).id());
   }
 
   /** Sends a status. Any other than CURRENT is repeated only as a heartbeat. */

@@ -53,7 +53,7 @@ final class ChangeEvents {
     JsonObject data = new JsonObject().put("revisions", revisions);
     if (status != null) {
       data.put("state", status.getState().name().toLowerCase(Locale.ROOT))
-          .put("lineage", status.getLineage());
+          .put("data_id", status.getDataId());
       if (status.getState() == WatchStatus.State.CURRENT) {
         data.put("lag_ms", status.getLagMs());
       } else if (!status.getDetail().isEmpty()) {

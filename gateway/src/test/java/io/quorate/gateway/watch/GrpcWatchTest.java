@@ -9,6 +9,7 @@ import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
+import io.quorate.v1.WatchStatus;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
@@ -220,5 +221,18 @@ final class GrpcWatchTest {
 
   private static WatchRequest.Builder request(String key) {
     return WatchRequest.newBuilder().setKey(bytes(key));
+  }
+
+  @Test
+  void anAtomicWatchReportsItsStatus() {
+    put("a", "0");
+    Stream stream =
+        watch(WatchRequest.newBuilder().setKey(bytes("a")).setAtomic(true), EdgeFixture.OWNER);
+    assertThat(((WatchResponse) stream.next()).getStatus().getState())
+        .isEqualTo(WatchStatus.State.BEHIND);
+    put("a", "1");
+    assertThat(stream.changes(1)).containsExactly("a=1");
+    assertThat(((WatchResponse) stream.next()).getStatus().getState())
+        .isEqualTo(WatchStatus.State.CURRENT);
   }
 }

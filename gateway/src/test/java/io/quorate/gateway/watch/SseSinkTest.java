@@ -51,10 +51,11 @@ final class SseSinkTest {
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false));
     open(client, port, STALLED);
-    assertThat(next()).isEqualTo(STALLED + ChangeEvents.progress(BEGIN));
+    assertThat(next()).isEqualTo(STALLED + ChangeEvents.progress(BEGIN, null));
     open(client, port, READING);
     assertThat(List.of(next(), next()))
-        .containsExactlyInAnyOrder(STALLED + "is over", READING + ChangeEvents.progress(BEGIN));
+        .containsExactlyInAnyOrder(
+            STALLED + "is over", READING + ChangeEvents.progress(BEGIN, null));
     open(client, port, "/room");
     assertThat(next()).isEqualTo("/roomtrue");
   }

@@ -141,7 +141,7 @@ final class WatchHubTest {
     }
   }
 
-  private static final class Table implements CurrentRouting {
+  static final class Table implements CurrentRouting {
     private RoutingTable table = of("g1", "g1");
 
     @Override
@@ -159,7 +159,7 @@ final class WatchHubTest {
 
     /** The second of two shards has moved. */
     static RoutingTable afterMove(Handover move) {
-      CatalogView.Builder view = view("g1", "g1").setEpoch(move.getEpoch());
+      CatalogView.Builder view = view("g1", move.getSource()).setEpoch(move.getEpoch());
       List<ShardRangeRecord> routes = MoveWorks.rerouted(view.getRoutesList(), 1, 1, move);
       return RoutingTable.of(view.clearRoutes().addAllRoutes(routes).build());
     }

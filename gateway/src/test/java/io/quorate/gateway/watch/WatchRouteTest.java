@@ -327,4 +327,18 @@ final class WatchRouteTest {
       stopped.toCompletionStage().toCompletableFuture().join();
     }
   }
+
+  @Test
+  void anAtomicWatchOfATagDoesNotWaitForOtherParts() {
+    assertRefused(watch("?atomic=true&transactions=true"), 400, "invalid_argument");
+    put("%7Bt%7Da", "0");
+    try (EventStream stream = open("?prefix=%7Bt%7D&atomic=true")) {
+      assertThat(stream.next().data().getString("state")).isEqualTo("current");
+      String start = stream.lastId();
+      edge.cluster().group(start.substring(0, start.indexOf(':'))).markNextWrite(70, 2);
+      put("%7Bt%7Da", "1");
+      assertThat(stream.change().changes()).containsExactly("{t}a=1");
+      assertThat(stream.next().data().getString("state")).isEqualTo("current");
+    }
+  }
 }

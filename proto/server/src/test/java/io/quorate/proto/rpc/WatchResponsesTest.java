@@ -88,6 +88,15 @@ final class WatchResponsesTest {
   }
 
   @Test
+  void aTransactionSaysThatItContinues() {
+    add(7, 3, 800_000);
+    pack(7);
+    assertThat(responses)
+        .map(response -> response.getTransactions(0).getContinued())
+        .containsExactly(true, false);
+  }
+
+  @Test
   void progressIsAResponseWithoutTransactions() {
     pack(7);
     assertThat(responses)

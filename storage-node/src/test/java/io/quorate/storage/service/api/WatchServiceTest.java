@@ -128,6 +128,7 @@ class WatchServiceTest extends SingleNodeTest {
 
   @Test
   void refusesWithCodes() {
+    assertRefused(WatchRequest.newBuilder().setAtomic(true), "method_not_allowed");
     assertRefused(WatchRequest.newBuilder().setResumeToken("x"), "resume_token_invalid");
     assertRefused(
         WatchRequest.newBuilder().setKey(bytes("a")).setPrefix(bytes("b")), "invalid_argument");
