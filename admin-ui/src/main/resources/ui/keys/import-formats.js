@@ -6,7 +6,7 @@ import { ApiError } from '../api/api.js';
 /** @typedef {{where: string, row: any, hasFlags?: boolean}} Row an unchecked record, with its place in the file */
 
 const FORMATS =
-  'The import reads JSON: records such as {"key":"a","value":"text"}, one on each line or as an array; one object that maps keys to values; or the output of consul kv export.';
+  'The import reads JSON: records such as {"key":"a","value":"text"}, one on each line or as an array; one object that maps keys to values; or the output of consul kv export. For YAML, .env and properties, use quorate kv push.';
 
 /** @param {string} why */
 export const invalid = (why) => new ApiError(400, 'invalid_argument', why, '');

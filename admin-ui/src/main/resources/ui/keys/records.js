@@ -1,7 +1,7 @@
 // @ts-check
 // Many keys at once, in the format of `quorate kv export`. They are held in memory, so their size is limited.
 
-import { bytesOf, differs, escaped, label, startsWith } from '../api/bytes.js';
+import { bytesOf, differs, encodedText, escaped, label, startsWith } from '../api/bytes.js';
 import { bytes, count } from '../components/format.js';
 import { invalid, isBytes, rowsOf } from './import-formats.js';
 import { batched, checked, scanPages, single, ttlOf } from './kv.js';
@@ -54,10 +54,14 @@ export async function readFolder(exchange, folder) {
   return read;
 }
 
-/** A key's last record wins. @param {File} file @param {Uint8Array} folder @returns {Promise<Records>} */
+/**
+ * A key's last record wins. If no key begins with the folder, all keys are relative to it.
+ * @param {File} file @param {Uint8Array} folder @returns {Promise<Records>}
+ */
 export async function readFile(file, folder) {
   requireSmall(0, file.size);
   const rows = await rowsOf(file);
+  const isRelative = !rows.some(({ row }) => isBytes(row?.key) && startsWith(bytesOf(row.key), folder));
   /** @type {Map<string, KeyRecord>} */
   const byKey = new Map();
   let leased = 0;
@@ -73,13 +77,14 @@ export async function readFile(file, folder) {
         `${where} has the unknown member "${unknown}". A TTL is expires_in_ms. For other formats, use quorate kv import.`,
       );
     }
-    const { key, value, expires_in_ms: ms } = row;
+    const { value, expires_in_ms: ms } = row;
+    const key = isRelative ? encodedText(Uint8Array.from([...folder, ...bytesOf(row.key)])) : row.key;
     if (ms !== undefined && !(Number.isSafeInteger(ms) && ms >= 0)) {
       throw invalid(`${where} must have a whole number as expires_in_ms.`);
     }
     if (!startsWith(bytesOf(key), folder)) {
       throw invalid(
-        `${where} has the key ${label(bytesOf(key))}, which is outside this folder. Begin each key with ${label(folder)}, or import in a folder above.`,
+        `${where} has the key ${label(bytesOf(key))}, which is outside this folder, unlike other keys of the file. Begin all keys or none with ${label(folder)}, or import in a folder above.`,
       );
     }
     if (row.lease) leased++;

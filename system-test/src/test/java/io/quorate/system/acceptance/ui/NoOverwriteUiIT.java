@@ -227,6 +227,22 @@ final class NoOverwriteUiIT {
     }
   }
 
+  @Test
+  void anImportTakesKeysRelativeToItsFolder() throws IOException {
+    try (KvApi kv = new KvApi(cluster)) {
+      kv.put("relative/z", "0");
+      open("default", "/ui/keys?prefix=relative/");
+      screen.button("Import…").click();
+      preview("{\"a\":\"1\",\"relative/b\":\"2\"}", StandardCharsets.UTF_8);
+      screen.waitForText("Begin all keys or none with relative/");
+      preview("{\"a\":\"1\"}", StandardCharsets.UTF_8);
+      screen.button("Write 1 key").click();
+      screen.waitForText("Wrote 1 key.");
+
+      assertThat(kv.scan("relative/")).isEqualTo(Map.of("relative/a", "1", "relative/z", "0"));
+    }
+  }
+
   private void preview(String text, Charset charset) {
     screen
         .page
