@@ -26,18 +26,19 @@ const EFFECTS = [
   ['overwrite', 'To give the earlier value'],
   ['delete', 'To delete, because created later'],
   ['skip', 'To skip, because of a TTL or a lease'],
+  ['undecided', 'Undecided, because the earlier state was not kept'],
 ];
 
 /** Emits `changed` when the job has ended, and `undone` if it is closed after a success. */
 class RevertDialog extends Dialog {
-  static properties = { ...Dialog.properties, plan: { state: true }, revert: { state: true } };
+  static properties = { ...Dialog.properties, plan: { state: true }, revert: { state: true }, skips: { state: true } };
 
   constructor() {
     super();
     /** @type {Uint8Array} */
     this.folder;
     /** The preview of the form's current values. @type {{asOf: string | null, position: string, onlyDeleted: boolean,
-     *   isPartial: boolean, effects: Map<string, {keys: number, first: Text[]}>} | null} */
+     *   isPartial: boolean, warning: string | null, effects: Map<string, {keys: number, first: Text[]}>} | null} */
     this.plan = null;
     /** @type {Revert | null} */
     this.revert = null;
@@ -45,6 +46,8 @@ class RevertDialog extends Dialog {
     this.undoes = '';
     /** The position before the revert that the dialog has just made, once it undoes that revert. */
     this.undoesRevert = '';
+    /** Whether the user has agreed to skip the undecided keys of the preview. */
+    this.skips = false;
     this.addEventListener('input', () => (this.plan = null));
     this.addEventListener(
       'closed',
@@ -72,6 +75,7 @@ class RevertDialog extends Dialog {
     const read = (before, start) =>
       request('POST', `${PATH}:preview`, { ...this.body(before, onlyDeleted), start, limit: PAGE_KEYS });
     this.plan = null;
+    this.skips = false;
     return this.attempt(async () => {
       const first = await read(before, null);
       const effects = new Map();
@@ -86,7 +90,14 @@ class RevertDialog extends Dialog {
         isPartial = !!page.next_start;
         if (!isPartial || performance.now() > endMs) break;
       }
-      this.plan = { asOf: first.as_of, position: first.position, onlyDeleted, isPartial, effects };
+      this.plan = {
+        asOf: first.as_of,
+        position: first.position,
+        onlyDeleted,
+        isPartial,
+        warning: first.warning,
+        effects,
+      };
     });
   }
 
@@ -116,9 +127,10 @@ class RevertDialog extends Dialog {
 
   render() {
     const { plan, revert, busy } = this;
-    const body = plan && this.body(plan.position, plan.onlyDeleted);
+    const body = plan && { ...this.body(plan.position, plan.onlyDeleted), ...(this.skips && { skip_undecided: true }) };
+    const isUndecided = !!plan && (plan.effects.has('undecided') || !!plan.warning);
     const writes = [...(plan?.effects ?? [])].reduce(
-      (sum, [effect, { keys }]) => sum + (effect === 'skip' ? 0 : keys),
+      (sum, [effect, { keys }]) => sum + (effect === 'skip' || effect === 'undecided' ? 0 : keys),
       0,
     );
     const chooses = !revert && !this.undoes && !this.undoesRevert;
@@ -145,11 +157,12 @@ class RevertDialog extends Dialog {
         <div role="status">
           ${revert ? outcome(revert, (position) => this.undo(position)) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}
         </div>
+        ${isUndecided && !revert ? this.skipChoice() : nothing}
         ${
           plan && body && !revert
             ? asCommands({
                 curl: curl('POST', PATH, body),
-                cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}`,
+                cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}${this.skips ? ' --skip-undecided' : ''}`,
               })
             : nothing
         }`,
@@ -161,7 +174,12 @@ class RevertDialog extends Dialog {
           ${!chooses && !plan && this.problem ? html`<button class="primary">Try again</button>` : nothing}
           ${
             body && (writes > 0 || plan?.isPartial)
-              ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>
+              ? html`<button
+                  type="button"
+                  class="primary"
+                  ?disabled=${busy || (isUndecided && !this.skips)}
+                  @click=${() => this.start(body)}
+                >
                   ${verb} ${plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}
                 </button>`
               : nothing
@@ -169,6 +187,19 @@ class RevertDialog extends Dialog {
       (form) =>
         chooses ? this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')) : this.previewUndo(),
     );
+  }
+
+  skipChoice() {
+    const choose = (/** @type {Event} */ event) => {
+      // Any other input discards the preview.
+      event.stopPropagation();
+      this.skips = !this.skips;
+    };
+    return html`${this.plan?.warning ? html`<p class="warn">Warning: ${this.plan.warning}.</p>` : nothing}
+      <label class="check"
+        ><input type="checkbox" .checked=${this.skips} @input=${choose} /> Skip the undecided keys, and revert the
+        others</label
+      >`;
   }
 
   differences() {
@@ -187,7 +218,7 @@ class RevertDialog extends Dialog {
           const seen = plan.effects.get(effect);
           return (
             seen &&
-            html`<li class=${effect === 'delete' ? 'warn' : ''}>
+            html`<li class=${effect === 'delete' || effect === 'undecided' ? 'warn' : ''}>
               ${words} (${count(seen.keys)}): ${firstNames(seen.first.map(bytesOf), seen.keys)}
             </li>`
           );
@@ -206,8 +237,11 @@ function outcome({ job, restored, deleted, skipped, undo_position: position }, u
       ${icon('stop')}<span>${job.error ?? job.warning ?? 'The revert was cancelled.'}</span>
     </p>`;
   }
-  return html`<p class="notice ok">
-    ${icon('check')}<span>${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)} skipped.</span>
+  return html`<p class="notice ${job.warning ? 'warn' : 'ok'}">
+    ${job.warning ? nothing : icon('check')}<span
+      >${count(restored)} restored, ${count(deleted)} deleted, ${count(skipped)}
+      skipped.${job.warning ? ` Warning: ${job.warning}.` : ''}</span
+    >
     ${position && restored + deleted > 0 ? html`<button type="button" class="small" @click=${() => undo(position)}>Undo the revert…</button>` : nothing}
   </p>`;
 }

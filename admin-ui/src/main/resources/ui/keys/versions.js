@@ -162,11 +162,16 @@ class Versions extends Page {
   }
 
   /** @param {Version} version @param {number} index @param {boolean} isCurrent */
-  entry({ revision, time, modified_at: at = time, modified_by: author, kept, record }, index, isCurrent) {
+  entry(
+    { revision, time, modified_at: at = time, modified_by: author, kept, gap_after: hasGap, record },
+    index,
+    isCurrent,
+  ) {
     const isOpen = index === this.opened;
     // A restore from a backup creates a key again, after its kept versions.
     const before = this.versions?.[index + 1]?.record;
     return html`<li>
+      ${hasGap ? html`<p class="facts-line">Gap: the changes here were not kept.</p>` : nothing}
       <div class="version">
         <strong>${!record ? 'Deleted' : record.version === 1 && !before ? 'Created' : 'Changed'}</strong>
         <span
@@ -198,7 +203,7 @@ class Versions extends Page {
     const whole = valueView(value, syntaxOf(label(this.key), textOf(value)));
     const current = isCurrent ? null : this.current;
     const base = current && !(before && this.comparesBefore) ? current : before;
-    const restored = isCurrent ? before : record;
+    const restored = isCurrent ? this.lastDifferent(record) : record;
     return html`${current && before ? this.comparisons() : nothing}
     ${
       base
@@ -216,6 +221,18 @@ class Versions extends Page {
         : whole
     }
     ${this.mayRestore && restored ? this.restoreButton(restored) : nothing}`;
+  }
+
+  /** The value before the current one, unless a gap hides it. @param {Row} current */
+  lastDifferent(current) {
+    const lasts = (/** @type {Row} */ row) => !row.lease && row.expires_in_ms === undefined;
+    const value = JSON.stringify(current.value);
+    for (const { record, gap_after: hasGap } of this.versions?.slice(this.opened + 1) ?? []) {
+      if (hasGap) break;
+      if (!record || record.expires_in_ms === 0) continue;
+      if (JSON.stringify(record.value) !== value || (lasts(record) && !lasts(current))) return record;
+    }
+    return undefined;
   }
 
   comparisons() {

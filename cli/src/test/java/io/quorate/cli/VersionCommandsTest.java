@@ -121,6 +121,26 @@ class VersionCommandsTest {
   }
 
   @Test
+  void aRollbackTakesTheLastDifferentValue() {
+    history(put(write("bad"), "bad", false), put(8, "bad", true), put(7, "good", true));
+
+    assertThat(kv("rollback k").out()).contains("put back row 3");
+    assertThat(gateway.store().text("k")).isEqualTo("good");
+  }
+
+  @Test
+  void aRollbackCrossesAGapOnlyToANamedRow() {
+    history(
+        put(write("v6"), "v6", false),
+        put(7, "v2", true).replace("'kept'", "'gap_after':true,'kept'"));
+
+    assertThat(kv("history k -o table").out()).contains("put, then a gap");
+    assertThat(kv("rollback k").err()).contains("has a gap", "--to 2");
+    assertThat(gateway.store().text("k")).isEqualTo("v6");
+    assertThat(kv("rollback k --to 2").code()).isZero();
+  }
+
+  @Test
   void aVersionThatHasExpiredIsMarkedAndNotPutBackUnasked() {
     history(
         put(8, "brief", true).replace("'value'", "'expires_in_ms':0,'value'"),

@@ -40,13 +40,25 @@ public final class Browse {
    * @param author null if it is not known
    * @param isKept whether it is older than the history window, and a rule has kept it. No read at a
    *     revision returns it. In a restored tenant, it has a revision of the source tenant.
+   * @param hasGapAfter whether changes between this one and the next newer one were not kept
    */
   public record HistoryEntry(
       long revision,
       @Nullable Instant time,
       @Nullable KeyValue record,
       @Nullable Author author,
-      boolean isKept) {
+      boolean isKept,
+      boolean hasGapAfter) {
+    /** Creates an entry that no gap follows. */
+    public HistoryEntry(
+        long revision,
+        @Nullable Instant time,
+        @Nullable KeyValue record,
+        @Nullable Author author,
+        boolean isKept) {
+      this(revision, time, record, author, isKept, false);
+    }
+
     /** Creates an entry of the history window without an author. */
     public HistoryEntry(long revision, @Nullable Instant time, @Nullable KeyValue record) {
       this(revision, time, record, null, false);
@@ -128,6 +140,7 @@ public final class Browse {
             .orElse(json.has("time") ? KvResponses.time(json.path("time").asText()) : null),
         json.has("record") ? KvResponses.keyValue(json.path("record")) : null,
         Modifications.author(modified).orElse(null),
-        json.path("kept").asBoolean());
+        json.path("kept").asBoolean(),
+        json.path("gap_after").asBoolean());
   }
 }

@@ -7,8 +7,10 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.Admin;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -75,11 +77,12 @@ final class DeleteCommand extends ResultCommand {
     UsageChecks.check(
         prefix == null || revision == null, "--if-revision is for one key, not for a prefix");
     UsageChecks.check(prefix == null || !prefix.isEmpty(), "an empty prefix would delete all keys");
-    Kv kv = client().kv();
+    QuorateClient client = client();
+    Kv kv = client.kv();
     if (prefix == null) {
       report(deleteKey(kv, String.valueOf(target.key)));
     } else {
-      deletePrefix(kv, prefix);
+      deletePrefix(kv, client.admin(), prefix);
     }
     return ExitCode.OK;
   }
@@ -105,7 +108,7 @@ final class DeleteCommand extends ResultCommand {
     return present != 0;
   }
 
-  private void deletePrefix(Kv kv, String prefix) {
+  private void deletePrefix(Kv kv, Admin admin, String prefix) {
     byte[] bytes = keys.bytes(prefix);
     ScanRequest range = ScanRequest.prefix(bytes).withKeysOnly(true).withPageSize(COUNT_PAGE);
     if (dryRun) {
@@ -137,7 +140,7 @@ final class DeleteCommand extends ResultCommand {
                         "To undo this: quorate kv revert %s --only-deleted --before %s%s"
                             .formatted(
                                 keys.option("--prefix", prefix),
-                                position,
+                                UndoState.of(shell, admin, bytes, null, position.text()),
                                 connection.arguments())));
     long count;
     try {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
     header = "List the versions and deletions of a key, newest first.",
     description = {
       "The list has the changes of the history window, and then the older ones that a rule has",
-      "kept. `kv diff` and `kv rollback` take the numbers of its rows. JSON has the whole values."
+      "kept. `kv diff` and `kv rollback` take the numbers of its rows. JSON has the whole values.",
+      "A gap stands for changes that no rule has kept."
     },
     footer = {
       "  quorate kv history config/checkout",
@@ -66,7 +67,12 @@ final class HistoryCommand extends KeyCommand {
         .text("KEPT BY", row -> row.entry().isKept() ? "rule" : "window")
         .text("AUTHOR", row -> authors.format(row.entry().author()))
         .text("TIME", row -> Objects.toString(row.entry().time(), "-"))
-        .text("TYPE", row -> type(row.entry()) + (row.hasEnded() ? ", ended" : ""))
+        .text(
+            "TYPE",
+            row ->
+                type(row.entry())
+                    + (row.hasEnded() ? ", ended" : "")
+                    + (row.entry().hasGapAfter() ? ", then a gap" : ""))
         .text("VALUE", row -> value(row.entry()));
   }
 
@@ -93,6 +99,9 @@ final class HistoryCommand extends KeyCommand {
     }
     if (entry.isKept()) {
       json.put("kept", true);
+    }
+    if (entry.hasGapAfter()) {
+      json.put("gap_after", true);
     }
     if (entry.record() != null) {
       json.set("record", RecordFormatter.json(entry.record()));

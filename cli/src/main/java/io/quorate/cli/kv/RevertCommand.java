@@ -36,10 +36,10 @@ import picocli.CommandLine.Option;
     name = "revert",
     header = "Restore keys to what they were some time ago.",
     description = {
-      "Needs no backup, but reaches back only as far as the history (default: 10 minutes). The",
-      "cluster runs the revert as a job, which continues if this command is interrupted. It skips",
-      "keys that a client writes or deletes meanwhile, keys that have a lease now, such as locks,",
-      "and keys whose old version had a TTL or a lease."
+      "Needs no backup. It reaches back as far as the history (default: 10 minutes), and under a",
+      "version rule as far as the kept versions. The cluster runs it as a job, which continues if",
+      "this command is interrupted. It skips keys that a client writes or deletes meanwhile, keys",
+      "that have a lease now, such as locks, and keys whose old version had a TTL or a lease."
     },
     footer = {
       "  quorate kv revert --prefix users/ --before 5m --dry-run",
@@ -70,13 +70,19 @@ final class RevertCommand extends ResultCommand {
       description =
           "The state to return to: "
               + TimeArgument.FORMS
-              + ", the time of a deletion in the audit log, or a position such as g1:41,g2:17.")
+              + ", the time of the first change to undo, or a position such as g1:41,g2:17.")
   TimeArgument before;
 
   @Option(
       names = "--only-deleted",
       description = "Only bring back deleted keys, and change no key that exists.")
   boolean onlyDeleted;
+
+  @Option(
+      names = "--skip-undecided",
+      description =
+          "Skip keys whose earlier state the kept versions don't show, instead of failing.")
+  boolean skipUndecided;
 
   @Option(names = "--dry-run", description = "List and count the keys without changing them.")
   boolean dryRun;
@@ -99,7 +105,20 @@ final class RevertCommand extends ResultCommand {
     if (confirmation.isSkipped() && !dryRun) {
       return run(admin, before.forRequest(), null);
     }
-    RevertSummary plan = preview(admin);
+    RevertPreview first = page(admin, before.forRequest(), null);
+    RevertSummary plan = preview(admin, first);
+    if (first.warning() != null) {
+      shell.say("warning: " + first.warning());
+    }
+    if (!skipUndecided && (plan.undecided() > 0 || first.warning() != null)) {
+      String advice =
+          "the kept versions don't show the earlier state of all keys; revert the others with --skip-undecided, choose a key's version with `quorate kv rollback`, or restore a backup";
+      if (!dryRun) {
+        shell.err().print(plan.keyLines());
+        throw ErrorCode.REVISION_COMPACTED.error("nothing was changed: " + advice);
+      }
+      shell.say("note: " + advice);
+    }
     if (dryRun || (plan.restored() + plan.deleted() == 0 && !plan.partial())) {
       print(plan, shown -> shown.keyLines() + (dryRun ? "would be: " : "keys: ") + shown);
       warnIfNothingIsRestored(plan);
@@ -111,8 +130,7 @@ final class RevertCommand extends ResultCommand {
     return run(admin, plan.position(), plan.asOf());
   }
 
-  private RevertSummary preview(Admin admin) {
-    RevertPreview first = page(admin, before.forRequest(), null);
+  private RevertSummary preview(Admin admin, RevertPreview first) {
     Map<String, Long> counts = new HashMap<>();
     List<RevertedKey> listed = new ArrayList<>();
     long endNanos = System.nanoTime() + PROMPT_PREVIEW_NANOS;
@@ -133,11 +151,13 @@ final class RevertCommand extends ResultCommand {
         count.applyAsLong(RevertEffect.UNDELETE) + count.applyAsLong(RevertEffect.OVERWRITE),
         count.applyAsLong(RevertEffect.DELETE),
         count.applyAsLong(RevertEffect.SKIP),
+        counts.getOrDefault(RevertEffect.UNDECIDED, 0L),
         first.asOf(),
         first.position(),
         listed,
         null,
-        page.nextStart() != null);
+        page.nextStart() != null,
+        first.warning());
   }
 
   private RevertPreview page(Admin admin, String state, byte @Nullable [] start) {
@@ -146,7 +166,10 @@ final class RevertCommand extends ResultCommand {
   }
 
   private int run(Admin admin, String state, @Nullable String plannedTime) {
-    RevertInfo begun = admin.call(new StartRevert(bytes(prefix), bytes(key), state, onlyDeleted));
+    RevertInfo begun =
+        admin.call(
+            new StartRevert(
+                bytes(prefix), bytes(key), state, onlyDeleted, skipUndecided ? true : null));
     GetRevert request = new GetRevert(begun.job().jobId());
     if (!waitOption.waits) {
       print(
@@ -165,20 +188,25 @@ final class RevertCommand extends ResultCommand {
             ended.restored(),
             ended.deleted(),
             ended.skipped(),
+            0,
             plannedTime == null ? ended.asOf() : plannedTime,
             ended.position(),
             List.of(),
             job.jobId(),
-            false);
+            false,
+            job.warning());
     print(done, shown -> "keys: " + shown);
     shell.out().flush();
+    if (job.warning() != null) {
+      shell.say("warning: " + job.warning());
+    }
     warnIfNothingIsRestored(done);
     if (done.restored() + done.deleted() > 0) {
       shell.say(
           "To undo this: quorate kv revert %s --before %s%s"
               .formatted(
                   keys.option(key == null ? "--prefix" : "--key", named()),
-                  ended.undoPosition(),
+                  UndoState.of(shell, admin, bytes(prefix), bytes(key), ended.undoPosition()),
                   connection.arguments()));
     }
     return ExitCode.OK;
@@ -197,7 +225,7 @@ final class RevertCommand extends ResultCommand {
   }
 
   private void warnIfNothingIsRestored(RevertSummary summary) {
-    if (summary.restored() + summary.skipped() == 0
+    if (summary.restored() + summary.skipped() + summary.undecided() == 0
         && !summary.partial()
         && summary.asOf() != null) {
       shell.say(

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The output of {@code quorate kv revert}.
  *
  * @param deleted keys that were created after the target time
+ * @param undecided of a preview: keys whose earlier state is not known; a job counts them as
+ *     skipped
  * @param asOf the time that was reached; null if a position named the state
  * @param keys of a preview: the first keys of each effect
  * @param jobId null for a preview
@@ -19,11 +21,13 @@ record RevertSummary(
     long restored,
     long deleted,
     long skipped,
+    long undecided,
     @Nullable String asOf,
     String position,
     List<RevertedKey> keys,
     @Nullable String jobId,
-    boolean partial) {
+    boolean partial,
+    @Nullable String warning) {
   String keyLines() {
     StringBuilder lines = new StringBuilder();
     for (RevertedKey key : keys) {
@@ -34,7 +38,7 @@ record RevertSummary(
                   RecordFormatter.text(key.key()),
                   key.effect().equals(RevertEffect.SKIP.text()) ? "  (TTL or lease)" : ""));
     }
-    long others = restored + deleted + skipped - keys.size();
+    long others = restored + deleted + skipped + undecided - keys.size();
     if (others > 0) {
       lines.append("  and ").append(others).append(" more, which a higher --limit lists\n");
     }
@@ -47,7 +51,12 @@ record RevertSummary(
   @Override
   public String toString() {
     return (partial ? "at least " : "")
-        + "%s restored, %s deleted that were created since, %s left alone; as of %s"
-            .formatted(restored, deleted, skipped, asOf == null ? position : asOf);
+        + "%s restored, %s deleted that were created since, %s left alone%s; as of %s"
+            .formatted(
+                restored,
+                deleted,
+                skipped,
+                undecided == 0 ? "" : ", " + undecided + " undecided",
+                asOf == null ? position : asOf);
   }
 }

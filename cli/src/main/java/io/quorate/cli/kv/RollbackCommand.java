@@ -8,6 +8,8 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.WriteResult;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
+import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,7 +33,8 @@ final class RollbackCommand extends KeyCommand {
   @Option(
       names = "--to",
       paramLabel = "ROW",
-      description = "The version to put back (default: the last earlier value).")
+      description =
+          "The version to put back (default: the last different value, unless a gap follows it).")
   @Nullable Long to;
 
   @Option(
@@ -54,10 +57,17 @@ final class RollbackCommand extends KeyCommand {
           "the key has changed, and now has " + newest.label() + "; list its history again");
     }
     HistoryRow row = newest;
-    while (to == null
-        ? row.isCurrent() || row.hasEnded() || row.entry().record() == null
-        : row.number() < to) {
+    boolean crossesGap = row.entry().hasGapAfter();
+    while (to == null ? !isOtherValue(row, newest) : row.number() < to) {
       row = next(rows);
+      crossesGap |= row.entry().hasGapAfter();
+    }
+    if (crossesGap && to == null) {
+      throw CliException.notFound(
+          "the key's previous value is not known, because its history has a gap; the last different value that was kept is %s; put it back with --to %s"
+              .formatted(row.label(), row.number()));
+    } else if (crossesGap) {
+      shell.say("note: the history has a gap, so it lacks some changes after row " + row.number());
     }
     KeyValue version = row.entry().record();
     if (version == null) {
@@ -77,11 +87,26 @@ final class RollbackCommand extends KeyCommand {
     return ExitCode.OK;
   }
 
+  /** An equal value differs from a current one that has a TTL or a lease, if it had neither. */
+  private static boolean isOtherValue(HistoryRow row, HistoryRow newest) {
+    KeyValue earlier = row.entry().record();
+    KeyValue current = newest.isCurrent() ? newest.entry().record() : null;
+    return earlier != null
+        && !row.hasEnded()
+        && (current == null
+            || !Arrays.equals(earlier.requireValue(), current.requireValue())
+            || (lasts(earlier) && !lasts(current)));
+  }
+
+  private static boolean lasts(KeyValue version) {
+    return version.end().equals(Entry.End.NEVER);
+  }
+
   private HistoryRow next(Iterator<HistoryRow> rows) {
     if (!rows.hasNext()) {
       throw to == null
           ? CliException.notFound(
-              "the key's history has no earlier value; beyond the history window, only `quorate kv version-rule` keeps versions")
+              "the key's history has no earlier value that differs; beyond the history window, only `quorate kv version-rule` keeps versions")
           : HistoryRow.missing(to);
     }
     return rows.next();

@@ -86,6 +86,9 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
     if (operation instanceof ReadOperation.Count count) {
       return OVERHEAD_BYTES + count.start().length + count.end().length;
     }
+    if (operation instanceof ReadOperation.KeptDifferences kept) {
+      return OVERHEAD_BYTES + bytesOf(kept.keys()) + kept.rules().bytes();
+    }
     if (operation instanceof ReadOperation.EndPolls polls) {
       return OVERHEAD_BYTES + polls.start().length + polls.end().length;
     }

@@ -47,6 +47,7 @@ public record GrpcHistory(DataPlane plane) {
     HistoryItem.Builder item =
         HistoryItem.newBuilder()
             .setRevision(record.getModRevision())
+            .setGapAfter(version.hasGapAfter())
             .setModifiedAtMs(record.getModifiedAtMs());
     if (record.hasModifiedBy()) {
       item.setModifiedBy(record.getModifiedBy());

@@ -75,6 +75,9 @@ public record HistoryRoute(DataPlane plane) {
     if (isKept) {
       json.writeBooleanField("kept", true);
     }
+    if (version.hasGapAfter()) {
+      json.writeBooleanField("gap_after", true);
+    }
     if (!version.isDeletion()) {
       json.writeFieldName("record");
       out.object(version.entry(), true);

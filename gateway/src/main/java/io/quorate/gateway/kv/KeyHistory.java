@@ -125,7 +125,14 @@ record KeyHistory(Dispatcher dispatcher, int tenantId, byte[] key, long deadline
     }
     return read((shard, epoch) ->
             new ReadOperation.KeptVersions(
-                tenantId, shard, epoch, from.upTo() + 1, from.kept(), limit, key))
+                tenantId,
+                shard,
+                epoch,
+                from.upTo() + 1,
+                from.kept(),
+                limit,
+                key,
+                dispatcher.routing().table().hasLastingUndo()))
         .map(
             page ->
                 new Page(

@@ -120,8 +120,10 @@ sealed interface ReadPoint {
    * @param timeMs by {@code wallClockMs}
    * @param searchFromMs where the search for a time without incomplete transactions began; 0 after
    *     it has found none
+   * @param isExact whether the times of the changes decide between two marks
    */
-  record Past(long timeMs, LongSupplier wallClockMs, long searchFromMs) implements ReadPoint {
+  record Past(long timeMs, LongSupplier wallClockMs, long searchFromMs, boolean isExact)
+      implements ReadPoint {
     /** With the spacing of the marks, this keeps the error below a second. */
     private static final long MAX_CLOCK_SKEW_MS = 750;
 
@@ -133,6 +135,15 @@ sealed interface ReadPoint {
 
     Past(long timeMs, LongSupplier wallClockMs) {
       this(timeMs, wallClockMs, timeMs);
+    }
+
+    Past(long timeMs, LongSupplier wallClockMs, long searchFromMs) {
+      this(timeMs, wallClockMs, searchFromMs, false);
+    }
+
+    /** The state with exactly the changes whose times are earlier than this one. */
+    Past justBefore() {
+      return new Past(timeMs - 1, wallClockMs, 0, true);
     }
 
     /**
@@ -181,7 +192,7 @@ sealed interface ReadPoint {
     private Future<Chosen> revisionsAt(
         Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long ms, long deadlineNanos) {
       ReadOperation.RevisionAt at =
-          new ReadOperation.RevisionAt(tenantId, dispatcher.routing().table().epoch(), ms);
+          new ReadOperation.RevisionAt(tenantId, dispatcher.routing().table().epoch(), ms, isExact);
       long sentMs = wallClockMs.getAsLong();
       List<Future<ReadResult.PastRevision>> replies =
           groups.stream()

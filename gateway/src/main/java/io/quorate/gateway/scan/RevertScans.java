@@ -3,13 +3,18 @@ package io.quorate.gateway.scan;
 import io.quorate.client.admin.RevertPreview;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.scan.ScanRange;
+import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.TimeText;
 import io.quorate.proto.time.Timestamps;
 import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
@@ -40,17 +45,102 @@ public final class RevertScans {
   private final Dispatcher dispatcher;
   private final TenantMeters meters;
   private final long timeoutNanos;
+  private final KeptPreviews kept;
+  private final RevertTimes times;
   private final BufferBudget memory = new BufferBudget(4L * PREVIEW_BYTES);
 
   public RevertScans(Dispatcher dispatcher, TenantMeters meters, int timeoutMs) {
     this.dispatcher = dispatcher;
     this.meters = meters;
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    this.kept = new KeptPreviews(dispatcher, meters, timeoutNanos);
+    this.times = new RevertTimes(dispatcher, timeoutNanos);
   }
 
-  /** Adds the revisions of an earlier state and of the current one to a scope. */
+  /**
+   * Adds an earlier state and the current one to a scope. If the history lacks a time, the kept
+   * versions stand in for it.
+   *
+   * @param scope has the time of a position, if that is known
+   */
   public Future<RevertScope> resolve(RevertScope scope, String before) {
-    ReadPoint point = ReadPoint.before(before);
+    if (!dispatcher.routing().table().hasLastingUndo()) {
+      return resolve(scope, ReadPoint.before(before));
+    }
+    RevertScope atomic = scope.toBuilder().setMayBeAtomic(true).build();
+    long nowMs = System.currentTimeMillis();
+    if (Positions.looksLike(before)) {
+      return resolveOrKept(
+          atomic, ReadPoint.before(before), scope.getAsOfMs() == 0 ? 0 : scope.getAsOfMs() + 1);
+    }
+    long timeMs = TimeText.parse("before", before, nowMs).toEpochMilli();
+    if (timeMs > 0 && nowMs - timeMs > ReadOperation.Scan.MAX_AGE_MS && kept.hasRule(scope)) {
+      meters.requireMore(scope.getTenantId(), 1);
+      return kept.resolve(atomic, timeMs, budget(1));
+    }
+    ReadPoint.Past past = (ReadPoint.Past) ReadPoint.before(before);
+    // An age names no change, so it gets a state that all groups had at one instant.
+    return resolveOrKept(
+        atomic, TimeSpan.parseMs(before.strip()).isPresent() ? past : past.justBefore(), timeMs);
+  }
+
+  /**
+   * @param beforeMs 0 if the point's time is not known
+   */
+  private Future<RevertScope> resolveOrKept(RevertScope scope, ReadPoint point, long beforeMs) {
+    return resolve(scope, point)
+        .recover(
+            failure -> {
+              if (Problems.codeOf(failure) != ErrorCode.REVISION_COMPACTED) {
+                return Future.failedFuture(failure);
+              }
+              return beforeMs != 0 && kept.hasRule(scope)
+                  ? kept.resolve(scope, beforeMs, budget(1))
+                  : times.beyondHistory(
+                      scope,
+                      kept.hasRule(scope)
+                          ? "that position is no longer in the history, and kept versions need a time instead"
+                          : "that state is not in the history, and no version rule covers these keys");
+            });
+  }
+
+  /**
+   * Fails if the kept versions leave a key open. It looks only at the first keys, and the job at
+   * all.
+   */
+  public Future<RevertScope> requireDecided(RevertScope scope) {
+    if (!scope.hasKept() || scope.getSkipUndecided()) {
+      return Future.succeededFuture(scope);
+    }
+    return preview(scope, RevertWorks.start(scope), Limits.MAX_SCAN_ROWS)
+        .compose(
+            page ->
+                KeptPreviews.obstacle(page)
+                    .map(reason -> times.beyondHistory(scope, reason))
+                    .orElseGet(() -> Future.succeededFuture(scope)));
+  }
+
+  /**
+   * Adds the time that names the state of a first page for as long as a rule keeps its versions.
+   */
+  public Future<RevertPreview> withChangeTime(RevertScope scope, RevertPreview page) {
+    if (scope.hasKept() || !kept.coversAll(scope)) {
+      return Future.succeededFuture(page);
+    }
+    return times
+        .firstChangeMs(scope)
+        .map(
+            ms ->
+                new RevertPreview(
+                    page.asOf(),
+                    page.position(),
+                    page.items(),
+                    page.nextStart(),
+                    Timestamps.orNull(ms),
+                    null));
+  }
+
+  private Future<RevertScope> resolve(RevertScope scope, ReadPoint point) {
     meters.requireMore(scope.getTenantId(), 1);
     ScanRange range = new ScanRange(RevertWorks.start(scope), RevertWorks.end(scope), true, false);
     return Future.succeededFuture()
@@ -82,23 +172,24 @@ public final class RevertScans {
    * @param start a key within the scope
    */
   public Future<RevertPreview> preview(RevertScope scope, byte[] start, int limit) {
-    PreviewPage page =
-        new PreviewPage(
-            scope,
-            new ScanRange(
-                start,
-                RevertWorks.end(scope),
-                false,
-                false,
-                dispatcher.routing().table().hasKeyPurges()),
-            limit);
+    ScanRange range =
+        new ScanRange(
+            start,
+            RevertWorks.end(scope),
+            false,
+            false,
+            dispatcher.routing().table().hasKeyPurges());
     BufferBudget.Share share = memory.of(scope.getTenantId());
     if (!share.reserve(PREVIEW_BYTES)) {
       throw ErrorCode.OVERLOADED.error(
           "too many previews are in progress at this gateway; retry later");
     }
-    return Future.succeededFuture(page)
-        .compose(PreviewPage::fill)
+    return Future.succeededFuture()
+        .compose(
+            now ->
+                scope.hasKept()
+                    ? kept.page(scope, start, limit, nanoTime() + PAGE_NANOS)
+                    : new PreviewPage(scope, range, limit).fill())
         .andThen(ended -> share.release(PREVIEW_BYTES));
   }
 

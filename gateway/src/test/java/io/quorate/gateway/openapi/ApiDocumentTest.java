@@ -150,7 +150,7 @@ final class ApiDocumentTest {
   void theLastPageOfAPreviewHasNullAsItsNextStart() {
     JsonObject page =
         new JsonObject(
-            "{\"as_of\": null, \"position\": \"g1:7\", \"items\": [], \"next_start\": null}");
+            "{\"as_of\": null, \"position\": \"g1:7\", \"items\": [], \"next_start\": null, \"changed_at\": null, \"warning\": null}");
     JsonObject preview = JsonObject.of("$ref", "#/components/schemas/RevertPreview");
 
     assertThat(new Schemas(DOCUMENT).errors(preview, page)).isEmpty();

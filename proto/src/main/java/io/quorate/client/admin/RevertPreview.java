@@ -8,16 +8,33 @@ import org.jspecify.annotations.Nullable;
 public record RevertPreview(
     @Schema(value = "The time of that state; null if a position named it", format = "date-time")
         @Nullable String asOf,
-    @Schema("That state's revision in each group") String position,
+    @Schema("That state's revision in each group, or a time if it comes from kept versions")
+        String position,
     List<RevertedKey> items,
-    @Schema("Where the next page starts; null at the end") byte @Nullable [] nextStart) {
+    @Schema("Where the next page starts; null at the end") byte @Nullable [] nextStart,
+    @Schema(
+            value =
+                "On the first page for a position, if a version rule covers the keys: the time of their next change. As `before`, it outlasts the history window",
+            format = "date-time")
+        @Nullable String changedAt,
+    @Schema("Why the list may lack deleted keys; the revert then needs `skip_undecided`")
+        @Nullable String warning) {
+  /** Creates a page without a time of change and a warning. */
+  public RevertPreview(
+      @Nullable String asOf,
+      String position,
+      List<RevertedKey> items,
+      byte @Nullable [] nextStart) {
+    this(asOf, position, items, nextStart, null, null);
+  }
+
   /** What a revert or a restore in place would do to a key. */
   public record RevertedKey(
       byte[] key,
       @Schema(
               value =
-                  "`skip`: the key has a lease, or its earlier version had a lease or, in a revert, a TTL",
-              values = {"undelete", "overwrite", "delete", "skip"})
+                  "`skip`: the key has a lease, or its earlier version had a lease or, in a revert, a TTL. `undecided`: the kept versions don't show its earlier state",
+              values = {"undelete", "overwrite", "delete", "skip", "undecided"})
           String effect) {
     @Override
     public String toString() {

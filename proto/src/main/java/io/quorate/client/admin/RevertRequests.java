@@ -6,13 +6,16 @@ import io.quorate.proto.time.TimeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Requests that give keys of the caller's tenant their earlier versions, from the history. */
+/**
+ * Requests that give keys of the caller's tenant their earlier versions, from the history or from
+ * kept versions.
+ */
 @RequiredPermission(Permission.DATA_WRITE)
 public interface RevertRequests {
   String BEFORE =
       "The state to return to: "
           + TimeText.FORMS
-          + ", or a position such as g1:41,g2:17. The time of a deletion in the audit log means the state before that deletion.";
+          + ", or a position such as g1:41,g2:17. The time of a change, or of a deletion in the audit log, means the state before it.";
   int MAX_BEFORE = 16_384;
 
   @RequiredPermission(Permission.DATA_READ)
@@ -55,8 +58,16 @@ public interface RevertRequests {
           byte @Nullable [] prefix,
       @Schema("Revert this key instead") byte @Nullable [] key,
       @Schema(value = BEFORE, maxLength = MAX_BEFORE, example = "1s") String before,
-      @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted)
+      @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted,
+      @Schema("Skip the keys whose earlier state the kept versions don't show, instead of failing")
+          @Nullable Boolean skipUndecided)
       implements AdminRequest<RevertInfo> {
+    /** Creates a request that fails if a key is undecided. */
+    public StartRevert(
+        byte @Nullable [] prefix, byte @Nullable [] key, String before, boolean onlyDeleted) {
+      this(prefix, key, before, onlyDeleted, null);
+    }
+
     @Override
     public String toString() {
       return RecordText.of(this);

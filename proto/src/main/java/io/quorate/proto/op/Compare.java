@@ -141,7 +141,12 @@ public sealed interface Compare {
     CREATE_REVISION(2),
     MOD_REVISION(3),
     /** The id of the lease that the key is attached to. */
-    LEASE(4);
+    LEASE(4),
+    /**
+     * Only for reverts, from the format level {@code LONG_RUNNING} on. It equals each revision of
+     * the key's group after which the key was neither written nor deleted.
+     */
+    UNTOUCHED_SINCE(9);
 
     private static final Field[] ALL = values();
 
@@ -157,7 +162,7 @@ public sealed interface Compare {
     }
 
     static Field ofCode(int code) {
-      return ALL[code - 1];
+      return code == UNTOUCHED_SINCE.code ? UNTOUCHED_SINCE : ALL[code - 1];
     }
   }
 

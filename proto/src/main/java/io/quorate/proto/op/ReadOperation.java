@@ -101,8 +101,45 @@ public sealed interface ReadOperation {
    * Finds the revision that the group had at a past time.
    *
    * @param timeMs Unix time
+   * @param isExact whether the revision has all of the tenant's changes up to that millisecond; it
+   *     needs the format level {@code LONG_RUNNING}
    */
-  record RevisionAt(int tenantId, long epoch, long timeMs) implements ReadOperation {}
+  record RevisionAt(int tenantId, long epoch, long timeMs, boolean isExact)
+      implements ReadOperation {
+    /** As the time of an exact read, finds the earliest time of the tenant's history. */
+    public static final long EARLIEST = 0;
+
+    public RevisionAt(int tenantId, long epoch, long timeMs) {
+      this(tenantId, epoch, timeMs, false);
+    }
+  }
+
+  /**
+   * Compares the keys of a range with what their kept versions show for an earlier time. It needs
+   * the format level {@code LONG_RUNNING}. The result is a page whose values name what a revert
+   * would do. If there is more, its last entry only has the key at which to continue.
+   *
+   * @param keys the range, its revision and the limits of the page
+   * @param beforeMs the changes of this time and later are undone
+   * @param rules those that have applied since then
+   */
+  record KeptDifferences(Scan keys, long beforeMs, VersionRules rules, boolean onlyDeleted)
+      implements ReadOperation {
+    @Override
+    public int tenantId() {
+      return keys.tenantId();
+    }
+
+    @Override
+    public long epoch() {
+      return keys.epoch();
+    }
+
+    @Override
+    public long revision() {
+      return keys.revision();
+    }
+  }
 
   /**
    * Relates a revision to the tenant's transactions over several groups, which all groups apply in
@@ -128,10 +165,23 @@ public sealed interface ReadOperation {
    * @param below leaves out those of this revision and later, unless a restore has brought them
    * @param skip leaves out this many of the rest
    * @param limit may be 0, to learn whether there are any
+   * @param withGaps whether gaps are marked; it needs the format level {@code LONG_RUNNING}
    */
   record KeptVersions(
-      int tenantId, int shard, long epoch, long below, int skip, int limit, byte[] key)
-      implements ReadOperation {}
+      int tenantId,
+      int shard,
+      long epoch,
+      long below,
+      int skip,
+      int limit,
+      byte[] key,
+      boolean withGaps)
+      implements ReadOperation {
+    public KeptVersions(
+        int tenantId, int shard, long epoch, long below, int skip, int limit, byte[] key) {
+      this(tenantId, shard, epoch, below, skip, limit, key, false);
+    }
+  }
 
   /**
    * Counts the keys of a range in one shard, for as long as the server's time budget lasts.

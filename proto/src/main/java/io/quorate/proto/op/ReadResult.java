@@ -136,8 +136,13 @@ public sealed interface ReadResult {
    *
    * @param timeMs the leader's Unix time; 0 if it is not known
    * @param entry of a deletion, only the key, the mod revision and the modification
+   * @param hasGapAfter whether changes between this one and the next newer one were not kept
    */
-  record TimedVersion(long timeMs, Entry entry) {
+  record TimedVersion(long timeMs, Entry entry, boolean hasGapAfter) {
+    public TimedVersion(long timeMs, Entry entry) {
+      this(timeMs, entry, false);
+    }
+
     public boolean isDeletion() {
       return entry.version() == 0;
     }

@@ -11,6 +11,8 @@ public final class ReadRoutes {
       return new int[] {get.shard()};
     } else if (read instanceof ReadOperation.Scan scan) {
       return scan.shards();
+    } else if (read instanceof ReadOperation.KeptDifferences kept) {
+      return kept.keys().shards();
     } else if (read instanceof ReadOperation.Changes changes) {
       return changes.shards();
     } else if (read instanceof ReadOperation.Count count) {

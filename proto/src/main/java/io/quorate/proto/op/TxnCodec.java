@@ -19,6 +19,7 @@ import java.util.List;
  *          | 5 end:bytes compare                                      (of a range; not nested)
  *          | 6 relation:u8 key:bytes number:i64                       (of the value as a counter)
  *          | 7 to 8 relation:u8 start:bytes end:bytes number:i64      (count, digest)
+ *          | 9 relation:u8 key:bytes revision:varint                  (untouched since)
  * relation = 0 (=) | 1 (!=) | 2 (&lt;) | 3 (&lt;=) | 4 (&gt;) | 5 (&gt;=)
  * step     = 0 key:bytes withoutValue:u8 (get)   | 1 key:bytes value:bytes (put)
  *          | 2 key:bytes (delete)                | 3 start:bytes end:bytes (delete range)
@@ -109,7 +110,7 @@ final class TxnCodec {
   }
 
   private static Compare compare(ByteReader in) {
-    int field = in.boundedVarint("field of a comparison", OF_DIGEST);
+    int field = in.boundedVarint("field of a comparison", Compare.Field.UNTOUCHED_SINCE.code());
     return switch (field) {
       case OF_RANGE -> {
         byte[] end = bound("end", in);

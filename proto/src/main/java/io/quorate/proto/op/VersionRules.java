@@ -2,8 +2,10 @@ package io.quorate.proto.op;
 
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.bytes.MalformedException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * longest prefix applies to a key. Immutable.
  *
  * <pre>
- * rules = count:varint (prefix:bytes versions:varint){count}
+ * rules = [64 (merges equal values)] count:varint (prefix:bytes versions:varint){count}
  * </pre>
+ *
+ * @param mergesEqual whether consecutive equal values are kept as one version; it needs the format
+ *     level {@code LONG_RUNNING}
  */
-public record VersionRules(List<Rule> rules) {
+public record VersionRules(List<Rule> rules, boolean mergesEqual) {
   public static final VersionRules NONE = new VersionRules(List.of());
 
   public static final int MAX_VERSIONS = 100;
@@ -22,6 +27,9 @@ public record VersionRules(List<Rule> rules) {
 
   /** Of all prefixes together. A write of several keys carries all rules into the log. */
   public static final int MAX_PREFIX_BYTES = 2 << 10;
+
+  /** No count of rules begins with this. */
+  private static final int MERGES_EQUAL = 64;
 
   /**
    * The rule for a prefix.
@@ -37,6 +45,26 @@ public record VersionRules(List<Rule> rules) {
 
   public VersionRules {
     rules = List.copyOf(rules);
+    mergesEqual = mergesEqual && !rules.isEmpty();
+  }
+
+  public VersionRules(List<Rule> rules) {
+    this(rules, false);
+  }
+
+  /** Whether each key with a prefix has its versions kept. */
+  public boolean keepsAll(byte[] prefix) {
+    return versionsOf(prefix, 0) > 0 && within(prefix).allMatch(rule -> rule.versions() > 0);
+  }
+
+  /** Whether some key with a prefix has its versions kept. */
+  public boolean keepsAny(byte[] prefix) {
+    return versionsOf(prefix, 0) > 0 || within(prefix).anyMatch(rule -> rule.versions() > 0);
+  }
+
+  private Stream<Rule> within(byte[] prefix) {
+    Rule outer = new Rule(prefix, 0);
+    return rules.stream().filter(rule -> outer.covers(rule.prefix(), 0));
   }
 
   /** The number of versions of the key that begins at an offset of an array; 0 if none are kept. */
@@ -48,7 +76,7 @@ public record VersionRules(List<Rule> rules) {
   /** The rules that a write of one key needs. */
   public VersionRules only(byte[] key) {
     Rule rule = ruleOf(key, 0);
-    return rule == null ? NONE : new VersionRules(List.of(rule));
+    return rule == null ? NONE : new VersionRules(List.of(rule), mergesEqual);
   }
 
   private @Nullable Rule ruleOf(byte[] bytes, int offset) {
@@ -63,19 +91,26 @@ public record VersionRules(List<Rule> rules) {
   }
 
   /** An upper bound of its encoded size. */
-  int bytes() {
-    int bytes = 1;
+  public int bytes() {
+    int bytes = mergesEqual ? 2 : 1;
     for (Rule rule : rules) {
       bytes += rule.prefix().length + 4;
     }
     return bytes;
   }
 
-  ByteWriter write(ByteWriter out) {
+  public ByteWriter write(ByteWriter out) {
+    if (mergesEqual) {
+      out.u8(MERGES_EQUAL);
+    }
     return out.list(rules, (rule, to) -> to.bytes(rule.prefix()).varint(rule.versions()));
   }
 
-  static VersionRules read(ByteReader in) {
+  public static VersionRules read(ByteReader in) {
+    boolean mergesEqual = in.peek() == MERGES_EQUAL;
+    if (mergesEqual) {
+      in.u8();
+    }
     List<Rule> rules =
         in.list(
             "rules",
@@ -84,6 +119,9 @@ public record VersionRules(List<Rule> rules) {
                 new Rule(
                     rule.bytes("prefix", MAX_PREFIX_BYTES),
                     rule.boundedVarint("versions", MAX_VERSIONS)));
-    return rules.isEmpty() ? NONE : new VersionRules(rules);
+    if (mergesEqual && rules.isEmpty()) {
+      throw new MalformedException("equal values are merged without a rule");
+    }
+    return rules.isEmpty() ? NONE : new VersionRules(rules, mergesEqual);
   }
 }

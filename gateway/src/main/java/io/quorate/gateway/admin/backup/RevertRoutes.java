@@ -97,8 +97,14 @@ public record RevertRoutes(
     return resolve(scope, request.before())
         .compose(
             resolved ->
-                scans.preview(
-                    resolved, start, Objects.requireNonNullElse(request.limit(), USUAL_LIMIT)));
+                scans
+                    .preview(
+                        resolved, start, Objects.requireNonNullElse(request.limit(), USUAL_LIMIT))
+                    .compose(
+                        page ->
+                            request.start() == null && Positions.looksLike(request.before())
+                                ? scans.withChangeTime(resolved, page)
+                                : Future.succeededFuture(page)));
   }
 
   private Future<RevertInfo> start(Call<StartRevert> call, KeyedRateLimiter starts) {
@@ -115,6 +121,13 @@ public record RevertRoutes(
           "the tenant has started too many reverts; retry in a few seconds");
     }
     return resolve(scope, request.before())
+        .map(
+            resolved ->
+                resolved.toBuilder()
+                    .setSkipUndecided(
+                        resolved.hasKept() && Boolean.TRUE.equals(request.skipUndecided()))
+                    .build())
+        .compose(scans::requireDecided)
         .compose(
             resolved -> client.change(call.actor(), CatalogChange.newBuilder().setRevert(resolved)))
         .map(changed -> info(changed.getJob()));
@@ -178,7 +191,9 @@ public record RevertRoutes(
         done.getDeleted(),
         done.getSkipped(),
         Timestamps.orNull(scope.getAsOfMs()),
-        Positions.of(scope.getTargetMap()).text(),
+        scope.hasKept()
+            ? Timestamps.of(scope.getKept().getBeforeMs())
+            : Positions.of(scope.getTargetMap()).text(),
         Positions.of(scope.getReplacedMap()).text(),
         info.state().equals("failed") ? job.getResult() : null);
   }

@@ -2,13 +2,16 @@ package io.quorate.proto.catalog;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Handover;
+import io.quorate.internal.v1.KeptTarget;
 import io.quorate.internal.v1.RevertScopeOrBuilder;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.internal.v1.RevertWorkOrBuilder;
 import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.VersionRules;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -77,8 +80,14 @@ public final class RevertWorks {
   /** Whether a job waits for a step's result. Until it writes, any of its groups can fail it. */
   public static boolean awaits(RevertWorkOrBuilder work, RevertStep step) {
     return step.getWriting() == work.getWriting()
+        && step.getAtomic() == work.getAtomic()
         && step.getEpoch() == work.getHandover().getEpoch()
         && (work.getGroupsList().contains(step.getGroupId())
             || (!work.getWriting() && !step.getError().isEmpty()));
+  }
+
+  /** The rules that have applied since the time of a state. */
+  public static VersionRules rules(KeptTarget state) {
+    return VersionRules.read(new ByteReader(state.getRules().toByteArray()));
   }
 }

@@ -142,7 +142,8 @@ public final class WorkEstimates {
     } else if (plain instanceof ReadOperation.Scan scan) {
       int magnitude = 1 + Integer.numberOfLeadingZeros(scan.limit()) / 2;
       return READ | RANGE | magnitude | (scan.keysOnly() ? WITHOUT_VALUES : 0);
-    } else if (plain instanceof ReadOperation.Count) {
+    } else if (plain instanceof ReadOperation.Count
+        || plain instanceof ReadOperation.KeptDifferences) {
       return READ | RANGE | WITHOUT_VALUES;
     } else if (plain instanceof ReadOperation.Versions
         || plain instanceof ReadOperation.KeptVersions

@@ -14,6 +14,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.TransactionPart;
+import io.quorate.proto.op.VersionRules;
 import java.util.List;
 
 /**
@@ -42,6 +43,8 @@ import java.util.List;
  *           | 12 tenant:varint shard:varint epoch:varint revision:varint limit:varint key:bytes
  *           | 13 tenant:varint shard:varint epoch:varint revision:varint upTo:varint
  *           | 14 tenant:varint shard:varint epoch:varint below:varint skip:varint limit:varint key:bytes
+ *           | 20 (as 14, and it marks gaps) | 21 (as 6, and exact)
+ *           | 22 (as 2) beforeMs:varint rules onlyDeleted:u8
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
@@ -56,6 +59,7 @@ import java.util.List;
  *           | 14 revision:varint more:u8 count:varint entry{count} lastCommit:varint
  *           | 15 upTo:varint count:varint change{count}
  *             count:varint (revision:varint transactionId:varint parts:varint){count}
+ *           | 20 (as 12) gapAfter:u8{count}
  * lease     = id:varint ttlMs:varint remainingMs:varint
  * entry, change: see {@link RecordFrames}
  * </pre>
@@ -75,6 +79,9 @@ public final class ReadFrames {
   private static final int VERSIONS = 12;
   private static final int COMMITS = 13;
   private static final int KEPT_VERSIONS = 14;
+  private static final int KEPT_WITH_GAPS = 20;
+  private static final int EXACT_REVISION_AT = 21;
+  private static final int KEPT_DIFFERENCES = 22;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -91,6 +98,7 @@ public final class ReadFrames {
   private static final int COMMIT_POINT = 13;
   private static final int PAGE_AFTER_COMMIT = 14;
   private static final int CHANGED_IN_PARTS = 15;
+  private static final int VERSIONS_WITH_GAPS = 20;
 
   /** The bytes of an entry's lengths and revisions. */
   private static final int USUAL_ENTRY_OVERHEAD = 24;
@@ -161,10 +169,10 @@ public final class ReadFrames {
       out.u8(GET).varint(get.tenantId()).varint(get.shard()).varint(get.epoch());
       out.varint(get.revision()).u8(get.withoutValue() ? 1 : 0).bytes(get.key());
     } else if (operation instanceof ReadOperation.Scan scan) {
-      out.u8(SCAN).varint(scan.tenantId()).varint(scan.epoch()).varint(scan.revision());
-      writeShards(scan.shards(), out);
-      out.bytes(scan.start()).bytes(scan.end()).varint(scan.limit()).varint(scan.maxBytes());
-      out.u8((scan.keysOnly() ? 1 : 0) | (scan.reverse() ? 2 : 0) | (scan.listsPurged() ? 4 : 0));
+      writeScan(scan, out.u8(SCAN));
+    } else if (operation instanceof ReadOperation.KeptDifferences kept) {
+      writeScan(kept.keys(), out.u8(KEPT_DIFFERENCES));
+      kept.rules().write(out.varint(kept.beforeMs())).u8(kept.onlyDeleted() ? 1 : 0);
     } else if (operation instanceof ReadOperation.Changes changes) {
       out.u8(CHANGES).varint(changes.tenantId()).varint(changes.epoch()).varint(changes.after());
       writeShards(changes.shards(), out);
@@ -182,7 +190,8 @@ public final class ReadFrames {
     } else if (operation instanceof ReadOperation.Leases leases) {
       LeaseFrames.write(leases, out.u8(LEASES));
     } else if (operation instanceof ReadOperation.RevisionAt at) {
-      out.u8(REVISION_AT).varint(at.tenantId()).varint(at.epoch()).varint(at.timeMs());
+      out.u8(at.isExact() ? EXACT_REVISION_AT : REVISION_AT);
+      out.varint(at.tenantId()).varint(at.epoch()).varint(at.timeMs());
     } else if (operation instanceof ReadOperation.Count count) {
       TenantFrames.write(count, out.u8(COUNT));
     } else if (operation instanceof ReadOperation.WithRevision wrapped) {
@@ -194,10 +203,17 @@ public final class ReadFrames {
     } else if (operation instanceof ReadOperation.Versions versions) {
       TenantFrames.write(versions, out.u8(VERSIONS));
     } else if (operation instanceof ReadOperation.KeptVersions kept) {
-      TenantFrames.write(kept, out.u8(KEPT_VERSIONS));
+      TenantFrames.write(kept, out.u8(kept.withGaps() ? KEPT_WITH_GAPS : KEPT_VERSIONS));
     } else if (operation instanceof ReadOperation.Commits commits) {
       TenantFrames.write(commits, out.u8(COMMITS));
     }
+  }
+
+  private static void writeScan(ReadOperation.Scan scan, ByteWriter out) {
+    out.varint(scan.tenantId()).varint(scan.epoch()).varint(scan.revision());
+    writeShards(scan.shards(), out);
+    out.bytes(scan.start()).bytes(scan.end()).varint(scan.limit()).varint(scan.maxBytes());
+    out.u8((scan.keysOnly() ? 1 : 0) | (scan.reverse() ? 2 : 0) | (scan.listsPurged() ? 4 : 0));
   }
 
   private static void writeShards(int[] shards, ByteWriter out) {
@@ -245,18 +261,23 @@ public final class ReadFrames {
       case CHANGES -> readChanges(in);
       case LEASE -> LeaseFrames.lease(in);
       case LEASES -> LeaseFrames.leases(in);
-      case REVISION_AT -> new ReadOperation.RevisionAt(tenant(in), in.varint(), in.varint());
+      case REVISION_AT, EXACT_REVISION_AT ->
+          new ReadOperation.RevisionAt(
+              tenant(in), in.varint(), in.varint(), kind == EXACT_REVISION_AT);
+      case KEPT_DIFFERENCES ->
+          new ReadOperation.KeptDifferences(
+              readScan(in), in.varint(), VersionRules.read(in), in.flag());
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);
       case VERSIONS -> TenantFrames.versions(in);
-      case KEPT_VERSIONS -> TenantFrames.keptVersions(in);
+      case KEPT_VERSIONS, KEPT_WITH_GAPS -> TenantFrames.keptVersions(in, kind == KEPT_WITH_GAPS);
       case COMMITS -> TenantFrames.commits(in);
       case END_POLLS -> TenantFrames.endPolls(in);
       default -> throw new MalformedException("unknown read kind " + kind);
     };
   }
 
-  private static ReadOperation readScan(ByteReader in) {
+  private static ReadOperation.Scan readScan(ByteReader in) {
     int tenantId = tenant(in);
     long epoch = in.varint();
     long revision = in.varint();
@@ -355,7 +376,11 @@ public final class ReadFrames {
     } else if (result instanceof ReadResult.TenantState state) {
       TenantFrames.write(state, out.u8(STATE_FOUND));
     } else if (result instanceof ReadResult.VersionPage page) {
-      TenantFrames.write(page, withAuthors, out.u8(VERSION_PAGE));
+      boolean hasGaps = TenantFrames.hasGaps(page);
+      TenantFrames.write(page, withAuthors, out.u8(hasGaps ? VERSIONS_WITH_GAPS : VERSION_PAGE));
+      if (hasGaps) {
+        TenantFrames.writeGaps(page, out);
+      }
     }
   }
 
@@ -400,6 +425,7 @@ public final class ReadFrames {
       case PAST_REVISION -> new ReadResult.PastRevision(in.varint(), in.varint(), in.varint());
       case COUNTED -> TenantFrames.counted(in);
       case VERSION_PAGE -> TenantFrames.versionPage(in);
+      case VERSIONS_WITH_GAPS -> TenantFrames.versionPageWithGaps(in);
       case STATE_FOUND -> TenantFrames.stateFound(in);
       default -> throw new MalformedException("unknown result kind " + kind);
     };

@@ -6,6 +6,8 @@ import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Encoding of counts, of versions, and of the reads of a tenant's revisions, within {@link
@@ -88,7 +90,7 @@ final class TenantFrames {
     out.varint(read.below()).varint(read.skip()).varint(read.limit()).bytes(read.key());
   }
 
-  static ReadOperation keptVersions(ByteReader in) {
+  static ReadOperation keptVersions(ByteReader in, boolean withGaps) {
     return new ReadOperation.KeptVersions(
         tenant(in),
         shard(in),
@@ -96,7 +98,8 @@ final class TenantFrames {
         in.varint(),
         in.boundedVarint("skip", Integer.MAX_VALUE),
         in.boundedVarint("limit", ReadOperation.Versions.MAX_LIMIT),
-        in.bytes("key", Limits.MAX_KEY_BYTES));
+        in.bytes("key", Limits.MAX_KEY_BYTES),
+        withGaps);
   }
 
   static void write(ReadResult.VersionPage page, boolean withAuthors, ByteWriter out) {
@@ -107,7 +110,29 @@ final class TenantFrames {
             RecordFrames.writeEntry(version.entry(), withAuthors, to.varint(version.timeMs())));
   }
 
-  static ReadResult versionPage(ByteReader in) {
+  static void writeGaps(ReadResult.VersionPage page, ByteWriter out) {
+    page.versions().forEach(version -> out.u8(version.hasGapAfter() ? 1 : 0));
+  }
+
+  static boolean hasGaps(ReadResult.VersionPage page) {
+    return page.versions().stream().anyMatch(ReadResult.TimedVersion::hasGapAfter);
+  }
+
+  static ReadResult versionPageWithGaps(ByteReader in) {
+    ReadResult.VersionPage plain = versionPage(in);
+    List<ReadResult.TimedVersion> marked = new ArrayList<>();
+    plain
+        .versions()
+        .forEach(
+            version ->
+                marked.add(
+                    new ReadResult.TimedVersion(version.timeMs(), version.entry(), in.flag())));
+    ReadResult.VersionPage page = new ReadResult.VersionPage(plain.more(), marked);
+    WriteFrames.requireExtension(hasGaps(page), "a gap");
+    return page;
+  }
+
+  static ReadResult.VersionPage versionPage(ByteReader in) {
     return new ReadResult.VersionPage(
         in.flag(),
         in.list(

@@ -1,12 +1,14 @@
 package io.quorate.proto.job;
 
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertWork;
 import io.quorate.proto.catalog.RevertWorks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A revert of some keys of a tenant to an earlier state. */
 public record RevertJob(JobRecord record) implements Job {
@@ -44,8 +46,29 @@ public record RevertJob(JobRecord record) implements Job {
     if (work.getWriting() && record.getCancelledAtMs() > 0) {
       report.warning =
           "the revert was cancelled while it was writing, so it may have reverted only some keys";
+    } else if (work.getWriting() && work.getGroupsCount() == 0) {
+      report.warning = partialResult(work);
     }
     return report;
+  }
+
+  private static @Nullable String partialResult(RevertWork work) {
+    RevertCounts done = work.getDone();
+    long changed = done.getSkipped() - work.getPlanned().getSkipped();
+    List<String> causes = new ArrayList<>();
+    if (changed > 0) {
+      causes.add("clients changed %s of the keys meanwhile".formatted(changed));
+    }
+    if (work.getPlanned().getUndecided() > 0) {
+      causes.add(
+          "the earlier state of %s of the keys is not known"
+              .formatted(work.getPlanned().getUndecided()));
+    }
+    return causes.isEmpty()
+        ? null
+        : String.join(", and ", causes)
+            + "; those were skipped, so a transaction may be undone only in part; check the keys"
+            + (changed > 0 ? ", or stop the writers and revert again" : "");
   }
 
   private static String progress(RevertWork work) {

@@ -22,6 +22,9 @@ public enum RevertEffect {
    */
   SKIP;
 
+  /** The name in the API for a key whose earlier state the kept versions don't show. */
+  public static final String UNDECIDED = "undecided";
+
   /**
    * Compares two versions of a key, each of which is null if the key was absent.
    *

@@ -8,7 +8,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.TenantDirectory;
-import io.quorate.proto.catalog.VersionRuleRecords;
+import io.quorate.proto.catalog.VersionRuleStarts;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -228,7 +228,20 @@ public final class RoutingTable {
             ? known
             : versionRules.computeIfAbsent(
                 tenantId,
-                id -> directory.find(id).map(VersionRuleRecords::of).orElse(VersionRules.NONE)));
+                id -> new VersionRules(rulesSince(id, Long.MAX_VALUE).rules(), hasLastingUndo())));
+  }
+
+  /** Whether all nodes can merge equal kept versions, and revert from kept versions. */
+  public boolean hasLastingUndo() {
+    return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());
+  }
+
+  /** As {@link VersionRuleStarts#since}. */
+  public VersionRules rulesSince(int tenantId, long timeMs) {
+    return directory
+        .find(tenantId)
+        .map(tenant -> VersionRuleStarts.since(tenant, timeMs))
+        .orElse(VersionRules.NONE);
   }
 
   /**

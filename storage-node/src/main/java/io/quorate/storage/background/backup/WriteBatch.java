@@ -123,20 +123,23 @@ public final class WriteBatch {
    * before the first write.
    */
   public void recordAs(JobRecord job, CatalogView catalog) {
+    contexts = contextsOf(job, catalog);
+  }
+
+  /** The context of a job's changes, by tenant. */
+  public static IntFunction<WriteContext> contextsOf(JobRecord job, CatalogView catalog) {
     TenantDirectory tenants = TenantDirectory.of(catalog);
     RoutingTable routing = RoutingTable.of(tenants);
     Actor actor = job.getActor();
-    contexts =
-        tenantId -> {
-          boolean isOwnUser =
-              tenants
-                  .find(tenantId)
-                  .filter(tenant -> tenant.getName().equals(actor.getTenant()))
-                  .isPresent();
-          String user =
-              isOwnUser ? actor.getSubject() : actor.getTenant() + "/" + actor.getSubject();
-          return routing.change(tenantId, new Author(user, "", job.getJobId()));
-        };
+    return tenantId -> {
+      boolean isOwnUser =
+          tenants
+              .find(tenantId)
+              .filter(tenant -> tenant.getName().equals(actor.getTenant()))
+              .isPresent();
+      String user = isOwnUser ? actor.getSubject() : actor.getTenant() + "/" + actor.getSubject();
+      return routing.change(tenantId, new Author(user, "", job.getJobId()));
+    };
   }
 
   /**

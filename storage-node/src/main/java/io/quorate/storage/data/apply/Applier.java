@@ -114,7 +114,9 @@ final class Applier {
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.purges = new PurgeTable(store, writer);
     this.marks = new TimeMarkWriter(writer);
-    this.transactions = new TxnApplier(store, writer, leases, requests, tenants, droppedParts);
+    this.transactions =
+        new TxnApplier(
+            store, writer, leases, requests, tenants, droppedParts, this::compactRevision);
     this.holds = StoredHolds.read(store);
     this.ownership = OwnershipRecords.read(store).withMoves(moves.written());
     Position position = store.position();

@@ -153,6 +153,7 @@ final class CommitResolver {
           .setSucceeded(record.getSucceeded())
           .setNumber(record.getNumber())
           .setWriters(record.getWriters())
+          .setTimeMs(record.getTimeMs())
           .setReadBytes(participant.getReadBytes());
     }
     TxnCall call = TxnCall.newBuilder().setGroupId(channel.groupId()).setCommand(command).build();

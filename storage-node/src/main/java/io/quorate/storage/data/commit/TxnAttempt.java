@@ -276,6 +276,7 @@ final class TxnAttempt {
         .getDecideBuilder()
         .setId(id)
         .setTerm(term)
+        .setSharesTime(peers.routing().hasLastingUndo())
         .setPart(part.encode())
         .setOthers(votes)
         .addAllParticipants(prepared);

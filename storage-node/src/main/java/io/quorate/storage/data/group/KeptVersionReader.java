@@ -11,6 +11,7 @@ import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the versions and deletions that a rule has kept of one key. */
 final class KeptVersionReader {
@@ -28,8 +29,11 @@ final class KeptVersionReader {
     List<ReadResult.TimedVersion> found = new ArrayList<>();
     int skipped = 0;
     long bytes = 0;
+    KeptRow newer = read.withGaps() ? versionAt(view, read, revision) : null;
     for (MvccStore.KeyVersion named : view.scan(range.start(), range.end(), revision, ALL_NAMES)) {
       KeptRow row = KeptRow.read(StoreKeys.keyOf(named.key()));
+      boolean mayHaveGap = read.withGaps() && row.hasGapUntil(newer);
+      newer = row;
       if ((!row.isRestored() && row.revision() >= read.below()) || skipped++ < read.skip()) {
         continue;
       }
@@ -46,9 +50,25 @@ final class KeptVersionReader {
               row.version(),
               row.expires() ? ENDED : Entry.End.NEVER,
               view.modified(read.tenantId(), stored.stamp()));
-      found.add(new ReadResult.TimedVersion(stored.stamp().timeMs(), entry));
+      found.add(
+          new ReadResult.TimedVersion(
+              stored.stamp().timeMs(), entry, mayHaveGap && !reachesWindow(view, read, row)));
       bytes += entry.bytes();
     }
     return new ReadResult.VersionPage(false, found);
+  }
+
+  /** Whether the history window continues a row, although no rule has kept the next version. */
+  private static boolean reachesWindow(
+      StateView view, ReadOperation.KeptVersions read, KeptRow row) {
+    long revision = Math.max(read.below(), view.oldestRevision(read));
+    KeptRow oldest = revision > view.position().revision() ? null : versionAt(view, read, revision);
+    return oldest != null && oldest.revision() == read.below() && row.precedes(oldest);
+  }
+
+  private static @Nullable KeptRow versionAt(
+      StateView view, ReadOperation.KeptVersions read, long revision) {
+    Version version = view.get(StoreKeys.of(read.tenantId(), read.shard(), read.key()), revision);
+    return version == null ? null : KeptRow.of(read.key(), 0, version);
   }
 }

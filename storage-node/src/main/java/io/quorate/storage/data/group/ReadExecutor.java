@@ -24,6 +24,7 @@ import io.quorate.storage.data.watch.HistoryWindows;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -158,10 +159,14 @@ final class ReadExecutor {
     Position position = view.position();
     long wanted = operation.revision();
     if (operation instanceof ReadOperation.RevisionAt at) {
-      return revisionAt(view, at.timeMs());
+      return revisionAt(view, at);
     }
     if (operation instanceof ReadOperation.Scan && ReadOperation.Scan.isAge(wanted)) {
-      ReadResult found = revisionAt(view, clock.wallMs() + wanted);
+      ReadResult found =
+          revisionAt(
+              view,
+              new ReadOperation.RevisionAt(
+                  operation.tenantId(), operation.epoch(), clock.wallMs() + wanted));
       if (!(found instanceof ReadResult.PastRevision past)) {
         return found;
       }
@@ -209,6 +214,8 @@ final class ReadExecutor {
       return KeptVersionReader.page(view, kept);
     } else if (operation instanceof ReadOperation.Count count) {
       return count(view, count, revision);
+    } else if (operation instanceof ReadOperation.KeptDifferences kept) {
+      return new KeptDifferenceReader(view, kept, revision, clock).page(limits.scanTimeMs());
     } else if (operation instanceof ReadOperation.TenantState state) {
       return state(view, state);
     } else if (operation instanceof ReadOperation.Changes
@@ -227,10 +234,18 @@ final class ReadExecutor {
     return Math.max(Math.max(compact, ownCompact), windows.oldestReadable(view, tenantId, compact));
   }
 
-  private ReadResult revisionAt(StateView view, long timeMs) {
+  private ReadResult revisionAt(StateView view, ReadOperation.RevisionAt at) {
     long nowMs = clock.wallMs();
-    return new Timeline(view)
-        .at(timeMs, nowMs)
+    Timeline timeline = new Timeline(view);
+    Optional<Timeline.Point> found;
+    if (!at.isExact()) {
+      found = timeline.at(at.timeMs(), nowMs);
+    } else if (at.timeMs() == ReadOperation.RevisionAt.EARLIEST) {
+      found = timeline.earliest(oldestReadable(view, at.tenantId()));
+    } else {
+      found = timeline.exactlyAt(at.tenantId(), at.timeMs(), nowMs);
+    }
+    return found
         .<ReadResult>map(
             point -> new ReadResult.PastRevision(point.revision(), point.reachedMs(), nowMs))
         .orElseGet(

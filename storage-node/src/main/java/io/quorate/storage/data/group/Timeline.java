@@ -1,9 +1,15 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.key.Shards;
+import io.quorate.storage.data.apply.state.RevisionHistory;
 import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.TimeMark;
+import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.Version;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -53,6 +59,50 @@ record Timeline(StateView view) {
       }
     }
     return point(before, after.value().revisionBefore(), timeMs, nowMs);
+  }
+
+  /** As {@link #at}, and the stamps of a tenant's changes decide within the time's slot. */
+  Optional<Point> exactlyAt(int tenantId, long timeMs, long nowMs) {
+    return at(timeMs, nowMs)
+        .map(
+            point -> {
+              if (point.reachedMs() == timeMs) {
+                return point;
+              }
+              long endOfSlot = at(TimeMark.endOfSlot(timeMs), nowMs).orElseThrow().revision();
+              return new Point(lastChange(tenantId, timeMs, point.revision(), endOfSlot), timeMs);
+            });
+  }
+
+  private long lastChange(int tenantId, long timeMs, long after, long upTo) {
+    List<MvccStore.KeyRange> keys = List.of(StoreKeys.keysOf(tenantId, 0, Shards.MAX_SHARDS - 1));
+    long last = after;
+    long compact = view.compactRevision(tenantId);
+    // The changes of an idle tenant may begin after a compaction.
+    long first = RevisionHistory.of(view, tenantId).retained(after, compact);
+    if (first == RevisionHistory.COMPACTED) {
+      return after;
+    }
+    for (long from = first; from < upTo; ) {
+      MvccStore.ChangePage page =
+          view.changes(keys, from, new MvccStore.ChangeBudget(256, 1 << 20, 0));
+      for (MvccStore.Change change : page.changes()) {
+        Stamp stamp = change.next() == null ? change.deletion() : change.next().stamp();
+        if (stamp.timeMs() > timeMs || change.revision() > upTo) {
+          return last;
+        }
+        last = stamp.isKnown() ? change.revision() : last;
+      }
+      from = page.upTo();
+    }
+    return last;
+  }
+
+  /** The first time from which on all states have at least a retained revision. */
+  Optional<Point> earliest(long revision) {
+    return markAt(view.position().revision())
+        .flatMap(newest -> markAt(Math.max(revision, newest.value().orderedFrom())))
+        .map(mark -> new Point(revision, TimeMark.endOfSlot(mark.value().wallMs()) + 1));
   }
 
   /**

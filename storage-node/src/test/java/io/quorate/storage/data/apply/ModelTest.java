@@ -415,6 +415,7 @@ class ModelTest {
                 case CREATE_REVISION -> row.create();
                 case MOD_REVISION -> row.mod();
                 case LEASE -> row.leaseId();
+                case UNTOUCHED_SINCE -> throw new AssertionError("the model has no history");
               };
       return related(of.relation(), Long.compare(number, of.number()));
     }

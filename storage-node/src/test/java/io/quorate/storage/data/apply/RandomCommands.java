@@ -33,7 +33,9 @@ public final class RandomCommands {
   private static final int KEYS = 12;
   private static final Relation[] RELATIONS = Relation.values();
   private static final Mode[] MODES = Mode.values();
-  private static final Field[] FIELDS = Field.values();
+  private static final Field[] FIELDS = {
+    Field.VERSION, Field.CREATE_REVISION, Field.MOD_REVISION, Field.LEASE
+  };
 
   private final Random random;
   private final Map<RequestId, Operation> firstById = new HashMap<>();
@@ -75,8 +77,8 @@ public final class RandomCommands {
     VersionRules rules =
         new VersionRules(
             List.of(
-                new VersionRules.Rule(key(1), random.nextInt(4)),
-                new VersionRules.Rule(key(2), 3)));
+                new VersionRules.Rule(key(1), random.nextInt(4)), new VersionRules.Rule(key(2), 3)),
+            random.nextBoolean());
     Author author = new Author("u" + random.nextInt(40), "", 0);
     return command instanceof Command.Data data
         ? new Command.Data(data.operation(), WriteContext.change(author, rules))

@@ -7,6 +7,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
@@ -34,9 +35,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a group records about changes, and which versions it keeps beyond the history. */
 class KeptVersionsTest {
@@ -328,5 +334,144 @@ class KeptVersionsTest {
     assertThat(HexFormat.of().formatHex(row.name()))
         .isEqualTo("0100ff0000" + "fffffffffffffffd" + "ac020405" + "03");
     assertThat(KeptRow.read(row.name())).usingRecursiveComparison().isEqualTo(row);
+  }
+
+  private void mergeEqual(int versions) {
+    rules = new VersionRules(rules("", versions).rules(), true);
+  }
+
+  /** Writes each character as a value; a dash deletes the key. */
+  private void play(String changes) {
+    changes
+        .chars()
+        .forEach(
+            value -> as("a", value == '-' ? delete("k") : put("k", Character.toString(value))));
+  }
+
+  private String before(long timeMs) {
+    try (StateView view = group.machine().view()) {
+      Version earlier =
+          Objects.requireNonNull(
+                  new KeptState(
+                          view,
+                          view.position().revision(),
+                          TENANT,
+                          0,
+                          bytes("k"),
+                          bytes("l"),
+                          timeMs,
+                          rules)
+                      .next())
+              .version();
+      return KeptState.isUndecided(earlier)
+          ? "?"
+          : earlier.isDeleted() ? "-" : new String(earlier.value(), UTF_8);
+    }
+  }
+
+  private List<Boolean> gaps(long below) {
+    try (StateView view = group.machine().view()) {
+      ReadResult page =
+          KeptVersionReader.page(
+              view, new ReadOperation.KeptVersions(TENANT, 0, 1, below, 0, 100, bytes("k"), true));
+      return ((ReadResult.VersionPage) page)
+          .versions().stream().map(ReadResult.TimedVersion::hasGapAfter).toList();
+    }
+  }
+
+  @Test
+  void equalValuesShareTheVersionOfTheFirst() {
+    mergeEqual(2);
+    play("g");
+    as("first", put("k", "b"));
+    play("b".repeat(20));
+
+    assertThat(kept("k")).containsExactly("b by first", "g by a");
+    assertThat(gaps(Long.MAX_VALUE)).containsExactly(false, false);
+  }
+
+  @Test
+  void theRulesOfAnEarlierReleaseMergeNothing() {
+    rules = rules("", 3);
+    play("gbbb");
+
+    assertThat(kept("k")).containsExactly("b by a", "b by a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, gbbbb, -gbbbb",
+    "2, abbc, ??bbc",
+    "3, a-b-, -a-b-",
+    "1, a-b, ??-b",
+    "1, aaa, -aaa",
+    "1, ab, ??b",
+    "2, a-bc, ??-bc",
+    "3, aa-aab, -aa-aab"
+  })
+  void theStateBeforeEachChangeIsKnownOrUndecided(int versions, String changes, String states) {
+    mergeEqual(versions);
+    long firstMs = group.wallMs + 1;
+    play(changes);
+    group.apply(new Command.Compact(Long.MAX_VALUE));
+
+    assertThat(
+            LongStream.rangeClosed(firstMs, group.wallMs + 1)
+                .mapToObj(this::before)
+                .collect(Collectors.joining()))
+        .isEqualTo(states);
+  }
+
+  @Test
+  void changesWithoutARuleLeaveAGapOnceTheWindowHasPassed() {
+    mergeEqual(5);
+    play("123");
+    long third = group.machine().position().revision();
+    mergeEqual(0);
+    play("45");
+
+    assertThat(gaps(third)).containsExactly(false, false);
+    group.apply(new Command.Compact(Long.MAX_VALUE));
+    assertThat(gaps(group.machine().position().revision())).containsExactly(true, false);
+    assertThat(before(group.wallMs)).isEqualTo("?");
+  }
+
+  @Test
+  void aKeyThatWasCreatedAndDeletedIsNotUntouched() {
+    play("1-");
+    long before = group.machine().position().revision();
+    play("2-");
+    LongConsumer putIfUntouched =
+        since ->
+            as(
+                "a",
+                new Operation.Transact(
+                    TENANT,
+                    0,
+                    1,
+                    new Txn(
+                        List.of(
+                            new Compare.OfNumber(
+                                bytes("k"),
+                                Compare.Field.UNTOUCHED_SINCE,
+                                Compare.Relation.EQUAL,
+                                since)),
+                        List.of(new TxnStep.Put(bytes("k"), bytes("1"))),
+                        List.of())));
+
+    putIfUntouched.accept(before);
+    group.apply(new Command.Compact(Long.MAX_VALUE));
+    putIfUntouched.accept(before);
+    assertThat(group.machine().position().keys()).isZero();
+    putIfUntouched.accept(group.machine().position().revision());
+    assertThat(group.machine().position().keys()).isOne();
+  }
+
+  @Test
+  void aRestoredNameKeepsItsRepeats() {
+    byte[] name = new KeptRow(new byte[] {1}, 2, 3, 4, 5, false, false, 6).name();
+
+    assertThat(HexFormat.of().formatHex(KeptRow.read(name).restored().name()))
+        .isEqualTo("010000" + "fffffffffffffffd" + "03040506" + "05");
   }
 }

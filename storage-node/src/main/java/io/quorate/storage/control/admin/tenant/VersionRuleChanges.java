@@ -6,6 +6,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.VersionRule;
 import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.catalog.VersionRuleRecords;
+import io.quorate.proto.catalog.VersionRuleStarts;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
@@ -55,6 +56,8 @@ public final class VersionRuleChanges {
         present.toBuilder()
             .clearVersionRules()
             .addAllVersionRules(VersionRuleRecords.checked(rules))
+            .clearVersionRuleStarts()
+            .addAllVersionRuleStarts(VersionRuleStarts.after(present, rules, catalog.nowMs()))
             .build());
   }
 

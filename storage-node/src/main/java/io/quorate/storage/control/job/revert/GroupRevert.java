@@ -23,11 +23,13 @@ import io.quorate.storage.background.backup.WriteBatch.Destination;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.KeptState;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -35,7 +37,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group's share of a revert, on its leader: a restore in place whose source is the history.
+ * One group's share of a revert, on its leader: a restore in place whose source is the history, or
+ * the kept versions.
  *
  * <p>The writes are the differences between two fixed revisions, and each applies only to a key
  * that has not changed since the later one. So another leader can start over, and every write and
@@ -43,6 +46,12 @@ import org.jspecify.annotations.Nullable;
  * the group that had it then. The job holds the history in all of them. Blocks; not thread-safe.
  */
 public final class GroupRevert {
+  /** What a compared key costs besides its bytes. */
+  private static final int ROW_BYTES = 256;
+
+  /** What the calls for a shard cost. */
+  private static final int SHARD_BYTES = 32 << 10;
+
   private final Group group;
   private final long jobId;
   private final RevertScope scope;
@@ -50,6 +59,7 @@ public final class GroupRevert {
   private final ShardLayout current;
   private final RevertHistory.Remote formerOwners;
   private final WriteBatch batch;
+  private long comparedBytes;
 
   /**
    * @param cancelled true makes the methods throw {@link
@@ -84,7 +94,7 @@ public final class GroupRevert {
   /**
    * Reads all that the revert needs, and counts its writes.
    *
-   * @throws QuorateException REVISION_COMPACTED if the history is gone
+   * @throws QuorateException REVISION_COMPACTED if the history is gone, or a key is undecided
    */
   public RevertCounts.Builder plan() {
     RevertCounts.Builder counts = RevertCounts.newBuilder();
@@ -95,9 +105,42 @@ public final class GroupRevert {
             int addedKeys = (key.wanted() == null ? 0 : 1) - (key.replaced() == null ? 0 : 1);
             counts.setAddedKeys(counts.getAddedKeys() + addedKeys);
             counts.setAddedBytes(counts.getAddedBytes() + key.addedBytes());
+          } else if (KeptState.isUndecided(key.wanted())) {
+            counts.setUndecided(counts.getUndecided() + 1);
           }
         });
-    return counts;
+    if (counts.getUndecided() > 0 && !scope.getSkipUndecided()) {
+      // Staff can read the job, so it names no keys.
+      throw ErrorCode.REVISION_COMPACTED.error(
+          "the kept versions don't show the earlier state of %s of the keys; list them with `quorate kv revert --dry-run`, and skip them with --skip-undecided, or restore a backup"
+              .formatted(counts.getUndecided()));
+    }
+    return counts.setComparedBytes(scope.getMayBeAtomic() ? comparedBytes : 0);
+  }
+
+  /**
+   * Writes the differences of all groups; empty if the transaction is not known to be committed.
+   */
+  Optional<RevertCounts> writeAtomically(RevertTransaction transaction) {
+    Map<Integer, String> earlierOwners = owners(current.at(scope.getTargetMap()));
+    Map<Integer, String> owners = owners(current);
+    RevertCounts.Builder counts = RevertCounts.newBuilder();
+    try (StateView view = group.confirmedView()) {
+      RevertHistory history = RevertHistory.of(group, view, jobId);
+      for (int shard : owners.keySet()) {
+        RevertRead replaced = state(shard, owners, scope.getReplacedMap());
+        join(
+            history,
+            target(shard, earlierOwners),
+            replaced,
+            replaced.getRevision(),
+            key -> {
+              count(key.effect(), counts);
+              transaction.add(key);
+            });
+      }
+    }
+    return transaction.commit(tenant) ? Optional.of(counts.build()) : Optional.empty();
   }
 
   /**
@@ -173,7 +216,7 @@ public final class GroupRevert {
           }
           compare(
               history,
-              state(shard.getKey(), earlierOwners, scope.getTargetMap()),
+              target(shard.getKey(), earlierOwners),
               state(shard.getKey(), requestedOwners, scope.getReplacedMap()),
               requested.endedBy(),
               key -> sink.accept(view, key));
@@ -210,11 +253,14 @@ public final class GroupRevert {
       Consumer<KeyDifference> sink) {
     Destination shard =
         new Destination(scope.getTenantId(), wantedState.getShard(), tenant.epoch());
+    comparedBytes += SHARD_BYTES;
     StateMerge.join(
         rows(history, wantedState),
         rows(history, replacedState),
-        (storeKey, wanted, replaced) -> {
+        (storeKey, earlier, replaced) -> {
           batch.keyRead();
+          Version wanted = earlier == null || earlier.isDeleted() ? null : earlier;
+          comparedBytes += ROW_BYTES + storeKey.length + valueBytes(wanted) + valueBytes(replaced);
           byte[] key = StoreKeys.keyOf(storeKey);
           RevertEffect effect =
               RevertEffect.of(entry(key, wanted), entry(key, replaced), scope.getOnlyDeleted());
@@ -240,6 +286,15 @@ public final class GroupRevert {
       Arrays.stream(part.shards()).forEach(shard -> owners.put(shard, part.groupId()));
     }
     return owners;
+  }
+
+  private static long valueBytes(@Nullable Version version) {
+    return version == null ? 0 : version.value().length;
+  }
+
+  private RevertRead target(int shard, Map<Integer, String> owners) {
+    RevertRead state = state(shard, owners, scope.getTargetMap());
+    return scope.hasKept() ? state.toBuilder().setKept(scope.getKept()).build() : state;
   }
 
   /** The read of a shard's keys at a position. */

@@ -46,7 +46,7 @@ final class RemoteRows implements StateMerge.SortedRows {
         new Version(
             row.getModRevision(),
             row.getModRevision(),
-            1,
+            row.getAbsent() ? 0 : 1,
             row.getExpiresAtMs(),
             row.getLeaseId(),
             row.getValue().toByteArray()));

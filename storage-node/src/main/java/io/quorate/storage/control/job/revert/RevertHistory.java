@@ -3,6 +3,7 @@ package io.quorate.storage.control.job.revert;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
+import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.background.backup.StateMerge;
@@ -11,6 +12,7 @@ import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;
 import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.KeptState;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Version;
@@ -74,7 +76,8 @@ public record RevertHistory(StateView view, HeldRevision held) {
           .setValue(ByteString.copyFrom(version.value()))
           .setModRevision(version.visibleRevision())
           .setExpiresAtMs(version.expiresAtMs())
-          .setLeaseId(version.leaseId());
+          .setLeaseId(version.leaseId())
+          .setAbsent(version.isDeleted());
     }
     return page.build();
   }
@@ -91,8 +94,21 @@ public record RevertHistory(StateView view, HeldRevision held) {
     return found.build();
   }
 
-  /** All rows of a read's range. */
+  /** All rows of a read's range. A state of kept versions also has tombstones. */
   StateMerge.SortedRows rows(RevertRead read) {
+    if (read.hasKept()) {
+      KeptState state =
+          new KeptState(
+              view,
+              retained(read.getRevision()),
+              held.tenantId(),
+              read.getShard(),
+              read.getRange().getStart().toByteArray(),
+              read.getRange().getEnd().toByteArray(),
+              read.getKept().getBeforeMs(),
+              RevertWorks.rules(read.getKept()));
+      return state::next;
+    }
     byte[] end =
         StoreKeys.endOf(held.tenantId(), read.getShard(), read.getRange().getEnd().toByteArray());
     return StateMerge.rowsAt(

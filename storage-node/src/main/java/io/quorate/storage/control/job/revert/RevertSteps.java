@@ -50,6 +50,11 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
   @Override
   protected Optional<String> phase(JobRecord job, String groupId) {
     RevertWork work = job.getRevert();
+    if (work.getAtomic()) {
+      return work.getGroupsList().indexOf(groupId) == 0
+          ? Optional.of("transaction")
+          : Optional.empty();
+    }
     return RevertWorks.needs(work, groupId)
         ? Optional.of(
             (work.getWriting() ? "writing-" : "checking-") + work.getHandover().getEpoch())
@@ -91,7 +96,13 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
               formerOwners,
               throttle.withPriority(() -> job.getPriority()),
               cancelled);
-      if (job.getRevert().getWriting()) {
+      if (job.getRevert().getAtomic()) {
+        RevertStep.Builder result = emptyResult();
+        revert
+            .writeAtomically(new RevertTransaction(group, job, view, cancelled))
+            .ifPresent(result::setCounts);
+        return Optional.of(result.build());
+      } else if (job.getRevert().getWriting()) {
         return Optional.of(emptyResult().setCounts(revert.write()).build());
       }
       RevertCounts.Builder counts = revert.plan();
@@ -125,6 +136,7 @@ public final class RevertSteps extends StepRunner<RevertStep, RevertSteps.Phase>
           .setJobId(job.getJobId())
           .setGroupId(group.groupId())
           .setWriting(job.getRevert().getWriting())
+          .setAtomic(job.getRevert().getAtomic())
           .setEpoch(job.getRevert().getHandover().getEpoch());
     }
   }

@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and
  * any failure ends the job with nothing changed. Then all groups write, and none gives up because
- * of another.
+ * of another. Before that, one group tries to write a small revert as one transaction.
  *
  * <p>During its first phase, a revert lets one move hand the tenant's shards over, and then starts
  * that phase again with the new owners. Any further move waits for it. So neither overlapping
@@ -165,7 +165,9 @@ public final class Reverts implements JobKind {
   }
 
   private static RevertScope request(RevertScope scope) {
-    return scope.toBuilder().clearReplaced().clearAsOfMs().build();
+    RevertScope.Builder request =
+        scope.toBuilder().clearReplaced().clearAsOfMs().clearMayBeAtomic();
+    return (scope.hasKept() ? request.clearTarget() : request).build();
   }
 
   /** A revert that yields makes no progress, because its writes would postpone the handover. */
@@ -202,7 +204,12 @@ public final class Reverts implements JobKind {
     if (!RevertWorks.awaits(work, step)) {
       throw conflict("the group has done its part");
     }
-    List<String> others = Memberships.without(work.getGroupsList(), step.getGroupId());
+    if (work.getAtomic() && !step.hasCounts()) {
+      work.clearAtomic();
+      return;
+    }
+    List<String> others =
+        work.getAtomic() ? List.of() : Memberships.without(work.getGroupsList(), step.getGroupId());
     work.clearGroups().addAllGroups(others);
     add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
     if (!step.getError().isEmpty()) {
@@ -224,6 +231,8 @@ public final class Reverts implements JobKind {
     sum.setRestored(sum.getRestored() + more.getRestored())
         .setDeleted(sum.getDeleted() + more.getDeleted())
         .setSkipped(sum.getSkipped() + more.getSkipped())
+        .setUndecided(sum.getUndecided() + more.getUndecided())
+        .setComparedBytes(sum.getComparedBytes() + more.getComparedBytes())
         .setAddedKeys(sum.getAddedKeys() + more.getAddedKeys())
         .setAddedBytes(sum.getAddedBytes() + more.getAddedBytes())
         .setUsedKeys(sum.getUsedKeys() + more.getUsedKeys())
@@ -252,6 +261,7 @@ public final class Reverts implements JobKind {
           excess.formatted(bytes, "bytes", quota.getMaxBytes()));
     } else {
       work.setWriting(true).clearYields().addAllGroups(RevertWorks.owners(work));
+      work.setAtomic(RevertTransaction.suits(work));
       if (plan.getRestored() + plan.getDeleted() > 0) {
         LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
       }
@@ -328,6 +338,10 @@ public final class Reverts implements JobKind {
     if (scope.getAsOfMs() != 0) {
       catalog.detail("time", Instant.ofEpochMilli(scope.getAsOfMs()).toString());
     }
-    catalog.detail("position", Positions.of(scope.getTargetMap()).text());
+    if (scope.hasKept()) {
+      catalog.detail("source", "kept versions");
+    } else {
+      catalog.detail("position", Positions.of(scope.getTargetMap()).text());
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a version or deletion that a rule has kept. It is an ordinary row of the store, in
@@ -15,7 +16,7 @@ import io.quorate.storage.data.mvcc.Version;
  *
  * <pre>
  * name = key ~sequence:i64 revision:varint createRevision:varint version:varint
- *        flags:u8 (1 restored, 2 expires)
+ *        [repeats:varint] flags:u8 (1 restored, 2 expires, 4 has repeats)
  * </pre>
  *
  * The key is escaped by {@link KeptNames}. Names sort by key, and then from the newest version to
@@ -26,6 +27,8 @@ import io.quorate.storage.data.mvcc.Version;
  * @param expires whether the version had a TTL or a lease
  * @param isRestored whether a restore has brought it, so that its revisions are those of another
  *     history
+ * @param repeats how many of the following writes had the same value; the other numbers and the
+ *     stamp are those of the first
  */
 public record KeptRow(
     byte[] key,
@@ -34,10 +37,22 @@ public record KeptRow(
     long createRevision,
     long version,
     boolean expires,
-    boolean isRestored) {
+    boolean isRestored,
+    long repeats) {
 
-  /** A key has at most one deletion for each version. */
-  public static final int MAX_ROWS = 2 * VersionRules.MAX_VERSIONS;
+  /** A key has at most one deletion for each version, and one before the oldest. */
+  public static final int MAX_ROWS = 2 * (VersionRules.MAX_VERSIONS + 1);
+
+  public KeptRow(
+      byte[] key,
+      long sequence,
+      long revision,
+      long createRevision,
+      long version,
+      boolean expires,
+      boolean isRestored) {
+    this(key, sequence, revision, createRevision, version, expires, isRestored, 0);
+  }
 
   public static KeptRow of(byte[] key, long sequence, Version kept) {
     return new KeptRow(
@@ -55,18 +70,50 @@ public record KeptRow(
   }
 
   public KeptRow restored() {
-    return new KeptRow(key, sequence, revision, createRevision, version, expires, true);
+    return new KeptRow(key, sequence, revision, createRevision, version, expires, true, repeats);
+  }
+
+  public KeptRow repeated() {
+    return new KeptRow(
+        key, sequence, revision, createRevision, version, expires, isRestored, repeats + 1);
+  }
+
+  /** Whether another version has replaced this one directly. */
+  public boolean precedes(KeptRow newer) {
+    return isRestored == newer.isRestored
+        && createRevision == newer.createRevision
+        && version + repeats + 1 == newer.version;
+  }
+
+  /**
+   * Whether the numbers show that changes between this row and the next known one were not kept.
+   *
+   * @param newer null if this is the last row of an absent key
+   */
+  public boolean hasGapUntil(@Nullable KeptRow newer) {
+    if (newer == null) {
+      return !isDeletion() && !expires;
+    } else if (newer.isDeletion() || (newer.expires && (expires || isDeletion()))) {
+      // A deletion is kept together with its version, and temporary versions are not missed.
+      return false;
+    }
+    // A restore creates each key again.
+    boolean mayBeCreated = isDeletion() || expires || isRestored;
+    return newer.version == 1 ? !mayBeCreated : !precedes(newer);
   }
 
   public byte[] name() {
-    return new ByteWriter(key.length + 48)
-        .raw(KeptNames.ofKey(key))
-        .i64(~sequence)
-        .varint(revision)
-        .varint(createRevision)
-        .varint(version)
-        .u8((isRestored ? 1 : 0) | (expires ? 2 : 0))
-        .toByteArray();
+    ByteWriter out =
+        new ByteWriter(key.length + 48)
+            .raw(KeptNames.ofKey(key))
+            .i64(~sequence)
+            .varint(revision)
+            .varint(createRevision)
+            .varint(version);
+    if (repeats > 0) {
+      out.varint(repeats);
+    }
+    return out.u8((isRestored ? 1 : 0) | (expires ? 2 : 0) | (repeats > 0 ? 4 : 0)).toByteArray();
   }
 
   /** Reads a name, which is a store key without its prefix. */
@@ -80,7 +127,8 @@ public record KeptRow(
         in.varint(),
         in.varint(),
         (flags & 2) != 0,
-        (flags & 1) != 0);
+        (flags & 1) != 0,
+        (flags & 4) != 0 ? in.varint() : 0);
   }
 
   /** The store keys of all kept versions of a key. */

@@ -59,11 +59,15 @@ record HomeGroup(TxnApplier applier, Ownership ownership, int tenantId) {
         (committed.succeeded() ? others.getSuccess() : others.getFailure()).getWriters()
             + (writes ? 1 : 0);
     if (writes) {
-      applier.write(run, part);
+      applier.write(run, part, applier.wallMs());
       applier.table().committed(tenantId, new LastCommit(number, writers, number));
     }
     TxnRecord record =
-        record(decide, part, committed).setNumber(number).setWriters(writers).build();
+        record(decide, part, committed)
+            .setNumber(number)
+            .setWriters(writers)
+            .setTimeMs(decide.getSharesTime() ? applier.wallMs() : 0)
+            .build();
     applier.table().add(tenantId, record);
     if (decide.getParticipantsCount() == 0 && record.hasRequest()) {
       // A move has brought all keys here since the request was routed, so no participant marks it.

@@ -163,7 +163,7 @@ record Participant(TxnApplier applier, Ownership ownership, int tenantId) {
       return drop(commit, "a step failed with " + Refusals.of(outcome).code().code());
     }
     if (!run.overlay().isEmpty()) {
-      applier.write(run, part);
+      applier.write(run, part, commit.getTimeMs() == 0 ? applier.wallMs() : commit.getTimeMs());
       applier
           .table()
           .committed(tenantId, new LastCommit(commit.getNumber(), commit.getWriters(), revision));

@@ -18,6 +18,7 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.GroupPart;
 import io.quorate.storage.data.mvcc.MvccStore;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ public final class TxnApplier {
   private final TenantRevisions tenants;
   private final TxnTable table;
   private final DroppedParts droppedParts;
+
+  /** By keyspace, as the log has set them; the store drops its history later. */
+  private final LongUnaryOperator compactRevisions;
 
   private long term;
   private long stampMs;
@@ -48,7 +52,9 @@ public final class TxnApplier {
       LeaseTable leases,
       DeduplicationTable requests,
       TenantRevisions tenants,
-      DroppedParts droppedParts) {
+      DroppedParts droppedParts,
+      LongUnaryOperator compactRevisions) {
+    this.compactRevisions = compactRevisions;
     this.droppedParts = droppedParts;
     this.store = store;
     this.writer = writer;
@@ -145,7 +151,7 @@ public final class TxnApplier {
       long atRevision) {
     int most = isIdempotent ? Limits.MAX_IDEMPOTENT_READ_BYTES : Limits.MAX_TXN_READ_BYTES;
     return new TxnRun(
-        new TxnOverlay(store, writer, operation, shards),
+        new TxnOverlay(store, writer, operation, shards, compactRevisions),
         leases,
         new TxnBudget(most, budgetBytes),
         atRevision,
@@ -162,13 +168,17 @@ public final class TxnApplier {
   }
 
   /** Writes the evaluated steps of a part, with its author and rules. */
-  void write(TxnRun run, GroupPart part) {
-    writer.recordAs(part.context(), wallMs);
+  void write(TxnRun run, GroupPart part, long timeMs) {
+    writer.recordAs(part.context(), timeMs);
     run.write();
   }
 
   void advanceTo(long next) {
     revision = next;
+  }
+
+  long wallMs() {
+    return wallMs;
   }
 
   long term() {

@@ -9,6 +9,7 @@ import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.write.KeyWriter;
+import io.quorate.storage.data.mvcc.Keyspaces;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class TxnOverlay {
 
   private final MvccStore store;
   private final KeyWriter writer;
+  private final LongUnaryOperator compactRevisions;
   private final Operation.OfTxn operation;
 
   /** The shards in this group that a range without a tag visits. */
@@ -48,7 +51,13 @@ final class TxnOverlay {
   private long loadedBytes;
   private Consumer<Version> observer = version -> {};
 
-  TxnOverlay(MvccStore store, KeyWriter writer, Operation.OfTxn operation, int[] shards) {
+  TxnOverlay(
+      MvccStore store,
+      KeyWriter writer,
+      Operation.OfTxn operation,
+      int[] shards,
+      LongUnaryOperator compactRevisions) {
+    this.compactRevisions = compactRevisions;
     this.shards = shards;
     this.store = store;
     this.writer = writer;
@@ -91,6 +100,18 @@ final class TxnOverlay {
       observer.accept(stored);
     }
     return stored;
+  }
+
+  /**
+   * Whether a key was written or deleted between a revision and the transaction; true if that is no
+   * longer known.
+   */
+  boolean hasChangedAfter(byte[] storeKey, long revision) {
+    Version stored = before(storeKey);
+    return stored == null
+        ? revision < compactRevisions.applyAsLong(Keyspaces.ofTenant(operation.tenantId()))
+            || !store.supersededAfter(List.of(storeKey), revision).isEmpty()
+        : stored.modRevision() > revision;
   }
 
   int changedKeys() {

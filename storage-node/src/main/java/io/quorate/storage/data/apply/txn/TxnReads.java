@@ -25,6 +25,10 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
     if (compare instanceof Compare.OfKeys keys) {
       return keys.relation().holds(Long.compare(sum(keys), keys.number()));
     }
+    if (compare instanceof Compare.OfNumber of && of.field() == Compare.Field.UNTOUCHED_SINCE) {
+      return of.relation()
+          .holds(overlay.hasChangedAfter(overlay.storeKey(of.key()), of.number()) ? 1 : 0);
+    }
     if (!(compare instanceof Compare.OfRange range)) {
       return holds(compare, overlay.before(overlay.storeKey(compare.key())));
     }
@@ -83,6 +87,7 @@ record TxnReads(TxnOverlay overlay, TxnBudget budget, long stampMs) {
       case CREATE_REVISION -> version.createRevision();
       case MOD_REVISION -> version.visibleRevision();
       case LEASE -> version.leaseId();
+      case UNTOUCHED_SINCE -> version.modRevision();
     };
   }
 

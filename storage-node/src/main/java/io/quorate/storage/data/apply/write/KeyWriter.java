@@ -111,7 +111,7 @@ public final class KeyWriter {
   private void keep(byte[] storeKey, @Nullable Version previous, Version next) {
     int versions = versionsOf(rules, storeKey);
     if (versions > 0) {
-      keeper.changed(storeKey, previous, next, versions);
+      keeper.changed(storeKey, previous, next, versions, rules.mergesEqual());
     }
   }
 

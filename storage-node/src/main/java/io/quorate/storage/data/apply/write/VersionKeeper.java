@@ -5,6 +5,7 @@ import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A version with a TTL or a lease is meant to vanish, and expiry knows no rules. Such a version
  * is kept only if it replaces a lasting one, and then at once, so that nobody can remove a key
  * without a trace.
+ *
+ * <p>Consecutive equal values share the row of the first, which has the time at which the value
+ * began. While that value is current, its row does not count.
  */
 final class VersionKeeper {
   /**
@@ -49,11 +53,24 @@ final class VersionKeeper {
    * @param previous null if the key was absent
    * @param next the new version, or a tombstone
    * @param versions how many the rule keeps, with the current one; deletions don't count
+   * @param mergesEqual as in the rules; without it, the rows are those that replicas of earlier
+   *     releases write
    */
-  void changed(byte[] storeKey, @Nullable Version previous, Version next, int versions) {
+  void changed(
+      byte[] storeKey,
+      @Nullable Version previous,
+      Version next,
+      int versions,
+      boolean mergesEqual) {
     boolean lasts = !next.isDeleted() && !next.expires();
+    boolean isRepeat =
+        mergesEqual
+            && lasts
+            && previous != null
+            && !previous.expires()
+            && Arrays.equals(previous.value(), next.value());
     List<Version> added = new ArrayList<>(2);
-    if (previous != null && !previous.expires() && (versions > 1 || !lasts)) {
+    if (previous != null && !previous.expires() && (versions > 1 || !lasts || isRepeat)) {
       added.add(previous);
       if (!lasts) {
         added.add(next);
@@ -66,7 +83,15 @@ final class VersionKeeper {
         KeptRow.rangeOf(StoreKeys.tenantOf(storeKey), StoreKeys.shardOf(storeKey), key);
     List<byte[]> newestFirst = store.latestKeys(range.start(), range.end(), KeptRow.MAX_ROWS);
     long sequence = newestFirst.isEmpty() ? 0 : read(newestFirst.get(0)).sequence();
-    int room = lasts ? versions - 1 : versions;
+    int room = lasts && !isRepeat ? versions - 1 : versions;
+    if (mergesEqual
+        && !added.isEmpty()
+        && !newestFirst.isEmpty()
+        && extend(storeKey, newestFirst.get(0), added.get(0), next.modRevision())) {
+      added.remove(0);
+      newestFirst = newestFirst.subList(1, newestFirst.size());
+      room--;
+    }
     for (Version kept : added) {
       add(storeKey, KeptRow.of(key, ++sequence, kept), kept, next.modRevision());
       room -= kept.isDeleted() ? 0 : 1;
@@ -75,7 +100,28 @@ final class VersionKeeper {
     for (; room > 0 && staying < newestFirst.size(); staying++) {
       room -= read(newestFirst.get(staying)).isDeletion() ? 0 : 1;
     }
+    if (mergesEqual && staying < newestFirst.size()) {
+      // This tells a revert that the key had existed before its oldest version created it.
+      KeptRow before = read(newestFirst.get(staying));
+      staying +=
+          before.isDeletion() || (before.expires() && staying == 0 && added.isEmpty()) ? 1 : 0;
+    }
     deleteOldest(newestFirst.subList(staying, newestFirst.size()), next.modRevision());
+  }
+
+  /** Counts a version as a repeat of the newest row, and returns true, if it is one. */
+  private boolean extend(byte[] storeKey, byte[] newest, Version version, long revision) {
+    KeptRow row = read(newest);
+    if (row.expires() || !row.precedes(KeptRow.of(row.key(), 0, version))) {
+      return false;
+    }
+    Version stored = Objects.requireNonNull(writer.present(newest));
+    if (!Arrays.equals(stored.value(), version.value())) {
+      return false;
+    }
+    writer.delete(newest, stored, revision);
+    add(storeKey, row.repeated(), stored, revision);
+    return true;
   }
 
   private void deleteOldest(List<byte[]> surplus, long revision) {

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertScope;
 import io.quorate.internal.v1.RevertStep;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
+import io.quorate.proto.job.Job;
 import io.quorate.proto.job.Use;
 import io.quorate.proto.op.Lifetime;
 import java.io.IOException;
@@ -230,5 +232,40 @@ final class RevertAcrossMovesTest {
       assertThat(cluster.finish().getResult()).isEqualTo("ok");
       assertThat(cluster.keys()).isEqualTo(states.get(earlier));
     }
+  }
+
+  private void planATransaction() throws InterruptedException {
+    cluster.begin(
+        RevertScope.newBuilder()
+            .putAllTarget(before)
+            .putAllReplaced(cluster.position())
+            .setMayBeAtomic(true));
+    assertThat(cluster.finishPhase().getRevert().getAtomic()).isTrue();
+  }
+
+  @Test
+  void aNewLeaderDoesNotRepeatTheTransaction() throws InterruptedException {
+    planATransaction();
+    long revision = cluster.position().get("g1");
+    assertThat(cluster.run("g1").getCounts()).isEqualTo(counts(16, 8, 0));
+
+    JobRecord job = cluster.finish();
+
+    assertThat(job.getRevert().getDone()).isEqualTo(counts(16, 8, 0));
+    assertThat(Job.of(job).info().warning()).isNull();
+    assertThat(cluster.keys()).isEqualTo(wanted);
+    assertThat(cluster.position()).containsEntry("g1", revision + 1);
+  }
+
+  @Test
+  void aRevertBesideAWriterKeepsItsChangesAndWarns() throws InterruptedException {
+    planATransaction();
+    cluster.put("deleted0", "again");
+    cluster.delete("deleted0");
+
+    assertThat(Job.of(cluster.finish()).info().warning())
+        .contains("changed 1 of the keys", "transaction");
+    wanted.remove("deleted0");
+    assertThat(cluster.keys()).isEqualTo(wanted);
   }
 }

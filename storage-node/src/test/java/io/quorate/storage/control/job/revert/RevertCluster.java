@@ -195,14 +195,11 @@ final class RevertCluster implements AutoCloseable {
 
   /** Starts a revert of all keys. */
   JobRecord begin(Map<String, Long> target, Map<String, Long> replaced) {
-    JobRecord job =
-        catalog.change(
-            CatalogChange.newBuilder()
-                .setRevert(
-                    RevertScope.newBuilder()
-                        .setTenantId(TENANT)
-                        .putAllTarget(target)
-                        .putAllReplaced(replaced)));
+    return begin(RevertScope.newBuilder().putAllTarget(target).putAllReplaced(replaced));
+  }
+
+  JobRecord begin(RevertScope.Builder scope) {
+    JobRecord job = catalog.change(CatalogChange.newBuilder().setRevert(scope.setTenantId(TENANT)));
     updateHolds();
     return job;
   }

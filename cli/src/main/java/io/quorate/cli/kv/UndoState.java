@@ -1,0 +1,34 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.Shell;
+import io.quorate.client.Admin;
+import io.quorate.client.admin.RevertRequests.PreviewRevert;
+import io.quorate.proto.error.QuorateException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the argument of {@code --before} in a printed undo command. */
+public final class UndoState {
+  private UndoState() {}
+
+  /**
+   * Under a version rule, returns the time of the first change after a position, which outlasts the
+   * history window. Otherwise returns the position.
+   *
+   * @param prefix null if there is a key instead
+   */
+  public static String of(
+      Shell shell, Admin admin, byte @Nullable [] prefix, byte @Nullable [] key, String position) {
+    try {
+      return Objects.requireNonNullElse(
+          admin.call(new PreviewRevert(prefix, key, position, false, null, 1)).changedAt(),
+          position);
+    } catch (QuorateException e) {
+      // The change is made, so its command must not fail.
+      shell.say(
+          "note: the time of the change is not known (%s), so its undo works only within the history window"
+              .formatted(e.code().code()));
+      return position;
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package io.quorate.system.acceptance.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.cli.main.QuorateCli;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.testreport.SlowTest;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reverts to the time of a change, over two groups, within the history window and beyond it. */
+@SlowTest(seconds = 20)
+final class LastingUndoTest {
+  private static final String UNDO = "To undo this: quorate ";
+
+  @TempDir static Path directory;
+  @AutoClose private static TwoTenants cluster;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = new TwoTenants(directory);
+  }
+
+  private static String owner() {
+    return cluster.tokens().good(TwoTenants.OTHER, "owner");
+  }
+
+  private static String run(String command) {
+    return run(owner(), command, ExitCode.OK);
+  }
+
+  private static String run(String token, String command, int exitCode) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(bytes, true, UTF_8);
+    Map<String, String> env =
+        Map.of(
+            "HOME",
+            directory.toString(),
+            "QUORATE_URL",
+            "http://" + cluster.calls().gateway(),
+            "QUORATE_TOKEN",
+            token.replace("Bearer ", ""));
+    int code =
+        QuorateCli.run(
+            new Shell(env, InputStream.nullInputStream(), out, out, ""), command.split(" "));
+    assertThat(code).as("%s: %s", command, bytes.toString(UTF_8)).isEqualTo(exitCode);
+    return bytes.toString(UTF_8);
+  }
+
+  private static String rejected(String command) {
+    return run(owner(), command, ExitCode.of(ErrorCode.REVISION_COMPACTED));
+  }
+
+  private static String undo(String output) {
+    return run(output.substring(output.indexOf(UNDO) + UNDO.length()).strip() + " --yes");
+  }
+
+  private static JsonObject http(String method, String path, String body) throws IOException {
+    Calls.Answer answer =
+        cluster.calls().http(method, path, owner(), body, "Content-Type", "application/json");
+    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    return new JsonObject(answer.body());
+  }
+
+  private static void endWindow() throws IOException {
+    http("POST", "/v1/compact", "{\"revision\":0}");
+  }
+
+  private static Map<String, String> scan(String prefix, String member) throws IOException {
+    return http("GET", "/v1/kv?prefix=" + prefix, "").getJsonArray("items").stream()
+        .map(JsonObject.class::cast)
+        .collect(Collectors.toMap(item -> item.getString("key"), item -> item.getString(member)));
+  }
+
+  /** Writes some keys in one transaction, and returns its time, which no other change has. */
+  private static String push(String prefix, int keys, String value) throws IOException {
+    nextMillisecond();
+    http(
+        "POST",
+        "/v1/txn",
+        JsonObject.of(
+                "success",
+                IntStream.range(0, keys)
+                    .mapToObj(
+                        i -> JsonObject.of("put", JsonObject.of("key", prefix + i, "value", value)))
+                    .toList())
+            .encode());
+    nextMillisecond();
+    return Objects.requireNonNull(scan(prefix, "modified_at").get(prefix + 0));
+  }
+
+  private static void nextMillisecond() {
+    long nowMs = System.currentTimeMillis();
+    while (System.currentTimeMillis() <= nowMs + 1) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Test
+  void theTimeOfAChangeIsExactWithoutARule() throws IOException {
+    push("plain/", 12, "older");
+    push("plain/", 12, "good");
+    String revert = "kv revert --yes --prefix plain/ --before " + push("plain/", 12, "bad");
+
+    assertThat(run(revert)).contains("12 restored");
+    assertThat(scan("plain/", "value").values()).containsOnly("good");
+    assertThat(Set.copyOf(scan("plain/", "modified_at").values())).as("one transaction").hasSize(1);
+    endWindow();
+    assertThat(rejected(revert))
+        .contains("reaches back to 20", "version-rule", "kv rollback", "backup");
+  }
+
+  @Test
+  void undoCommandsOutlastTheWindowAndAMove() throws IOException {
+    run("kv put app/unchanged same");
+    run("kv version-rule set app/ 3");
+    push("app/", 12, "good");
+    Map<String, String> good = scan("app/", "value");
+    String time = push("app/", 16, "bad");
+    for (int i = 0; i < 20; i++) {
+      push("app/", 16, "bad");
+    }
+    run("kv delete app/0");
+    run("kv delete app/1");
+    push("app/", 1, "recreated");
+    Map<String, String> bad = scan("app/", "value");
+    run(
+        cluster.tokens().good(TwoTenants.SYSTEM, "admin"),
+        "tenant move other --to g2 --shards 0-3 --yes",
+        ExitCode.OK);
+    endWindow();
+
+    String revert = "kv revert --prefix app/ --before " + time;
+    assertThat(run(revert + " --dry-run")).contains("12 restored, 4 deleted");
+    String reverted = run(revert + " --yes");
+    assertThat(scan("app/", "value")).isEqualTo(good);
+    endWindow();
+    undo(reverted);
+    assertThat(scan("app/", "value")).isEqualTo(bad);
+    String deleted = run("kv delete --prefix app/ --yes");
+    endWindow();
+    undo(deleted);
+    assertThat(scan("app/", "value")).isEqualTo(bad);
+  }
+
+  @Test
+  void undecidedKeysAreNamedBeforeAnyChanges() throws IOException {
+    run("kv version-rule set few/ 2");
+    push("few/", 2, "good");
+    String revert = "kv revert --prefix few/ --before " + push("few/", 2, "bad");
+    push("few/", 1, "worse");
+    endWindow();
+
+    assertThat(rejected(revert)).contains("undecided  few/0");
+    assertThat(rejected(revert + " --yes")).contains("state of few/0;", "--skip-undecided");
+    assertThat(scan("few/", "value")).containsEntry("few/1", "bad");
+    assertThat(run(revert + " --yes --skip-undecided")).contains("warning: the earlier state of 1");
+    assertThat(scan("few/", "value")).isEqualTo(Map.of("few/0", "worse", "few/1", "good"));
+  }
+
+  @Test
+  void aRuleDoesNotCoverTheTimeBeforeIt() throws IOException {
+    push("late/", 2, "good");
+    String time = push("late/", 1, "bad");
+    run("kv delete --prefix late/ --yes");
+    run("kv version-rule set late/ 5");
+    push("late/", 1, "recreated");
+    endWindow();
+
+    assertThat(rejected("kv revert --yes --prefix late/ --before " + time))
+        .contains("state of late/0", "without a trace");
+  }
+}
