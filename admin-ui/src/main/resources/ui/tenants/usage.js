@@ -45,7 +45,9 @@ export function usageSections({ tenant, usage, traffic, work }, session) {
   /** @type {typeof meter} */
   const limited = (used, most, format) =>
     html`${meter(used, most, format)}${most ? nothing : html`<small class="sub">no quota</small>`}`;
-  const kept = usage?.kept_bytes ? html`<small class="sub">${bytes(usage.kept_bytes)} in kept versions</small>` : nothing;
+  const kept = usage?.kept_bytes
+    ? html`<small class="sub">${bytes(usage.kept_bytes)} in kept versions</small>`
+    : nothing;
   const since = usage?.history?.since;
   return html`<section aria-label="Current usage">
       ${tiles([
