@@ -24,7 +24,7 @@ class OperationCodecTest {
   /** A transaction that claims 129 steps; one with an unknown kind of comparison. */
   private static final String TOO_MANY_STEPS = "04 07 03 02 00 81 01";
 
-  private static final String NO_FIELD = "04 07 03 02 01 09 00 01 61 01 00 00";
+  private static final String NO_FIELD = "04 07 03 02 01 0a 00 01 61 01 00 00";
 
   /** A put with a lifetime that has no end; with a lease of 64 bits. */
   private static final String ENDLESS = "06 07 03 02 00 00 00 01 61 00";
