@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import java.util.concurrent.Semaphore;
+
 /** Shutdown hooks, which run when a signal ends the process. */
 public final class Signals {
   private Signals() {}
@@ -8,12 +10,12 @@ public final class Signals {
    * Removes a hook. If a signal came first, the hook is running, and this blocks until the process
    * exits, so that the caller prints nothing more.
    */
-  public static void release(Thread hook) throws InterruptedException {
+  public static void release(Thread hook)  {
     try {
       boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The JVM is shutting down: block until it exits.
-      Thread.sleep(Long.MAX_VALUE);
+      // The JVM is shutting down: block until it exits, even if the hook interrupts this thread.
+new Semaphore(0).acquireUninterruptibly();
     }
   }
 }

@@ -9,6 +9,7 @@
   </appender>
   <logger name="com.password4j" level="OFF"/>
   <logger name="com.networknt" level="OFF"/>
+  <logger name="io.quorate.client.LiveMap" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -1,9 +1,9 @@
 package io.quorate.cli.dev;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.FileLocks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -18,7 +18,7 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     long deadline = System.nanoTime() + patience.toNanos();
-    while (!tryLock(channel)) {
+    while (!FileLocks.tryLock(channel)) {
       if (System.nanoTime() > deadline) {
         channel.close();
         throw CliException.conflict(
@@ -27,15 +27,6 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
       TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
     }
     return new DirectoryLock(channel);
-  }
-
-  private static boolean tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock() != null;
-    } catch (OverlappingFileLockException heldHere) {
-      // Another thread of this process holds the lock.
-      return false;
-    }
   }
 
   /** Closes the file, which releases the lock. */

@@ -5,6 +5,7 @@ import io.quorate.cli.bulk.ConvertCommand;
 import io.quorate.cli.bulk.ExportCommand;
 import io.quorate.cli.bulk.ImportCommand;
 import io.quorate.cli.push.PushCommand;
+import io.quorate.cli.follow.PullCommand;
 import io.quorate.cli.txn.TxnCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -40,7 +41,7 @@ public final class KvCommand extends CommandGroup {
           IncrementCommand.class,
           AppendCommand.class,
           TxnCommand.class,
-          PushCommand.class,
+          PushCommand.class, PullCommand.class,
           ImportCommand.class,
           ConvertCommand.class,
           ExportCommand.class);

@@ -3,7 +3,8 @@ package io.quorate.cli.lock;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
-import io.quorate.cli.Signals;
+import io.quorate.cli.process.GracefulExit;
+import io.quorate.cli.process.ProcessTree;
 import io.quorate.client.Held;
 import io.quorate.client.Lease;
 import io.quorate.proto.error.QuorateException;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -28,8 +28,6 @@ import java.util.function.Supplier;
  */
 record GuardedCommand(Shell shell, Held held) {
   private static final String LEASE_VARIABLE = "QUORATE_LEASE";
-  private static final int END_SECONDS = 10;
-  private static final int RELEASE_SECONDS = 30;
 
   /** The last 1/RESERVE_PART of the lease's time is the grace period after SIGTERM. */
   private static final int RESERVE_PART = 10;
@@ -42,26 +40,8 @@ record GuardedCommand(Shell shell, Held held) {
    */
   static int run(Shell shell, Supplier<Held> taking, List<String> command)
       throws IOException, InterruptedException {
-    Thread worker = Thread.currentThread();
-    CountDownLatch done = new CountDownLatch(1);
-    Thread hook = new Thread(() -> stop(worker, done), "quorate-release");
-    Runtime.getRuntime().addShutdownHook(hook);
-    try {
-      return new GuardedCommand(shell, taking.get()).run(command);
-    } finally {
-      done.countDown();
-      Signals.release(hook);
-    }
-  }
-
-  private static void stop(Thread worker, CountDownLatch done) {
-    worker.interrupt();
-    try {
-      boolean unused = done.await(RELEASE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      // No code interrupts shutdown hooks; keep the flag all the same.
-      Thread.currentThread().interrupt();
-    }
+    return GracefulExit.run(
+        ProcessTree.GRACE, () -> new GuardedCommand(shell, taking.get()).run(command));
   }
 
   private int run(List<String> command) throws IOException, InterruptedException {
@@ -71,13 +51,15 @@ record GuardedCommand(Shell shell, Held held) {
         shell.out().flush();
         throw lost(held.lease().onLost().toCompletableFuture().get().detail());
       }
-      ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-      Map<String, String> environment = builder.environment();
-      Shell.restoreLocale(environment);
-      environment.put("QUORATE_FENCING_TOKEN", Long.toString(held.fencingToken()));
-      environment.put("QUORATE_KEY", new String(held.key(), StandardCharsets.UTF_8));
-      environment.put(LEASE_VARIABLE, Long.toString(held.lease().id()));
-      return await(builder.start());
+      Map<String, String> variables =
+          Map.of(
+              "QUORATE_FENCING_TOKEN",
+              Long.toString(held.fencingToken()),
+              "QUORATE_KEY",
+              new String(held.key(), StandardCharsets.UTF_8),
+              LEASE_VARIABLE,
+              Long.toString(held.lease().id()));
+      return await(ProcessTree.start(command, variables, LEASE_VARIABLE));
     } catch (ExecutionException e) {
       throw new IllegalStateException("the loss of a lease is a value", e);
     } finally {
@@ -85,11 +67,11 @@ record GuardedCommand(Shell shell, Held held) {
     }
   }
 
-  private int await(Process process) throws InterruptedException, ExecutionException {
+  private int await(ProcessTree tree) throws InterruptedException, ExecutionException {
+    Process process = tree.root();
     Lease lease = held.lease();
     CompletableFuture<QuorateException> loss = lease.onLost().toCompletableFuture();
     CompletableFuture<?> end = CompletableFuture.anyOf(process.onExit(), loss);
-    ProcessTree tree = new ProcessTree(process, LEASE_VARIABLE + "=" + lease.id());
     try {
       Duration reserve = lease.remaining().dividedBy(RESERVE_PART);
       while (!end.isDone()) {
@@ -104,8 +86,7 @@ record GuardedCommand(Shell shell, Held held) {
       }
       return process.waitFor();
     } finally {
-      long killAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
-      tree.end(() -> System.nanoTime() - killAt >= 0 || lease.remaining().isZero());
+      tree.end(ProcessTree.GRACE, () -> lease.remaining().isZero());
     }
   }
 

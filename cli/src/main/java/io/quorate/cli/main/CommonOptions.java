@@ -14,7 +14,13 @@ final class CommonOptions {
    * Here such a word may be a value, or belong to the command to run, so ignoring it would do harm.
    */
   static final Set<String> WITH_FREE_ARGUMENTS =
-      Set.of("quorate kv put", "quorate kv append", "quorate lock", "quorate elect");
+      Set.of(
+          "quorate kv put",
+          "quorate kv append",
+          "quorate lock",
+          "quorate elect",
+          "quorate run",
+          "quorate kv pull");
 
   private CommonOptions() {}
 

@@ -27,6 +27,7 @@ import io.quorate.cli.context.WhoamiCommand;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.cli.dev.HashPasswordCommand;
 import io.quorate.cli.etcd.EtcdCommand;
+import io.quorate.cli.follow.RunCommand;
 import io.quorate.cli.identity.ApiKeyCommand;
 import io.quorate.cli.identity.RoleCommand;
 import io.quorate.cli.identity.SessionCommand;
@@ -89,6 +90,7 @@ public final class QuorateCli {
           WhoamiCommand.class,
           ContextCommand.class,
           KvCommand.class,
+          RunCommand.class,
           LeaseCommand.class,
           LockCommand.class,
           ElectCommand.class,

@@ -1,11 +1,17 @@
-package io.quorate.cli.lock;
+package io.quorate.cli.process;
 
+import io.quorate.cli.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -16,28 +22,62 @@ import java.util.function.BooleanSupplier;
  * inherited environment variable, through Linux's {@code /proc}. An orphan in its own session is a
  * daemon and is left running. Not thread-safe.
  */
-final class ProcessTree {
+public final class ProcessTree {
+  /** The usual time between SIGTERM and SIGKILL. */
+  public static final Duration GRACE = Duration.ofSeconds(10);
+
+  private static final String RANDOM_MARKER = "QUORATE_RUN_ID";
   private static final long CHECK_INTERVAL_MS = 20;
 
   private final Process command;
   private final String variable;
   private final Set<ProcessHandle> running = new HashSet<>();
 
-  /**
-   * Tracks a running command.
-   *
-   * @param variable a {@code NAME=value} that only this command's environment contains
-   */
-  ProcessTree(Process command, String variable) {
+  private ProcessTree(Process command, String variable) {
     this.command = command;
     this.variable = '\0' + variable + '\0';
   }
 
-  /** Sends SIGTERM, then SIGKILL once {@code isLate}; returns when all processes have exited. */
-  void end(BooleanSupplier isLate) throws InterruptedException {
+  /**
+   * Starts a command with this process's streams, and with further variables in its environment.
+   *
+   * @param marker the name of one of these variables, whose value no other command has
+   */
+  public static ProcessTree start(
+      List<String> command, Map<String, String> variables, String marker) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    Shell.restoreLocale(builder.environment());
+    builder.environment().putAll(variables);
+    return new ProcessTree(builder.start(), marker + "=" + variables.get(marker));
+  }
+
+  /** Starts a command with a random marker. */
+  public static ProcessTree start(List<String> command, Map<String, String> variables)
+      throws IOException {
+    Map<String, String> marked = new HashMap<>(variables);
+    marked.put(RANDOM_MARKER, UUID.randomUUID().toString());
+    return start(command, marked, RANDOM_MARKER);
+  }
+
+  public Process root() {
+    return command;
+  }
+
+  public void end(Duration grace) throws InterruptedException {
+    end(grace, () -> false);
+  }
+
+  /**
+   * Sends SIGTERM, then SIGKILL after the grace period or once {@code isLate}. It returns, or
+   * reports an interrupt, only when all processes have exited.
+   */
+  public void end(Duration grace, BooleanSupplier isLate) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    InterruptedException interrupt = null;
     Set<ProcessHandle> signalled = new HashSet<>();
     while (findRunning()) {
-      boolean kill = isLate.getAsBoolean();
+      boolean kill =
+          grace.minusNanos(System.nanoTime() - startNanos).isNegative() || isLate.getAsBoolean();
       for (ProcessHandle process : running) {
         if (kill) {
           process.destroyForcibly();
@@ -45,7 +85,14 @@ final class ProcessTree {
           process.destroy();
         }
       }
-      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
+      try {
+        TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
+      } catch (InterruptedException e) {
+        interrupt = e;
+      }
+    }
+    if (interrupt != null) {
+      throw interrupt;
     }
   }
 

@@ -1,0 +1,43 @@
+package io.quorate.cli.follow;
+
+import io.quorate.cli.TimeSpanArgument;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The prefix that a command reads, and how it follows changes. */
+final class FollowOptions {
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      required = true,
+      description = "The keys; empty for all. A / is added unless it ends with one of / : .")
+  String prefix = "";
+
+  @Option(
+      names = "--watch",
+      description = "Follow changes, and keep the last state during an outage.")
+  boolean watch;
+
+  @Option(names = "--allow-empty", description = "Accept a prefix that has no keys.")
+  boolean allowsEmpty;
+
+  @Option(
+      names = "--debounce",
+      paramLabel = "TIME",
+      converter = TimeSpanArgument.class,
+      description =
+          "With --watch: act once no key has changed for this time, or after ten times as long (default: 500ms).")
+  Duration debounce = Duration.ofMillis(500);
+
+  @Option(
+      names = "--max-outage",
+      paramLabel = "TIME",
+      converter = TimeSpanArgument.class,
+      description = "With --watch: fail if the keys can't be read for this time (default: never).")
+  @Nullable Duration maxOutage;
+
+  String folder() {
+    return prefix.matches("(?s)(.*[/:.])?") ? prefix : prefix + "/";
+  }
+}

@@ -1,0 +1,16 @@
+package io.quorate.cli.follow;
+
+import java.util.Map;
+
+/** The states of a prefix, of which a slow consumer gets only the latest. For one thread. */
+interface StateSource {
+  /** Waits for a moment; returns whether there is a new state. */
+  boolean awaitChange() throws InterruptedException;
+
+  /**
+   * Returns the latest values by their relative keys.
+   *
+   * @throws CliException if this state must not be used
+   */
+  Map<String, byte[]> latest();
+}

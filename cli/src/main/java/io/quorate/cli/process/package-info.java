@@ -1,0 +1,2 @@
+/** Child processes that end with the command that started them. */
+package io.quorate.cli.process;
