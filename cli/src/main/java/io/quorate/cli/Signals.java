@@ -10,12 +10,12 @@ public final class Signals {
    * Removes a hook. If a signal came first, the hook is running, and this blocks until the process
    * exits, so that the caller prints nothing more.
    */
-  public static void release(Thread hook)  {
+  public static void release(Thread hook) {
     try {
       boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // The JVM is shutting down: block until it exits, even if the hook interrupts this thread.
-new Semaphore(0).acquireUninterruptibly();
+      new Semaphore(0).acquireUninterruptibly();
     }
   }
 }

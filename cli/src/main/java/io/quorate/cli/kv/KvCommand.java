@@ -4,8 +4,8 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.bulk.ConvertCommand;
 import io.quorate.cli.bulk.ExportCommand;
 import io.quorate.cli.bulk.ImportCommand;
-import io.quorate.cli.push.PushCommand;
 import io.quorate.cli.follow.PullCommand;
+import io.quorate.cli.push.PushCommand;
 import io.quorate.cli.txn.TxnCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -41,7 +41,8 @@ public final class KvCommand extends CommandGroup {
           IncrementCommand.class,
           AppendCommand.class,
           TxnCommand.class,
-          PushCommand.class, PullCommand.class,
+          PushCommand.class,
+          PullCommand.class,
           ImportCommand.class,
           ConvertCommand.class,
           ExportCommand.class);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.system.harness.Await;
+import io.quorate.system.harness.BackgroundCommand;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
@@ -41,7 +42,7 @@ public final class Runbook implements AutoCloseable {
   /** Commands that need no shell, file or launcher run in this JVM, which saves a second each. */
   private static final Pattern IN_PROCESS =
       Pattern.compile(
-          "(\\./)?quorate (?!dev|node|gateway|certs|lock|elect)(?!.*(\\w\\.[a-z]|data/))[^|<>$&;\"\\\\#]*");
+          "(\\./)?quorate (?!dev|node|gateway|certs|lock|elect|run )(?!.*(\\w\\.[a-z]|data/))[^|<>$&;\"\\\\#]*");
 
   /** A comment that states a part of its command's output. */
   private static final Pattern PRINTS = Pattern.compile(" +# prints (.*)");
@@ -154,6 +155,12 @@ public final class Runbook implements AutoCloseable {
     }
     output.append(ended.out()).append(ended.err());
     return ended;
+  }
+
+  /** Starts a command that ends with {@code &}. */
+  public BackgroundCommand start(String command) throws IOException {
+    return BackgroundCommand.start(
+        directory, environment, List.of("bash", "-c", "exec " + command.replaceFirst("&$", "")));
   }
 
   /** Repeats a command until it succeeds and prints the text, as a reader does who waits for it. */
