@@ -15,6 +15,7 @@ import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
+import io.quorate.storage.cluster.rpc.GrpcFailure;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
@@ -50,8 +51,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   @Override
   protected void start(WatchRequest request) {
     if (request.getAtomic()) {
-      throw ErrorCode.METHOD_NOT_ALLOWED.error(
-          "a storage node serves no atomic watches; use a gateway");
+      throw GrpcFailure.needsGateway("a storage node serves no atomic watches");
     }
     start(WatchMessages.keys(session.tenantId(), request), WatchMessages.start(request), false);
   }

@@ -128,7 +128,10 @@ class WatchServiceTest extends SingleNodeTest {
 
   @Test
   void refusesWithCodes() {
-    assertRefused(WatchRequest.newBuilder().setAtomic(true), "method_not_allowed");
+    assertThatThrownBy(
+            () -> call(PublicMethods.WATCH, WatchRequest.newBuilder().setAtomic(true).build()))
+        .hasMessageStartingWith("UNIMPLEMENTED")
+        .hasMessageContaining("atomic");
     assertRefused(WatchRequest.newBuilder().setResumeToken("x"), "resume_token_invalid");
     assertRefused(
         WatchRequest.newBuilder().setKey(bytes("a")).setPrefix(bytes("b")), "invalid_argument");
