@@ -80,7 +80,6 @@
     <!-- The line 1.5 runs on Jackson 2. -->
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
-    <dotenv.version>3.2.0</dotenv.version>
     <micrometer.version>1.15.12</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -550,11 +549,6 @@
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${java-diff-utils.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.github.cdimascio</groupId>
-        <artifactId>dotenv-java</artifactId>
-        <version>${dotenv.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
