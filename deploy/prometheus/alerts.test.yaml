@@ -401,3 +401,15 @@ tests:
             exp_annotations:
               summary: 'Purged data should have left n1 16m 40s ago'
               runbook: SECURITY.md#erasure-of-purged-data
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_api_keys_expiring{instance="n1"}', values: '2x20'}
+      - {series: 'quorate_api_keys_expiring{instance="n2"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateApiKeyExpires
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'API keys that expire soon: 2'
+              runbook: docs/TENANTS.md#an-api-key-expires

@@ -147,6 +147,13 @@ groups:
         annotations:
           summary: 'The cluster time has stepped at {{ $labels.instance }}; check the clocks before you restart a node'
           runbook: docs/OPERATIONS.md#a-clock-is-wrong
+      - alert: QuorateApiKeyExpires
+        expr: 'max by (cluster, namespace) (quorate_api_keys_expiring) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'API keys that expire soon: {{ $value }}'
+          runbook: docs/TENANTS.md#an-api-key-expires
       - alert: QuorateCertificateExpires
         expr: 'quorate_tls_certificate_expiry_seconds - time() < 14 * 86400'
         for: 0m

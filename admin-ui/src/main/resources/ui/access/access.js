@@ -11,6 +11,7 @@ import { count, dateTime } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { table } from '../components/parts.js';
 import { createKeyAction } from './api-keys.js';
+import { expiryCell } from './key-expiry.js';
 import { rolesField } from './roles.js';
 import './etcd.js';
 
@@ -430,8 +431,9 @@ class Access extends Page {
       'api-keys',
       [
         ['Name', (key) => key.name],
+        ['ID', (key) => html`<code>${key.id}</code>`],
         ['User', (key) => key.username],
-        ['Expires', (key) => (key.expires_at ? dateTime(key.expires_at) : 'never')],
+        ['Expires', expiryCell],
         ['Last used', (key) => (key.last_used_at ? dateTime(key.last_used_at) : 'never')],
         ['Actions', (key) => this.changing(rowButton('Revoke', key.name, () => this.revokeKey(key))), 'actions'],
       ],

@@ -1,5 +1,5 @@
 // @ts-check
-// Display names of issuers' users. People can choose them, so a name is never shown without its id.
+// Display names of issuers' users, and names of API keys. People can choose them, so each is shown with its id.
 
 import { asApiError, request } from './api.js';
 
@@ -19,8 +19,16 @@ export function withName(id, name) {
 
 /** A user of the session's tenant, with the name once that has arrived. @param {string} id */
 export function userText(id) {
-  if (id.includes(':') && !known.has(id) && known.size < MAX_NAMES) lookUp(id);
+  if (id.includes(':'))
+    lookUp(id, async () => (await request('GET', `/v1/auth/display-name?user=${encodeURIComponent(id)}`)).display_name);
   return withName(id, known.get(id));
+}
+
+/** An API key of the session's tenant, with its name once that has arrived. @param {string} id */
+export function apiKeyText(id) {
+  const entry = `api-key/${id}`;
+  lookUp(entry, async () => (await request('GET', `/v1/auth/api-key?id=${encodeURIComponent(id)}`)).name);
+  return withName(id, known.get(entry));
 }
 
 /** Call it at a sign-out, because the next session can be another tenant's. */
@@ -28,11 +36,12 @@ export function clearNames() {
   known.clear();
 }
 
-/** @param {string} id */
-async function lookUp(id) {
+/** @param {string} id @param {() => Promise<string | undefined>} read */
+async function lookUp(id, read) {
+  if (known.has(id) || known.size >= MAX_NAMES) return;
   known.set(id, undefined);
   try {
-    known.set(id, (await request('GET', `/v1/auth/display-name?user=${encodeURIComponent(id)}`)).display_name);
+    known.set(id, await read());
     for (const view of nameViews) view.requestUpdate();
   } catch (failure) {
     asApiError(failure); // The id is shown alone.

@@ -1,12 +1,12 @@
 // @ts-check
 // Who made a change, in words.
 
-import { userText } from '../api/names.js';
+import { apiKeyText, userText } from '../api/names.js';
 
 /** @param {NonNullable<Api['Record']['modified_by']>} author */
 export function authorText({ user, api_key: apiKey, job, expiry }) {
   if (expiry) return 'expiry';
-  return `${userText(user ?? '')}${apiKey ? ` with API key ${apiKey}` : ''}${job ? ` in job ${job}` : ''}`;
+  return `${userText(user ?? '')}${apiKey ? ` with API key ${apiKeyText(apiKey)}` : ''}${job ? ` in job ${job}` : ''}`;
 }
 
 /** Words that follow a verb or a time; empty if the author is not known. @param {Api['Record']['modified_by']} author */

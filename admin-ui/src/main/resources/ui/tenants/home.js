@@ -11,6 +11,7 @@ import { Page } from '../components/page.js';
 import { tiles } from '../components/parts.js';
 import { connectSection } from './connect.js';
 import { readReport, tenantState, usageSections } from './usage.js';
+import '../access/key-expiry.js';
 import '../keys/version-rules.js';
 
 const REFRESH_MS = 5_000;
@@ -60,6 +61,7 @@ class Home extends Page {
             </p>`
           : nothing
       }
+      ${this.session.isOwner() ? html`<q-expiring-keys></q-expiring-keys>` : nothing}
       ${report ? usageSections(report, this.session) : this.loading('Loading the usage')}
       ${
         this.session.isOwner()

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.admin.ApiKeyLabel;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -207,6 +208,26 @@ public final class Auth {
                 + URLEncoder.encode(username, StandardCharsets.UTF_8).replace("+", "%20")),
         ResponseDecoder.ofBody(
             body -> Optional.ofNullable(Json.object(body).path("display_name").textValue())));
+  }
+
+  /** Describes an API key of the caller's tenant, such as an author's; empty if it was revoked. */
+  public Optional<ApiKeyLabel> apiKey(String id) {
+    return apiKeyLabel("?id=" + PercentEncoding.query(id));
+  }
+
+  /** Describes the API key that this client uses, with its expiry; empty for other credentials. */
+  public Optional<ApiKeyLabel> apiKey() {
+    return apiKeyLabel("");
+  }
+
+  private Optional<ApiKeyLabel> apiKeyLabel(String query) {
+    JsonNode key =
+        transport.await(
+            HttpCall.get("/v1/auth/api-key" + query), ResponseDecoder.ofBody(Json::object));
+    Instant expiresAt =
+        key.has("expires_at") ? KvResponses.time(key.path("expires_at").asText()) : null;
+    return Optional.ofNullable(key.path("name").textValue())
+        .map(name -> new ApiKeyLabel(name, expiresAt));
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -55,7 +56,7 @@ final class YamlRecords {
   private static final Map<Class<?>, String> CHOICES_OF_KEYS =
       Map.of(
           KeyGrant.class,
-          "a grant needs either 'prefix', or 'start' and 'end', or 'all_keys: true'",
+          "a grant needs either 'prefix', or 'start' and 'end', or 'lock', or 'election', or 'all_keys: true'",
           VersionRuleInfo.class,
           "a version rule needs either 'prefix' or 'all_keys: true'");
 
@@ -121,7 +122,7 @@ final class YamlRecords {
     boolean isAll =
         member != null
             && file.text(member.getValueNode(), ALL_KEYS).filter(YamlRecords::isTrue).isPresent();
-    if (isAll == (json.has("prefix") || json.has("start") || json.has("end"))) {
+    if (isAll == Stream.of("prefix", "start", "end", "lock", "election").anyMatch(json::has)) {
       file.error(node, choices);
     } else if (isAll) {
       json.put("prefix", "");

@@ -118,6 +118,7 @@ public final class ConnectionOptions {
       QuorateClient client =
           build(
               address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())), timeout());
+      ApiKeyWarning.check(shell, client, token.get());
       return new Connection(client, tenant + "@" + address.get(), caFile.orElse(null));
     }
     ContextFile file = new ContextFile(shell.configDirectory());
@@ -134,8 +135,9 @@ public final class ConnectionOptions {
             .orElseGet(() -> new ContextTokens(file, chosen, shell::say));
     String server = address.orElse(chosen.url());
     String trusted = caFile.orElse(chosen.ca());
-    return new Connection(
-        build(server, trusted, tokens, timeout()), chosen.tenant() + "@" + server, trusted);
+    QuorateClient client = build(server, trusted, tokens, timeout());
+    ApiKeyWarning.check(shell, client, token.orElse(chosen.refreshToken()));
+    return new Connection(client, chosen.tenant() + "@" + server, trusted);
   }
 
   /** Reads a variable, unless --context is given: the variable may be for another cluster. */

@@ -170,6 +170,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       shell.say("This is the current context now. To change back: quorate context use " + before);
     }
     ConnectionOptions.warnIfOverridden(shell, contextName);
+    ApiKeyWarning.check(shell, client, tokens.refreshToken());
     return ExitCode.OK;
   }
 

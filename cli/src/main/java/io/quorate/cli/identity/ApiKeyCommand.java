@@ -1,10 +1,13 @@
 package io.quorate.cli.identity;
 
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.context.ApiKeyWarning;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.ApiKeyInfo;
+import io.quorate.client.admin.ApiKeyLabel;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +74,14 @@ public final class ApiKeyCommand extends CommandGroup {
             .text("ROLES", key -> key.roles().isEmpty() ? "all" : String.join(",", key.roles()))
             .text("LAST USED", key -> Objects.requireNonNullElse(key.lastUsedAt(), "never"))
             .text("EXPIRES", key -> Objects.requireNonNullElse(key.expiresAt(), "never"));
-    options.print(table, tenant.identities(options).apiKeys());
+    List<ApiKeyInfo> keys = tenant.identities(options).apiKeys();
+    options.print(table, keys);
+    shell.out().flush();
+    for (ApiKeyInfo key : keys) {
+      if (key.expiresAt() != null) {
+        ApiKeyWarning.print(shell, new ApiKeyLabel(key.name(), Instant.parse(key.expiresAt())));
+      }
+    }
   }
 
   @Command(

@@ -3,6 +3,7 @@ package io.quorate.cli.identity;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.client.admin.GrantInfo;
+import io.quorate.proto.queue.QueueName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,15 @@ final class GrantOptions {
       description = "Grant writes from the first KEY (inclusive) to the second (exclusive).")
   List<String> writeRange = new ArrayList<>();
 
+  @Option(names = "--lock", paramLabel = "NAME", description = "Grant the use of this lock.")
+  List<String> locks = new ArrayList<>();
+
+  @Option(
+      names = "--election",
+      paramLabel = "NAME",
+      description = "Grant taking part in this election.")
+  List<String> elections = new ArrayList<>();
+
   List<GrantInfo> grants(Shell shell) {
     List<GrantInfo> grants = new ArrayList<>();
     for (String prefix : read) {
@@ -60,6 +70,8 @@ final class GrantOptions {
       grants.add(
           new GrantInfo(false, true, bytes(writeRange.get(i)), bytes(writeRange.get(i + 1))));
     }
+    locks.forEach(name -> grants.add(ofQueue(QueueName.Kind.LOCK, name)));
+    elections.forEach(name -> grants.add(ofQueue(QueueName.Kind.ELECTION, name)));
     for (GrantInfo grant : grants) {
       GrantWarning.of(grant, grant.read() ? "--read-all" : "--write-all")
           .ifPresent(warning -> shell.say("warning: " + warning));
@@ -69,8 +81,12 @@ final class GrantOptions {
     }
     UsageChecks.check(
         !grants.isEmpty(),
-        "a role needs a grant: --read, --write, --read-all, --write-all, --read-range or --write-range");
+        "a role needs a grant: --read, --write, --read-all, --write-all, --read-range, --write-range, --lock or --election");
     return grants;
+  }
+
+  private static GrantInfo ofQueue(QueueName.Kind kind, String name) {
+    return GrantInfo.ofPrefix(true, true, new QueueName(kind, bytes(name)).prefix());
   }
 
   private static byte[] bytes(String text) {

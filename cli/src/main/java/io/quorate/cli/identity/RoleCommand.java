@@ -37,7 +37,7 @@ public final class RoleCommand extends CommandGroup {
       description = "The role grants access to these keys and to no others.",
       footer = {
         "  quorate role create auditor --read-all",
-        "  quorate role create deployer --read 'locks/{deploy}/' --write 'locks/{deploy}/'",
+        "  quorate role create deployer --lock deploy",
         "  quorate role create first-half --read-range a n"
       })
   void create(@Mixin ResultOptions options, @Mixin RoleArgument role, @Mixin GrantOptions grants) {

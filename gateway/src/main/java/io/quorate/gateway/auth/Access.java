@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -81,9 +81,6 @@ public record Access(Authenticator authenticator, Runnable catalogCheck) {
    * @throws QuorateException PERMISSION_DENIED when none of the caller's roles grants it
    */
   public static void authorize(Principal principal, Permission permission) {
-    if (!principal.has(permission)) {
-      throw ErrorCode.PERMISSION_DENIED.error(
-          "your roles do not allow this; it needs a role such as " + permission.roleNames());
-    }
+    Authorizer.require(principal, permission);
   }
 }

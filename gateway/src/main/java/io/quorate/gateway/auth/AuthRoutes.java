@@ -110,6 +110,7 @@ public final class AuthRoutes implements RouteModule {
     router.post("/v1/auth/logout").handler(this::logout);
     router.get("/v1/auth/whoami").handler(this::whoami);
     router.get("/v1/auth/display-name").handler(this::displayName);
+    router.get("/v1/auth/api-key").handler(new ApiKeyLabelRoute(access, signIn.catalog())::handle);
     router.get("/.well-known/jwks.json").handler(this::jwks);
     signOn.mount(router);
     signIn.switches().mount(router, access);

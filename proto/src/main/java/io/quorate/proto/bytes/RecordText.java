@@ -40,7 +40,7 @@ public final class RecordText {
   }
 
   /** A key that is binary, or that would break a line of a log, is percent-encoded. */
-  private static String key(byte[] key) {
+  public static String key(byte[] key) {
     String text = new String(key, UTF_8);
     boolean isPlain = Utf8.isValid(key) && text.chars().noneMatch(Character::isISOControl);
     return isPlain ? text : PercentEncoder.visible(key);

@@ -21,6 +21,7 @@ import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.control.controller.ClusterObserver;
+import io.quorate.storage.control.controller.ExpiringApiKeys;
 import io.quorate.storage.control.controller.LeaderSpreader;
 import io.quorate.storage.control.controller.MetaLeader;
 import io.quorate.storage.control.controller.MetaRecovery;
@@ -62,6 +63,7 @@ final class ControllerWiring {
   final MoveService moves;
   final MoveDrivers moveDrivers;
   final JobRunner jobs;
+  final ExpiringApiKeys expiringKeys = new ExpiringApiKeys();
   final QuorumProbe quorums;
   final AutopilotService autopilot;
   final NodeBackups backups;
@@ -148,6 +150,7 @@ final class ControllerWiring {
                 observer,
                 moveDrivers,
                 jobs,
+                expiringKeys,
                 network.peers,
                 replicas,
                 catalog),

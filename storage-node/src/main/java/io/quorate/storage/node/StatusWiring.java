@@ -68,6 +68,7 @@ final class StatusWiring {
     exportWork(process, replicas);
     metrics.bindClock(process.clock);
     metrics.bindJobs(controller.jobs::stalledSeconds);
+    metrics.bindApiKeys(controller.expiringKeys::count);
     metrics.bindTenants(process.feed::current);
     var unused = process.feed.subscribe(metrics.bindGroups());
     metrics.bindBackups(

@@ -1,5 +1,6 @@
 package io.quorate.proto.access;
 
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
@@ -28,15 +29,34 @@ import java.util.List;
 public final class Authorizer {
   private Authorizer() {}
 
+  /** Checks what a route or method needs before its keys are known. */
+  public static void require(Principal caller, Permission permission) {
+    if (caller.has(permission)) {
+      return;
+    }
+    String right =
+        switch (permission) {
+          case DATA_READ -> ": they grant no right to read keys";
+          case DATA_WRITE -> ": they grant no right to write keys";
+          case DATA_USE -> ": they grant no right to read or write keys";
+          default -> "";
+        };
+    throw ErrorCode.PERMISSION_DENIED.error(
+        "your roles do not allow this"
+            + right
+            + "; it needs a role such as "
+            + permission.roleNames());
+  }
+
   public static void requireRead(Principal caller, byte[] key) {
     if (!caller.data().read().contains(key)) {
-      throw refusal("read this key");
+      throw refusal("read " + DeniedKeys.key(key));
     }
   }
 
   public static void requireWrite(Principal caller, byte[] key) {
     if (!caller.data().write().contains(key)) {
-      throw refusal("write this key");
+      throw refusal("write " + DeniedKeys.key(key));
     }
   }
 
@@ -47,7 +67,7 @@ public final class Authorizer {
    */
   public static void requireRead(Principal caller, byte[] start, byte[] end) {
     if (!caller.data().read().covers(start, end)) {
-      throw refusal("read all keys of this range");
+      throw refusal("read " + DeniedKeys.range(start, end));
     }
   }
 
@@ -58,7 +78,7 @@ public final class Authorizer {
    */
   public static void requireWrite(Principal caller, byte[] start, byte[] end) {
     if (!caller.data().write().covers(start, end)) {
-      throw refusal("write all keys of this range");
+      throw refusal("write " + DeniedKeys.range(start, end));
     }
   }
 
@@ -105,8 +125,9 @@ public final class Authorizer {
 
   /** Checks a read of a lock's holder or an election's leader, which reads the queue's keys. */
   public static void requireRead(Principal caller, QueueName queue) {
-    byte[] prefix = queue.prefix();
-    requireRead(caller, prefix, KeyPrefix.end(prefix));
+    if (!mayRead(caller, queue)) {
+      throw refusal("read " + DeniedKeys.queue(queue));
+    }
   }
 
   /** Whether a list of locks or elections may include a queue. */
@@ -133,9 +154,12 @@ public final class Authorizer {
    * Checks joining or leaving a queue. It needs read access too: joining reveals earlier entries.
    */
   public static void requireTurn(Principal caller, QueueName queue) {
-    requireRead(caller, queue);
     byte[] prefix = queue.prefix();
-    requireWrite(caller, prefix, KeyPrefix.end(prefix));
+    if (!caller.data().write().covers(prefix, KeyPrefix.end(prefix))) {
+      throw refusal(
+          (mayRead(caller, queue) ? "write " : "read and write ") + DeniedKeys.queue(queue));
+    }
+    requireRead(caller, queue);
   }
 
   /** Whether the caller may use any lease, whatever keys are attached to it. */
@@ -155,6 +179,7 @@ public final class Authorizer {
       return;
     }
     if (hasMore || !keys.stream().allMatch(caller.data().write()::contains)) {
+      // The keys are not named, because the caller may have no right to know them.
       throw refusal("write all keys of this lease");
     }
   }

@@ -78,6 +78,27 @@ class AuthorizerTest {
   }
 
   @Test
+  void aDenialNamesTheRightAndTheKeys() {
+    assertThatThrownBy(() -> Authorizer.requireRead(both, key("b/1")))
+        .hasMessageEndingWith("read the key 'b/1'");
+    assertThatThrownBy(() -> Authorizer.requireRead(both, key("b/"), key("b0")))
+        .hasMessageEndingWith("read all keys with the prefix 'b/'");
+    assertThatThrownBy(() -> Authorizer.requireWrite(both, key("a"), key("c")))
+        .hasMessageEndingWith("write all keys from 'a' to before 'c'");
+    Txn txn = new Txn(List.of(), List.of(new TxnStep.Delete(key("a/\n"))), List.of());
+    assertThatThrownBy(() -> Authorizer.require(both, txn))
+        .hasMessageEndingWith("write the key 'a/%0A'");
+    QueueName web = new QueueName(QueueName.Kind.ELECTION, key("web"));
+    assertThatThrownBy(() -> Authorizer.requireTurn(both, web))
+        .hasMessageContainingAll("read and write", "'elections/{web}/'", "--election 'web'");
+    assertThatThrownBy(() -> Authorizer.require(caller("reads-a"), Permission.DATA_WRITE))
+        .hasMessageContaining("no right to write keys");
+    assertThatThrownBy(() -> Authorizer.requireRead(both, new byte[4_096]))
+        .message()
+        .hasSizeLessThan(1_000);
+  }
+
+  @Test
   void aLockIsItsKeys() {
     QueueName deploy = new QueueName(QueueName.Kind.LOCK, key("deploy"));
     QueueName other = new QueueName(QueueName.Kind.LOCK, key("deploy2"));

@@ -64,6 +64,7 @@ public final class MetaLeader {
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
   private final TimeRepair timeRepair = new TimeRepair();
+  private final ExpiringApiKeys expiringKeys;
   private final ClusterClock clock;
   private final PendingStep step = new PendingStep();
   // The steps of jobs that any writer can start must not delay repairs and backups.
@@ -84,6 +85,7 @@ public final class MetaLeader {
       ClusterObserver observer,
       MoveDrivers moves,
       JobRunner jobs,
+      ExpiringApiKeys expiringKeys,
       PeerIdentities peers,
       Replicas replicas,
       CatalogService catalogService) {
@@ -92,6 +94,7 @@ public final class MetaLeader {
     this.observer = observer;
     this.moves = moves;
     this.jobs = jobs;
+    this.expiringKeys = expiringKeys;
     this.tasks = jobs.tasks();
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
@@ -106,6 +109,7 @@ public final class MetaLeader {
     Optional<Group> led = replicas.led(CatalogKeys.GROUP);
     if (led.isEmpty()) {
       jobs.reset();
+      expiringKeys.reset();
     }
     led.filter(meta -> !meta.hold().isActive() && step.isDone())
         .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
@@ -143,7 +147,18 @@ public final class MetaLeader {
       tasks.run("rotate the signing keys", () -> signingKeys.tick(meta, catalog, time));
       tasks.run("correct future times", () -> timeRepair.tick(meta, catalog.view(), time));
       tasks.run("drive the moves", () -> moves.tick(meta));
+      tasks.run("count the expiring API keys", () -> countExpiringKeys(meta, catalog, nowMs));
     }
+  }
+
+  private void countExpiringKeys(Group meta, CatalogContent catalog, long nowMs) {
+    expiringKeys.tick(
+        (after, limit) ->
+            meta.readOwnLocally(
+                keys -> new StoredCatalog(keys).list(CatalogKeys.API_KEYS, after, limit)),
+        catalog.tenants(),
+        nowMs,
+        MonotonicClock.nowMs());
   }
 
   private void recordNodes(Group meta, CatalogContent catalog) {

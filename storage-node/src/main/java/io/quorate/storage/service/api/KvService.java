@@ -194,9 +194,7 @@ public final class KvService implements Service {
       Supplier<Principal> callerNow = () -> verifier.verify(grpc.headers().get("authorization"));
       Principal caller = callerNow.get();
       GuardedConnection.of(grpc.connection()).authenticated();
-      if (!caller.has(permission)) {
-        throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
-      }
+      Authorizer.require(caller, permission);
       return session(caller, callerNow, new CallMemory(accounts.of(caller.tenantId())));
     }
 

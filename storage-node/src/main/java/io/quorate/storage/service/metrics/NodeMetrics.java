@@ -91,6 +91,13 @@ public final class NodeMetrics implements AutoCloseable {
         stalledSeconds);
   }
 
+  public void bindApiKeys(Supplier<Number> expiring) {
+    gauge(
+        "quorate_api_keys_expiring",
+        "Used API keys that expire soon; 0 unless the node leads meta",
+        expiring);
+  }
+
   public void bindTenants(Supplier<Optional<CatalogView>> catalog) {
     gauge(
         "quorate_damaged_tenants",
