@@ -17,6 +17,7 @@ import { liveMark, staleNotice } from './freshness.js';
 import { LISTED_ROWS, Listing, rangeQuery } from './listing.js';
 import './folder-dialogs.js';
 import './key.js';
+import './recent-changes.js';
 import './revert.js';
 import './watch.js';
 
@@ -35,6 +36,7 @@ class Keys extends Page {
     listing: { state: true },
     isEditing: { state: true },
     watching: { state: true },
+    showsChanges: { state: true },
     task: { state: true },
     deletion: { state: true },
   };
@@ -55,6 +57,7 @@ class Keys extends Page {
     /** The address of what is listed. */
     this.listed = '';
     this.watching = false;
+    this.showsChanges = false;
     /** The open dialog. @type {Task | 'undo'} */
     this.task = '';
     /** The last deletion of a folder. @type {import('./folder-dialogs.js').Deletion | null} */
@@ -82,6 +85,7 @@ class Keys extends Page {
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
     if (!changed.has('query')) return;
+    this.showsChanges = false; // The list would hide the key or folder that was opened.
     const tenant = (this.session.isStaff() && new URLSearchParams(this.query).get('tenant')) || '';
     if (tenant !== this.tenant) {
       this.tenant = tenant;
@@ -246,6 +250,7 @@ class Keys extends Page {
           <button class="small quiet" @click=${() => this.switchValues()}>
             ${hidesValues() ? 'Show' : 'Hide'} values
           </button>
+          ${mayRead ? html`<button class="small quiet" aria-expanded=${this.showsChanges} @click=${() => (this.showsChanges = !this.showsChanges)}>Recent changes</button>` : nothing}
           ${mayRead && !this.search() ? this.tasks(prefix) : nothing}
         </div>
       </div>
@@ -262,6 +267,7 @@ class Keys extends Page {
         }
       </div>
       ${this.hasFeed() ? html`<q-watch .folder=${prefix} .exchange=${this.exchange} @changed=${() => this.follower?.readSoon()}></q-watch>` : nothing}
+      ${this.showsChanges && mayRead ? this.recentChanges(prefix) : nothing}
       <div class="browser">
         <div class="listing">
           <form class="search" role="search" @submit=${this.find}>
@@ -312,6 +318,17 @@ class Keys extends Page {
   folderChanged({ detail }) {
     if (detail) this.deletion = detail;
     this.refreshList();
+  }
+
+  /** @param {Uint8Array} prefix */
+  recentChanges(prefix) {
+    return html`<q-recent-changes
+      .folder=${prefix}
+      .exchange=${this.exchange}
+      .address=${this.here.bind(this)}
+      .mayRevert=${this.may('write', rangeOf(prefix))}
+      @changed=${() => this.refreshList()}
+    ></q-recent-changes>`;
   }
 
   /** @param {Uint8Array} prefix */

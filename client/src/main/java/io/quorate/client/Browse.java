@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.bytes.RecordText;
 import io.quorate.proto.op.Author;
+import io.quorate.proto.op.ChangeQuery;
 import io.quorate.proto.op.Modification;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,6 +91,30 @@ public final class Browse {
     return items(
         "/v1/history?key=" + PercentEncoding.query(key),
         page -> KvResponses.list(page, "items", Browse::historyEntry));
+  }
+
+  /** The pages of the changes of all keys with a prefix, newest first. */
+  public Stream<RecentChanges> changes(byte[] prefix) {
+    return changes(prefix, false, null, ChangeQuery.MAX_LIMIT);
+  }
+
+  /**
+   * As {@link #changes(byte[])}, with filters.
+   *
+   * @param since an age such as {@code 5m}, or an RFC 3339 time; null for no limit
+   * @param pageKeys the most keys of a page, up to 1,000
+   */
+  public Stream<RecentChanges> changes(
+      byte[] prefix, boolean onlyDeletions, @Nullable String since, int pageKeys) {
+    return pages(
+            "/v1/changes?prefix="
+                + PercentEncoding.query(prefix)
+                + "&deleted="
+                + onlyDeletions
+                + "&limit="
+                + pageKeys
+                + (since == null ? "" : "&since=" + PercentEncoding.query(since)))
+        .map(RecentChanges::of);
   }
 
   private static String scan(byte[] prefix, String parameter, byte[] value) {

@@ -30,6 +30,7 @@ public final class KvCommand extends CommandGroup {
           ScanCommand.class,
           ListKeysCommand.class,
           HistoryCommand.class,
+          ChangesCommand.class,
           DiffCommand.class,
           RollbackCommand.class,
           VersionRuleCommand.class,

@@ -83,6 +83,9 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       int bounds = changes.start().length + changes.end().length;
       return OVERHEAD_BYTES + bounds + 3 * changes.shards().length;
     }
+    if (operation instanceof ReadOperation.FindChanges find) {
+      return OVERHEAD_BYTES + Limits.MAX_KEY_BYTES + 3 * find.shards().length;
+    }
     if (operation instanceof ReadOperation.Count count) {
       return OVERHEAD_BYTES + count.start().length + count.end().length;
     }

@@ -28,6 +28,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
           "kv",
           "scan",
           "history",
+          "changes",
           "batch",
           "bulk",
           "txn",

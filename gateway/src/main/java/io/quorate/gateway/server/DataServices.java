@@ -18,6 +18,7 @@ import static io.vertx.core.http.HttpMethod.PUT;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.bulk.BulkRoute;
+import io.quorate.gateway.changes.ChangesRoute;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.etcd.EtcdConfig;
@@ -141,6 +142,7 @@ final class DataServices {
                 DELETE,
                 new PrefixDeletion(plane, deletions, limits.prefixDeleteTimeoutMs())::handle),
         DataRoute.of("/v1/history", SCAN).on(GET, new HistoryRoute(plane)::handle),
+        DataRoute.of("/v1/changes", SCAN).on(GET, new ChangesRoute(plane)::handle),
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
         DataRoute.of("/v1/bulk", BATCH).on(GET, bulk::advise).on(POST, bulk::write),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),

@@ -43,7 +43,11 @@ public final class MovedRoutes {
     return this;
   }
 
+  public RoutingTable table() {
+    return RoutingTable.of(view.build());
+  }
+
   public TenantRoute tenant() {
-    return RoutingTable.of(view.build()).tenant(TENANT);
+    return table().tenant(TENANT);
   }
 }

@@ -40,6 +40,7 @@ final class DocumentedRoutesTest {
           "/v1/kv/{key}",
           "/v1/kv",
           "/v1/history",
+          "/v1/changes",
           "/v1/compact",
           "/v1/batch",
           "/v1/bulk",

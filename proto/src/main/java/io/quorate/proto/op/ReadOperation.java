@@ -184,6 +184,13 @@ public sealed interface ReadOperation {
   }
 
   /**
+   * One bounded step of the search for the newest changes of a prefix. It needs the format level
+   * {@code LONG_RUNNING}.
+   */
+  record FindChanges(int tenantId, int[] shards, long epoch, ChangeQuery query, ChangeCursor cursor)
+      implements ReadOperation {}
+
+  /**
    * Counts the keys of a range in one shard, for as long as the server's time budget lasts.
    *
    * @param end exclusive; empty: no end

@@ -148,6 +148,19 @@ public sealed interface ReadResult {
     }
   }
 
+  /**
+   * The result of a {@link ReadOperation.FindChanges}.
+   *
+   * @param entries with modifications and without values; a deletion has the version 0
+   * @param resumeAt the highest revision at which this step has seen a change that no earlier page
+   *     had, or at which it has ended early; else 0
+   * @param windowStartMs the group's history window has all changes from this Unix time on
+   * @param work of the rows that the step has visited
+   */
+  record FoundChanges(
+      List<Entry> entries, ChangeCursor next, long resumeAt, long windowStartMs, long work)
+      implements ReadResult {}
+
   /** A successful read, and the tenant's current revision when it was made. */
   record AtRevision(long tenantRevision, ReadResult result) implements ReadResult {}
 

@@ -15,6 +15,8 @@ public final class ReadRoutes {
       return kept.keys().shards();
     } else if (read instanceof ReadOperation.Changes changes) {
       return changes.shards();
+    } else if (read instanceof ReadOperation.FindChanges find) {
+      return find.shards();
     } else if (read instanceof ReadOperation.Count count) {
       return new int[] {count.shard()};
     } else if (read instanceof ReadOperation.Versions versions) {

@@ -143,6 +143,7 @@ public final class WorkEstimates {
       int magnitude = 1 + Integer.numberOfLeadingZeros(scan.limit()) / 2;
       return READ | RANGE | magnitude | (scan.keysOnly() ? WITHOUT_VALUES : 0);
     } else if (plain instanceof ReadOperation.Count
+        || plain instanceof ReadOperation.FindChanges
         || plain instanceof ReadOperation.KeptDifferences) {
       return READ | RANGE | WITHOUT_VALUES;
     } else if (plain instanceof ReadOperation.Versions

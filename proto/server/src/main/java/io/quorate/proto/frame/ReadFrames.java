@@ -60,6 +60,7 @@ import java.util.List;
  *           | 15 upTo:varint count:varint change{count}
  *             count:varint (revision:varint transactionId:varint parts:varint){count}
  *           | 20 (as 12) gapAfter:u8{count}
+ * operation and result 19: see {@link ChangeSearchFrames}
  * lease     = id:varint ttlMs:varint remainingMs:varint
  * entry, change: see {@link RecordFrames}
  * </pre>
@@ -79,6 +80,7 @@ public final class ReadFrames {
   private static final int VERSIONS = 12;
   private static final int COMMITS = 13;
   private static final int KEPT_VERSIONS = 14;
+  private static final int FIND_CHANGES = 19;
   private static final int KEPT_WITH_GAPS = 20;
   private static final int EXACT_REVISION_AT = 21;
   private static final int KEPT_DIFFERENCES = 22;
@@ -98,6 +100,7 @@ public final class ReadFrames {
   private static final int COMMIT_POINT = 13;
   private static final int PAGE_AFTER_COMMIT = 14;
   private static final int CHANGED_IN_PARTS = 15;
+  private static final int FOUND_CHANGES = 19;
   private static final int VERSIONS_WITH_GAPS = 20;
 
   /** The bytes of an entry's lengths and revisions. */
@@ -200,6 +203,8 @@ public final class ReadFrames {
       TenantFrames.write(state, out.u8(STATE));
     } else if (operation instanceof ReadOperation.EndPolls polls) {
       TenantFrames.write(polls, out.u8(END_POLLS));
+    } else if (operation instanceof ReadOperation.FindChanges find) {
+      ChangeSearchFrames.write(find, out.u8(FIND_CHANGES));
     } else if (operation instanceof ReadOperation.Versions versions) {
       TenantFrames.write(versions, out.u8(VERSIONS));
     } else if (operation instanceof ReadOperation.KeptVersions kept) {
@@ -216,14 +221,14 @@ public final class ReadFrames {
     out.u8((scan.keysOnly() ? 1 : 0) | (scan.reverse() ? 2 : 0) | (scan.listsPurged() ? 4 : 0));
   }
 
-  private static void writeShards(int[] shards, ByteWriter out) {
+  static void writeShards(int[] shards, ByteWriter out) {
     out.varint(shards.length);
     for (int shard : shards) {
       out.varint(shard);
     }
   }
 
-  private static int[] readShards(ByteReader in) {
+  static int[] readShards(ByteReader in) {
     // Each shard takes at least one byte, so a larger count is rejected before the allocation.
     int[] shards = new int[in.boundedVarint("shards", Math.min(Shards.MAX_SHARDS, in.remaining()))];
     for (int i = 0; i < shards.length; i++) {
@@ -267,6 +272,7 @@ public final class ReadFrames {
       case KEPT_DIFFERENCES ->
           new ReadOperation.KeptDifferences(
               readScan(in), in.varint(), VersionRules.read(in), in.flag());
+      case FIND_CHANGES -> ChangeSearchFrames.find(in);
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);
       case VERSIONS -> TenantFrames.versions(in);
@@ -370,6 +376,8 @@ public final class ReadFrames {
       out.u8(PAST_REVISION).varint(past.revision()).varint(past.reachedMs()).varint(past.clockMs());
     } else if (result instanceof ReadResult.Counted counted) {
       TenantFrames.write(counted, out.u8(COUNTED));
+    } else if (result instanceof ReadResult.FoundChanges found) {
+      ChangeSearchFrames.write(found, out.u8(FOUND_CHANGES));
     } else if (result instanceof ReadResult.AtRevision wrapped) {
       writeResult(
           wrapped.result(), withAuthors, out.u8(AT_REVISION).varint(wrapped.tenantRevision()));
@@ -423,6 +431,7 @@ public final class ReadFrames {
       case LEASE_FOUND -> LeaseFrames.found(in);
       case LEASE_PAGE -> LeaseFrames.page(in);
       case PAST_REVISION -> new ReadResult.PastRevision(in.varint(), in.varint(), in.varint());
+      case FOUND_CHANGES -> ChangeSearchFrames.found(in);
       case COUNTED -> TenantFrames.counted(in);
       case VERSION_PAGE -> TenantFrames.versionPage(in);
       case VERSIONS_WITH_GAPS -> TenantFrames.versionPageWithGaps(in);

@@ -201,6 +201,16 @@ public final class RoutingTable {
     return FormatLevel.AUTHORS.isActiveIn(directory.view());
   }
 
+  /** Whether all nodes can search for the changes of a prefix. */
+  public boolean hasChangeSearch() {
+    return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());
+  }
+
+  /** The Unix time at which a tenant was created; 0 if it is unknown. */
+  public long createdAtMs(int tenantId) {
+    return directory.find(tenantId).map(TenantRecord::getCreatedAtMs).orElse(0L);
+  }
+
   /** Whether all nodes accept frames that they may queue. */
   public boolean hasPatientFrames() {
     return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());

@@ -212,6 +212,8 @@ final class ReadExecutor {
           .page(revision, limits.scanTimeMs());
     } else if (operation instanceof ReadOperation.KeptVersions kept) {
       return KeptVersionReader.page(view, kept);
+    } else if (operation instanceof ReadOperation.FindChanges find) {
+      return new ChangeFinder(view, find, oldestReadable(view, find.tenantId())).step();
     } else if (operation instanceof ReadOperation.Count count) {
       return count(view, count, revision);
     } else if (operation instanceof ReadOperation.KeptDifferences kept) {

@@ -17,6 +17,8 @@ public final class ResultSizes {
     long rows = 0;
     if (result instanceof ReadResult.Counted counted) {
       return counted.count() * Work.VISITED_ROW;
+    } else if (result instanceof ReadResult.FoundChanges found) {
+      return found.work() + (long) found.entries().size() * Work.RETURNED_ROW;
     } else if (result instanceof ReadResult.VersionPage page) {
       return page.versions().size() * VERSION_WORK + page.bytes();
     } else if (result instanceof ReadResult.Page page) {
@@ -47,6 +49,8 @@ public final class ResultSizes {
       }
     } else if (result instanceof ReadResult.VersionPage page) {
       bytes = page.bytes();
+    } else if (result instanceof ReadResult.FoundChanges found) {
+      bytes = found.entries().stream().mapToLong(Entry::bytes).sum();
     } else if (result instanceof ReadResult.LeaseFound found) {
       bytes = found.keys().stream().mapToLong(key -> key.key().length).sum();
     }

@@ -151,6 +151,13 @@ record Timeline(StateView view) {
     return markAt(low).map(mark -> mark.value().wallMs()).orElse(0L);
   }
 
+  /** A time that is later than all writes up to a readable revision; 0 if none has a time. */
+  long timeAfter(long revision) {
+    long markMs =
+        Math.max(timeOf(revision), markAt(revision).map(mark -> mark.value().wallMs()).orElse(0L));
+    return markMs == 0 ? 0 : TimeMark.endOfSlot(markMs) + 1;
+  }
+
   private Optional<Mark> markAt(long revision) {
     Version version = view.get(TimeMark.storeKey(), revision);
     return Optional.ofNullable(version)

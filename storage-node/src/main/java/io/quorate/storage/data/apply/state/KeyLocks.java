@@ -79,6 +79,8 @@ public record KeyLocks(KeyRanges all, KeyRanges exclusive) {
       return reading(one(versions.key()));
     } else if (read instanceof ReadOperation.KeptVersions kept) {
       return reading(one(kept.key()));
+    } else if (read instanceof ReadOperation.FindChanges find) {
+      return reading(KeyRange.ofPrefix(find.query().prefix()));
     } else if (read instanceof ReadOperation.Count count) {
       return reading(new KeyRange(count.start(), count.end()));
     }

@@ -1,0 +1,69 @@
+package io.quorate.gateway.changes;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorate.gateway.json.JsonWriter;
+import io.quorate.proto.kv.NewestChanges;
+import io.quorate.proto.op.ChangeMark;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Modification;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A page of changes. A change has the keys with one time and one author, so a page ends between two
+ * times if it can. Pure.
+ *
+ * @param hasMore whether another page follows
+ * @param continues whether that page has more keys of this page's only time
+ */
+record ChangeListing(List<Entry> entries, boolean hasMore, boolean continues) {
+  static ChangeListing of(NewestChanges found) {
+    List<Entry> all = found.entries();
+    if (!found.hasMore()) {
+      return new ChangeListing(all, false, false);
+    }
+    List<Entry> whole =
+        all.stream()
+            .takeWhile(entry -> ChangeMark.of(entry).timeMs() > found.thresholdMs())
+            .toList();
+    return new ChangeListing(
+        whole.isEmpty() ? all.subList(0, all.size() - 1) : whole, true, whole.isEmpty());
+  }
+
+  ChangeMark end() {
+    return ChangeMark.of(entries.get(entries.size() - 1));
+  }
+
+  void writeItems(JsonWriter out, JsonGenerator json) throws IOException {
+    Map<Modification, List<Entry>> changes = new LinkedHashMap<>();
+    for (Entry entry : entries) {
+      changes
+          .computeIfAbsent(Objects.requireNonNull(entry.modified()), first -> new ArrayList<>())
+          .add(entry);
+    }
+    json.writeArrayFieldStart("items");
+    for (Map.Entry<Modification, List<Entry>> change : changes.entrySet()) {
+      json.writeStartObject();
+      out.modified(change.getKey());
+      json.writeArrayFieldStart("keys");
+      for (Entry entry : change.getValue()) {
+        json.writeStartObject();
+        json.writeStringField("type", entry.version() == 0 ? "delete" : "put");
+        out.bytes("key", entry.key());
+        json.writeNumberField("revision", entry.modRevision());
+        json.writeNumberField("version", entry.version());
+        json.writeEndObject();
+      }
+      json.writeEndArray();
+      if (continues) {
+        json.writeBooleanField("continues", true);
+      }
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+}
