@@ -25,7 +25,7 @@ const EFFECTS = [
   ['undelete', 'To bring back'],
   ['overwrite', 'To give the earlier value'],
   ['delete', 'To delete, because created later'],
-  ['skip', 'To skip, because of a TTL or a lease'],
+  ['skip', 'To skip, because of a TTL, a lease or a purge'],
   ['undecided', 'Undecided, because the earlier state was not kept'],
 ];
 

@@ -180,6 +180,12 @@ class VersionCommandsTest {
     assertThat(purged.out()).contains("deleted 3 kept versions");
     assertThat(purged.err()).contains("current value stays", "1 backup", "default-1");
     assertThat(bodies).contains(json("{'key':'k'}"));
+    String changes = "{'complete_since':'" + AT + "','items':[%s]}";
+    gateway.respond("/v1/changes", json(changes.formatted("")));
+    assertThat(kv("purge --prefix p --yes").code()).isEqualTo(ExitCode.NOT_FOUND);
+    gateway.respond(
+        "/v1/changes",
+        json(changes.formatted("{" + BY_KEY + ",'keys':[{'key':'p1','revision':9,'version':0}]}")));
     assertThat(kv("purge --prefix p --yes").code()).isZero();
     assertThat(bodies).contains(json("{'prefix':'p'}"));
     assertThat(kv("compact --yes").out()).contains("deleted 3 kept versions");

@@ -13,6 +13,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,10 @@ final class PurgeCommand extends ResultCommand {
     byte[] bytes = keys.bytes(named);
     QuorateClient client = client();
     boolean exists = key == null ? hasCurrentKeys(client, bytes) : isCurrent(client, bytes);
+    if (key == null && !exists && !mayHaveVersions(client, bytes)) {
+      throw CliException.notFound(
+          "no key with this prefix has versions, so nothing was purged; check the prefix");
+    }
     String stays =
         key == null
             ? "Current values under the prefix stay. If one is the secret, overwrite or delete it, and purge again."
@@ -97,6 +102,24 @@ final class PurgeCommand extends ResultCommand {
 
   private static boolean hasCurrentKeys(QuorateClient client, byte[] prefix) {
     return client.kv().scan(ScanRequest.prefix(prefix).withKeysOnly(true).withLimit(1)).hasNext();
+  }
+
+  /** A check that is incomplete must not keep a secret from being purged. */
+  private boolean mayHaveVersions(QuorateClient client, byte[] prefix) {
+    try {
+      return client
+          .browse()
+          .changes(prefix, false, null, 1)
+          .anyMatch(page -> page.isPartial() || !page.items().isEmpty());
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      shell.say(
+          "No current key has this prefix, so check it. Deleted keys can't be listed: "
+              + e.detail());
+      return true;
+    }
   }
 
   /** Any backup may have a purged value, as a current or a kept version. */

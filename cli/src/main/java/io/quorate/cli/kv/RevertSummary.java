@@ -36,7 +36,7 @@ record RevertSummary(
               .formatted(
                   key.effect(),
                   RecordFormatter.text(key.key()),
-                  key.effect().equals(RevertEffect.SKIP.text()) ? "  (TTL or lease)" : ""));
+                  key.effect().equals(RevertEffect.SKIP.text()) ? "  (TTL, lease or purge)" : ""));
     }
     long others = restored + deleted + skipped + undecided - keys.size();
     if (others > 0) {
