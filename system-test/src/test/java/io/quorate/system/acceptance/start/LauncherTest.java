@@ -113,6 +113,33 @@ final class LauncherTest {
         .containsEntry("Tier3InvocationThreshold", "200");
   }
 
+  @ParameterizedTest
+  @CsvSource({"node, storage-node", "run, cli"})
+  void theCallersVariablesKeepTheirValues(String process, String module) throws Exception {
+    Files.createFile(lib.resolve("quorate-" + module + "-1.jar"));
+    Files.writeString(lib.resolve("release"), "JAVA_VERSION=\"17\"\n");
+    Path java = Files.createDirectory(lib.resolve("bin")).resolve("java");
+    Files.writeString(
+        java, "#!/bin/sh\nprintf '%s|' \"$root\" \"$log\" \"$server\" \"${newer-unset}\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    String text = "it's \"$HOME\" *\nexport newer=1\n";
+    Map<String, String> environment =
+        Map.of(
+            "JAVA_HOME",
+            lib.toString(),
+            "QUORATE_LIB",
+            lib.toString(),
+            "root",
+            text,
+            "log",
+            "",
+            "server",
+            "db1");
+    List<String> command = Distribution.find().command(process, "--config", "unused.yaml");
+    assertThat(Command.run(command, environment, Await.PATIENCE).orFail().out())
+        .isEqualTo(text + "||db1|unset|");
+  }
+
   /** The JVM exits before it loads a class, so the jars can be empty. */
   private Map<String, String> flags(String process, String options, Map<String, String> variables)
       throws Exception {
