@@ -73,7 +73,14 @@ public final class LiveMap implements AutoCloseable {
     source.load();
     FutureTask<Boolean> task = new FutureTask<>(source::follow, true);
     map.feed.set(task);
-    Thread thread = new Thread(task, "quorate-live-map");
+    Thread thread =
+        new Thread(
+            () -> {
+              task.run();
+              // A task that is cancelled before it starts never runs, so it can't do this itself.
+              source.disconnect();
+            },
+            "quorate-live-map");
     thread.setDaemon(true);
     thread.start();
     return map;

@@ -86,7 +86,6 @@ final class LiveMapFeed {
         recover(ErrorCode.INTERNAL.error("the live map failed in the client: " + e, e));
       }
     }
-    disconnect();
   }
 
   private WatchConnection connect() {
@@ -194,7 +193,7 @@ final class LiveMapFeed {
     }
   }
 
-  private void disconnect() {
+  void disconnect() {
     if (connection != null) {
       connection.close();
       connection = null;

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +76,32 @@ final class LiveMapTest {
       awaitEndOfScript(map);
       assertThat(map.snapshot()).containsOnlyKeys("b");
     }
+  }
+
+  @Test
+  void aMapThatIsClosedAtOnceEndsItsWatch() throws InterruptedException {
+    int maps = 5;
+    CountDownLatch open = new CountDownLatch(maps);
+    server.serve(
+        "/v1/watch",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            // A write fails once the client has disconnected.
+            while (!Thread.currentThread().isInterrupted()) {
+              exchange.getResponseBody().write(progress("current", "x").getBytes(UTF_8));
+              exchange.getResponseBody().flush();
+              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            }
+          } finally {
+            open.countDown();
+          }
+        });
+    for (int i = 0; i < maps; i++) {
+      scan("a");
+      client.kv().liveMap("p/").close();
+    }
+    assertThat(open.await(30, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,6 +56,11 @@ final class ScriptedServer implements AutoCloseable {
   ScriptedServer at(String path, String body) {
     fixed.put(path, new Answer(200, body));
     return this;
+  }
+
+  /** Serves a path with a handler, outside the script. */
+  void serve(String path, HttpHandler handler) {
+    server.createContext(path, handler);
   }
 
   ScriptedServer thenProblem(int status, String code) {
