@@ -107,10 +107,12 @@ final class PullPlan {
     if (isRegular
         && Files.size(file) == value.length
         && Arrays.equals(Files.readAllBytes(file), value)) {
-      if (options.mode == null || options.mode.equals(Files.getPosixFilePermissions(file))) {
-        files.put(name, digests(name).isEmpty() ? Set.of() : Set.of(digest));
-        return;
+      // A change of the mode does not make the content a pull's own, which it may delete.
+      files.put(name, digests(name).isEmpty() ? Set.of() : Set.of(digest));
+      if (options.mode != null && !options.mode.equals(Files.getPosixFilePermissions(file))) {
+        writes.put(name, value);
       }
+      return;
     } else if (Files.isDirectory(file, NOFOLLOW_LINKS)) {
       requireRemoved(file);
     } else if (Files.exists(file, NOFOLLOW_LINKS)

@@ -60,6 +60,9 @@ record PullWorkspace(Path root, FileChannel lock) implements AutoCloseable {
     PullManifest manifest;
     try {
       manifest = JSON.readValue(file.toFile(), PullManifest.class);
+      if (manifest == null) {
+        throw CliException.error("the manifest is null");
+      }
       manifest.files().keySet().forEach(name -> FileNames.check(root, name));
       manifest.directories().forEach(name -> FileNames.check(root, name));
     } catch (JsonProcessingException | CliException e) {

@@ -98,6 +98,15 @@ class PullerTest {
   }
 
   @Test
+  void aForeignFileStaysAlthoughItsModeWasSet() throws Exception {
+    Path file = Files.writeString(root.resolve("found"), "1");
+    options.mode("rwx------");
+    pull("found", "1");
+    pull();
+    assertThat(file).hasContent("1").isExecutable();
+  }
+
+  @Test
   void aForeignFileIsReplacedOnlyOnRequest() throws Exception {
     Path file = Files.writeString(root.resolve("a"), "theirs");
     assertThatThrownBy(() -> pull("a", "1")).hasMessageContaining("--overwrite");
@@ -234,7 +243,12 @@ class PullerTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "{}", "{\"prefix\":\"p/\",\"files\":{\"../a\":[]},\"directories\":[]}"})
+      strings = {
+        "",
+        "null",
+        "{}",
+        "{\"prefix\":\"p/\",\"files\":{\"../a\":[]},\"directories\":[]}"
+      })
   void aDamagedManifestIsNotUsed(String text) throws Exception {
     pull("a", "1");
     Files.writeString(root.resolve(".quorate/manifest.json"), text);
