@@ -201,7 +201,7 @@ public final class ImportCommand extends ResultCommand {
     BulkSender sender = BulkSender.connect(kv, retryFor);
     boolean replacesEtcd =
         in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1 && raise(kv);
-    ImportUndo undo = new ImportUndo(sender, kv);
+    ImportUndo undo = new ImportUndo(sender, target.client());
     // A resumed import has missed the state before its first write, and a compaction discards it.
     WindowWriter.Sender writes = start.lines() > 0 || replacesEtcd ? sender : undo;
     AtomicLong unchanged = new AtomicLong();

@@ -3,7 +3,8 @@ package io.quorate.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.Shell;
-import io.quorate.client.Kv;
+import io.quorate.cli.kv.UndoState;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.QuorateException;
 import java.util.Arrays;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportUndo implements WindowWriter.Sender {
   private final WindowWriter.Sender next;
-  private final Kv kv;
+  private final QuorateClient client;
 
   /** Null until the first request. */
   private volatile byte @Nullable [] common;
@@ -25,9 +26,9 @@ final class ImportUndo implements WindowWriter.Sender {
   private volatile @Nullable String position;
   private volatile @Nullable String obstacle;
 
-  ImportUndo(WindowWriter.Sender next, Kv kv) {
+  ImportUndo(WindowWriter.Sender next, QuorateClient client) {
     this.next = next;
-    this.kv = kv;
+    this.client = client;
   }
 
   @Override
@@ -51,7 +52,8 @@ final class ImportUndo implements WindowWriter.Sender {
       try {
         // A scan within one {tag} may have the revision of only one group.
         byte[] untagged = printable(prefix).split("\\{", 2)[0].getBytes(UTF_8);
-        position = kv.page(ScanRequest.prefix(untagged).withKeysOnly(true), 1, null).position();
+        position =
+            client.kv().page(ScanRequest.prefix(untagged).withKeysOnly(true), 1, null).position();
       } catch (QuorateException e) {
         obstacle = e.detail();
       }
@@ -75,7 +77,7 @@ final class ImportUndo implements WindowWriter.Sender {
               .formatted(
                   text.isEmpty() ? "any key" : "the prefix",
                   Shell.quoted(text),
-                  position,
+                  UndoState.ofPrefix(shell, client, text, position),
                   connectionArguments));
     }
   }

@@ -2,14 +2,29 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.Shell;
 import io.quorate.client.Admin;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.RevertRequests.PreviewRevert;
 import io.quorate.proto.error.QuorateException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the argument of {@code --before} in a printed undo command. */
 public final class UndoState {
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
+
   private UndoState() {}
+
+  /** As {@link #of}, with a short timeout, for a command that may have lost its cluster. */
+  public static String ofPrefix(Shell shell, QuorateClient client, String prefix, String position) {
+    return of(
+        shell,
+        client.withTimeout(LOOKUP_TIMEOUT).admin(),
+        prefix.getBytes(StandardCharsets.UTF_8),
+        null,
+        position);
+  }
 
   /**
    * Under a version rule, returns the time of the first change after a position, which outlasts the

@@ -9,6 +9,7 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.DiffOption;
+import io.quorate.cli.kv.UndoState;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Kv;
@@ -125,7 +126,7 @@ public final class PushCommand extends ResultCommand {
     confirm(plan, changes);
     PushUndo undo = new PushUndo(client, plan);
     undo.separateFromEarlierWrites(startNanos);
-    String position = write(client.kv(), plan, transactions);
+    String position = write(client, plan, transactions);
     String before = undoPoint(undo, transactions.get(0), position);
     print(
         new Report(false, rows, plan.unchanged(), isAtomic, before),
@@ -195,10 +196,12 @@ public final class PushCommand extends ResultCommand {
   }
 
   /** Returns the position before the first write. */
-  private String write(Kv kv, PushPlan plan, List<List<PushChange>> transactions)
+  private String write(QuorateClient client, PushPlan plan, List<List<PushChange>> transactions)
       throws InterruptedException {
+    Kv kv = client.kv();
     Scan current = kv.scan(plan.desired().range().withKeysOnly(true));
     plan.requireCurrent(current);
+    // The writes continue while the shutdown hook runs, so it must not wait for the time.
     String undo = "To undo this: " + revertCommand(current.position());
     PushWriter writer = new PushWriter(kv, plan);
     Thread onSignal =
@@ -212,12 +215,13 @@ public final class PushCommand extends ResultCommand {
       shell.say(
           writer.applied() == 0 && !writer.isUncertain()
               ? "nothing was changed"
-              : "stopped after %s of %s%s; the same command applies the rest\n%s"
+              : "stopped after %s of %s%s; the same command applies the rest\nTo undo this: %s"
                   .formatted(
                       writer.applied(),
                       Units.count(plan.changes().size(), "change"),
                       writer.isUncertain() ? ", and one more transaction may be applied" : "",
-                      undo));
+                      revertCommand(
+                          UndoState.ofPrefix(shell, client, prefix, current.position()))));
       throw e;
     } finally {
       Signals.release(onSignal);
@@ -229,7 +233,10 @@ public final class PushCommand extends ResultCommand {
   private String undoPoint(PushUndo undo, List<PushChange> first, String position) {
     String before = position;
     try {
-      before = undo.timeBefore(first).map(Instant::toString).orElse(position);
+      before =
+          undo.timeBefore(first)
+              .map(Instant::toString)
+              .orElseGet(() -> UndoState.ofPrefix(shell, undo.client(), prefix, position));
       if (undo.lacksVersionRule()) {
         shell.say(
             "note: the undo works only within the history window. To keep versions for later pushes: quorate kv version-rule set "

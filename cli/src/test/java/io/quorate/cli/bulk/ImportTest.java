@@ -30,6 +30,7 @@ class ImportTest {
   @BeforeEach
   void start() throws IOException {
     gateway = new FakeGateway();
+    gateway.firstChangeAt(null);
     // The scan for the undo command must not use up the refusals that are meant for writes.
     gateway.respond("/v1/kv", "{\"items\":[],\"revisions\":{\"g1\":7}}");
     cli = Cli.signedIn(home, gateway);
@@ -52,6 +53,14 @@ class ImportTest {
     assertThat(gateway.batchSizes()).containsExactlyInAnyOrder(1_000, 1_000, 1_000, 1_000, 500);
     assertThat(gateway.store().text("k00004499")).isEqualTo("v4499");
     assertThat(state(file)).doesNotExist();
+  }
+
+  @Test
+  void theUndoHasATimeIfVersionsAreKept() throws IOException {
+    gateway.firstChangeAt("2030-01-02T03:04:05.678Z");
+    assertThat(cli.run("kv", "import", numbered(2).toString()).err())
+        .endsWith("--before 2030-01-02T03:04:05.678Z\n");
+    assertThat(gateway.lastBody()).contains("g1:7");
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A gateway over a map in memory that keeps the contract of docs/API.md as far as the CLI uses it:
@@ -395,5 +396,14 @@ public final class FakeGateway implements AutoCloseable {
       this.code = code;
       this.currentRevision = currentRevision;
     }
+  }
+
+  /**
+   * Scripts the time of the first change that a revert would undo; null as without a version rule.
+   */
+  public void firstChangeAt(@Nullable String time) {
+    ObjectNode preview = JSON.createObjectNode().put("position", "g1:7").put("changed_at", time);
+    preview.putArray("items");
+    respond("/admin/v1/reverts:preview", preview.toString());
   }
 }

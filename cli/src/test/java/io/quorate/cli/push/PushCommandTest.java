@@ -152,8 +152,13 @@ class PushCommandTest {
       Files.writeString(files.resolve("f" + i), "1");
     }
     before(TXN, () -> gateway.store().put("c/f99", "1"));
+    String time = "2030-01-02T03:04:05.678Z";
+    gateway.firstChangeAt(time);
     assertThat(push("--yes").err())
-        .contains("not atomic", "stopped after 128 of 131 changes", "To undo this");
-    assertThat(push("--yes").out()).contains("Applied 2 changes");
+        .contains(
+            "not atomic", "stopped after 128 of 131 changes", "To undo this", "--before " + time);
+    Cli.Result rest = push("--yes");
+    assertThat(rest.out()).contains("Applied 2 changes");
+    assertThat(rest.err()).contains("--before " + time);
   }
 }
