@@ -39,6 +39,7 @@ import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchCursor;
 import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
+import io.quorate.v1.WatchStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -93,12 +94,19 @@ final class WatchHubTest {
     final Map<String, List<Change>> history = new HashMap<>();
     final List<Runnable> answers = new ArrayList<>();
     int pageSize = 100;
+    int reads;
     boolean isSlow;
 
     @Override
     @SuppressWarnings("unchecked")
     public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
       ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader((Buffer) request));
+      reads++;
+      if (frame.operations().get(0) instanceof ReadOperation.Scan) {
+        long revision = after(frame.groupId(), Long.MAX_VALUE).upTo();
+        return (Future<R>)
+            Future.succeededFuture(frame(new ReadResult.Page(revision, false, List.of())));
+      }
       ReadOperation.Changes asked = (ReadOperation.Changes) frame.operations().get(0);
       ReadResult.Changed changed = after(frame.groupId(), asked.fromNow() ? 99 : asked.after());
       Promise<Object> promise = Promise.promise();
@@ -189,7 +197,7 @@ final class WatchHubTest {
   }
 
   /** A client that reads all at once. */
-  private final class Sink implements WatchSink {
+  private final class Sink implements StatusSink {
     final List<Long> told = new ArrayList<>();
     int pages;
     @Nullable WatchPage lastPage;
@@ -204,6 +212,12 @@ final class WatchHubTest {
     @Nullable Positions began;
     @Nullable ErrorCode ended;
     @Nullable Positions endedAt;
+    WatchStatus status = WatchStatus.getDefaultInstance();
+
+    @Override
+    public void setStatus(WatchStatus next) {
+      status = next;
+    }
 
     @Override
     public boolean mayStall() {
@@ -295,6 +309,49 @@ final class WatchHubTest {
 
   private boolean isAsked(String group) {
     return groups.waiting.stream().anyMatch(question -> question.group().equals(group));
+  }
+
+  /** An atomic watch whose client stops reading within a round, before it has got revision 6. */
+  private Sink stalledAtomicWatch() {
+    Sink sink = new Sink();
+    Future<?> opened = hub.openAtomic(ALL, new WatchStart.Now(), () -> {}, sink);
+    loop.advance(1_100);
+    assertThat(opened.succeeded()).isTrue();
+    groups.isSlow = true;
+    change("g1", 6);
+    sink.isFull = true;
+    groups.isSlow = false;
+    assertThat(groups.answer()).isPositive();
+    change("g1", 7);
+    return sink;
+  }
+
+  @Test
+  void aSlowReaderOfAnAtomicWatchCostsNoReadsAndMissesNothing() {
+    Sink sink = stalledAtomicWatch();
+    int reads = groups.reads;
+    int heartbeats = sink.heartbeats;
+    change("g1", 8);
+    loop.advance(40_000);
+    assertThat(groups.reads).isEqualTo(reads);
+    assertThat(sink.heartbeats).isEqualTo(heartbeats);
+    assertThat(sink.told).isEmpty();
+
+    sink.drain();
+    loop.advance(200);
+    assertThat(sink.told).containsExactly(6L, 7L, 8L);
+    assertThat(sink.status.getState()).isEqualTo(WatchStatus.State.CURRENT);
+  }
+
+  @Test
+  void aStalledAtomicWatchEndsAtTheClientsPosition() {
+    int timers = loop.waiting();
+    Sink sink = stalledAtomicWatch();
+    loop.advance(100_000);
+    assertThat(sink.ended).isEqualTo(ErrorCode.SLOW_CONSUMER);
+    assertThat(requireNonNull(sink.endedAt).at(0)).isEqualTo(5);
+    assertThat(sink.isCut).isTrue();
+    assertThat(loop.waiting()).as("the watch leaves no timer").isEqualTo(timers);
   }
 
   @Test
