@@ -84,6 +84,11 @@ final class RevertCommand extends ResultCommand {
           "Skip keys whose earlier state the kept versions don't show, instead of failing.")
   boolean skipUndecided;
 
+  @Option(
+      names = "--fail-on-skip",
+      description = "Exit with 6 if any key was skipped; the other keys are still reverted.")
+  boolean failOnSkip;
+
   @Option(names = "--dry-run", description = "List and count the keys without changing them.")
   boolean dryRun;
 
@@ -97,6 +102,7 @@ final class RevertCommand extends ResultCommand {
   @Override
   public Integer call() {
     UsageChecks.check((prefix == null) != (key == null), "give either --prefix or --key");
+    UsageChecks.check(!failOnSkip || waitOption.waits, "--fail-on-skip excludes --no-wait");
     UsageChecks.check("--limit", limit, 0, 100_000);
     QuorateClient client = client();
     Admin admin = client.admin();
@@ -122,7 +128,7 @@ final class RevertCommand extends ResultCommand {
     if (dryRun || (plan.restored() + plan.deleted() == 0 && !plan.partial())) {
       print(plan, shown -> shown.keyLines() + (dryRun ? "would be: " : "keys: ") + shown);
       warnIfNothingIsRestored(plan);
-      return ExitCode.OK;
+      return exitCode(plan);
     }
     warnIfNothingIsRestored(plan);
     shell.err().print(plan.keyLines());
@@ -209,7 +215,13 @@ final class RevertCommand extends ResultCommand {
                   UndoState.of(shell, admin, bytes(prefix), bytes(key), ended.undoPosition()),
                   connection.arguments()));
     }
-    return ExitCode.OK;
+    return exitCode(done);
+  }
+
+  private int exitCode(RevertSummary summary) {
+    return failOnSkip && summary.skipped() + summary.undecided() > 0
+        ? ExitCode.CONFLICT
+        : ExitCode.OK;
   }
 
   /** The code of a failed job decides the exit code. */

@@ -1,11 +1,14 @@
 package io.quorate.gateway.kv;
 
+import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.json.StrictJson;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.RecordPurgeRequest;
 import io.quorate.proto.access.Authorizer;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.audit.KeyEvents;
@@ -18,6 +21,7 @@ import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.RevisionLimits;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
@@ -34,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * revision. It first deletes the kept versions of all keys, of a prefix or of one key. With a
  * prefix or a key, the other keys keep their history.
  */
-public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int purgeTimeoutMs) {
+public record CompactRoute(
+    DataPlane plane, CatalogClient catalog, RangeDeletionJournal journal, int purgeTimeoutMs) {
   private static final int MAX_BODY_BYTES = 8 * Limits.MAX_KEY_BYTES;
 
   /** The members of the body. */
@@ -108,11 +113,13 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
           }
           requireOwnerToPurge(caller, request);
           Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
-          purge(exchange, requestKey, request, actor)
+          recordPurge(requestKey, request, actor)
+              .compose(recorded -> purge(exchange, requestKey, request, actor))
               .compose(
                   purged ->
                       compact(requestKey, request, actor)
                           .map(response -> response.put("purged", purged)))
+              .compose(response -> recordPurge(requestKey, request, actor).map(response))
               .onComplete(exchange::json, exchange::fail);
         });
   }
@@ -125,6 +132,24 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal, int pu
       throw ErrorCode.PERMISSION_DENIED.error(
           "only an owner can delete the versions that this tenant's rules keep; to compact only the history window, give a revision");
     }
+  }
+
+  /**
+   * Tells reverts that versions are missing: before a purge, which may end halfway, and after it,
+   * for the versions that were kept meanwhile.
+   */
+  private Future<?> recordPurge(RequestKey requestKey, Request request, Actor actor) {
+    RoutingTable table = plane.dispatcher().routing().table();
+    if (request.keepsVersions()
+        || !table.hasLastingUndo()
+        || !table.keepsVersions(requestKey.tenantId())) {
+      return Future.succeededFuture();
+    }
+    RecordPurgeRequest.Builder purge =
+        RecordPurgeRequest.newBuilder()
+            .setTenantId(requestKey.tenantId())
+            .setDigest(LostVersions.digest(request.names()));
+    return catalog.change(actor, CatalogChange.newBuilder().setRecordPurge(purge));
   }
 
   /** Deletes kept versions, and returns their number. */

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.RevertScope;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.PercentEncoder;
 import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
@@ -28,6 +29,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The reads of a revert whose state is derived from kept versions. Used on one event loop. */
 record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNanos) {
@@ -36,6 +38,9 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
   private static final int NAMED_KEYS = 10;
   private static final String UNCOVERED =
       "no version rule has covered all of these keys since that time, so deleted keys may be missing without a trace";
+
+  private static final String LOST =
+      "the kept versions don't reach back across a purge, a restore, a recovery or an upgrade since that time, so deleted keys may be missing without a trace";
 
   /** Whether a rule keeps the versions of some key of a scope. */
   boolean hasRule(RevertScope scope) {
@@ -67,6 +72,7 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
     KeptTarget.Builder target =
         KeptTarget.newBuilder()
             .setBeforeMs(beforeMs)
+            .addAllLosses(dispatcher.routing().table().lossesSince(scope.getTenantId(), beforeMs))
             .setRules(
                 ByteString.copyFrom(rules.write(new ByteWriter(rules.bytes())).toByteArray()));
     return current
@@ -134,9 +140,7 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
                   && dispatcher.timer().nanoTime() - endNanos < 0) {
                 return fill(scope, next, limit, endNanos, items);
               }
-              boolean isCovered =
-                  scope.getOneKey()
-                      || RevertWorks.rules(scope.getKept()).keepsAll(RevertWorks.start(scope));
+
               return Future.succeededFuture(
                   new RevertPreview(
                       Timestamps.orNull(scope.getAsOfMs()),
@@ -144,8 +148,19 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
                       items,
                       next,
                       null,
-                      isCovered ? null : UNCOVERED));
+                      warning(scope)));
             });
+  }
+
+  /** A purge of only some of the keys does not hold up the revert of the others. */
+  private static @Nullable String warning(RevertScope scope) {
+    byte[] prefix = RevertWorks.start(scope);
+    if (scope.getOneKey()) {
+      return null;
+    } else if (!RevertWorks.rules(scope.getKept()).keepsAll(prefix)) {
+      return UNCOVERED;
+    }
+    return RevertWorks.lost(scope.getKept()).covers(KeptNames.ofPrefix(prefix)) ? LOST : null;
   }
 
   /** The next rows of all groups, in key order. */
@@ -176,6 +191,7 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
               keys,
               scope.getKept().getBeforeMs(),
               RevertWorks.rules(scope.getKept()),
+              RevertWorks.lost(scope.getKept()),
               scope.getOnlyDeleted());
       replies.add(dispatcher.scan(part.group(), read, false, deadlineNanos));
     }

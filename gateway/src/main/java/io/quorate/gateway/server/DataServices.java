@@ -18,6 +18,7 @@ import static io.vertx.core.http.HttpMethod.PUT;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.bulk.BulkRoute;
+import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.changes.ChangesRoute;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
@@ -70,6 +71,7 @@ final class DataServices {
   private final WatchHub watches;
   private final KeyPolls polls;
   private final Queues queues;
+  private final CatalogClient catalog;
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
   private final BufferBudget requestBudget;
@@ -84,6 +86,7 @@ final class DataServices {
       Access access,
       TenantMeters meters,
       GatewayMetrics metrics,
+      CatalogClient catalog,
       RangeDeletionJournal deletions,
       HealthProbes health) {
     SecureRandom random = new SecureRandom();
@@ -105,6 +108,7 @@ final class DataServices {
             new OperationSlots(
                 dispatcher.timer(), requestBudget, limits.batch().tenantOperations()),
             limits.requestTimeoutMs());
+    this.catalog = catalog;
     this.deletions = deletions;
     this.transactions = new TxnRoute(plane, deletions);
     this.watches =
@@ -147,7 +151,10 @@ final class DataServices {
         DataRoute.of("/v1/bulk", BATCH).on(GET, bulk::advise).on(POST, bulk::write),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),
         DataRoute.of("/v1/compact", KV_WRITE)
-            .on(POST, new CompactRoute(plane, deletions, limits.prefixDeleteTimeoutMs())::handle),
+            .on(
+                POST,
+                new CompactRoute(plane, catalog, deletions, limits.prefixDeleteTimeoutMs())
+                    ::handle),
         DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),
         DataRoute.of(LeaseRoutes.ROOT, LEASE).on(GET, lease::list).on(POST, lease::grant),
         DataRoute.of(LeaseRoutes.ROOT + '/', LEASE)

@@ -129,6 +129,7 @@ final class GatewayVerticle extends VerticleBase {
             access,
             shared.meters(),
             modules.metrics(),
+            parts.client(),
             deletions,
             shared.health());
     RateLimitAdmission admission =

@@ -122,8 +122,10 @@ public sealed interface ReadOperation {
    * @param keys the range, its revision and the limits of the page
    * @param beforeMs the changes of this time and later are undone
    * @param rules those that have applied since then
+   * @param lost since then
    */
-  record KeptDifferences(Scan keys, long beforeMs, VersionRules rules, boolean onlyDeleted)
+  record KeptDifferences(
+      Scan keys, long beforeMs, VersionRules rules, LostVersions lost, boolean onlyDeleted)
       implements ReadOperation {
     @Override
     public int tenantId() {

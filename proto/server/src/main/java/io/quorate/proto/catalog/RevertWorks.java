@@ -11,6 +11,7 @@ import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.VersionRules;
 import java.util.List;
 import java.util.Map;
@@ -89,5 +90,10 @@ public final class RevertWorks {
   /** The rules that have applied since the time of a state. */
   public static VersionRules rules(KeptTarget state) {
     return VersionRules.read(new ByteReader(state.getRules().toByteArray()));
+  }
+
+  /** The versions that were lost since the time of a state. */
+  public static LostVersions lost(KeptTarget state) {
+    return new LostVersions(state.getLossesList());
   }
 }

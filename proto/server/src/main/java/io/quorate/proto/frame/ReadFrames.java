@@ -11,6 +11,7 @@ import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.TransactionPart;
@@ -44,7 +45,7 @@ import java.util.List;
  *           | 13 tenant:varint shard:varint epoch:varint revision:varint upTo:varint
  *           | 14 tenant:varint shard:varint epoch:varint below:varint skip:varint limit:varint key:bytes
  *           | 20 (as 14, and it marks gaps) | 21 (as 6, and exact)
- *           | 22 (as 2) beforeMs:varint rules onlyDeleted:u8
+ *           | 22 (as 2) beforeMs:varint rules count:varint loss:i64{count} onlyDeleted:u8
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
@@ -175,7 +176,9 @@ public final class ReadFrames {
       writeScan(scan, out.u8(SCAN));
     } else if (operation instanceof ReadOperation.KeptDifferences kept) {
       writeScan(kept.keys(), out.u8(KEPT_DIFFERENCES));
-      kept.rules().write(out.varint(kept.beforeMs())).u8(kept.onlyDeleted() ? 1 : 0);
+      kept.rules().write(out.varint(kept.beforeMs()));
+      out.list(kept.lost().digests(), (digest, to) -> to.i64(digest));
+      out.u8(kept.onlyDeleted() ? 1 : 0);
     } else if (operation instanceof ReadOperation.Changes changes) {
       out.u8(CHANGES).varint(changes.tenantId()).varint(changes.epoch()).varint(changes.after());
       writeShards(changes.shards(), out);
@@ -271,7 +274,11 @@ public final class ReadFrames {
               tenant(in), in.varint(), in.varint(), kind == EXACT_REVISION_AT);
       case KEPT_DIFFERENCES ->
           new ReadOperation.KeptDifferences(
-              readScan(in), in.varint(), VersionRules.read(in), in.flag());
+              readScan(in),
+              in.varint(),
+              VersionRules.read(in),
+              new LostVersions(in.list("losses", LostVersions.MAX_DIGESTS, ByteReader::i64)),
+              in.flag());
       case FIND_CHANGES -> ChangeSearchFrames.find(in);
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.catalog.VersionRuleStarts;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
@@ -244,6 +245,14 @@ public final class RoutingTable {
   /** Whether all nodes can merge equal kept versions, and revert from kept versions. */
   public boolean hasLastingUndo() {
     return FormatLevel.LONG_RUNNING.isActiveIn(directory.view());
+  }
+
+  /** As {@link VersionLosses#since}. */
+  public List<Long> lossesSince(int tenantId, long timeMs) {
+    return directory
+        .find(tenantId)
+        .map(tenant -> VersionLosses.since(directory.view().getCluster(), tenant, timeMs))
+        .orElse(List.of());
   }
 
   /** As {@link VersionRuleStarts#since}. */

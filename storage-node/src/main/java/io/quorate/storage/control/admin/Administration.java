@@ -127,6 +127,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case DELETE_ROLE -> answer.setRole(RoleChanges.delete(change.getDeleteRole(), catalog));
       case CHANGE_VERSION_RULE ->
           answer.setTenant(VersionRuleChanges.apply(change.getChangeVersionRule(), catalog));
+      case RECORD_PURGE ->
+          answer.setTenant(VersionRuleChanges.recordPurge(change.getRecordPurge(), catalog));
       case CREATE_GROUP -> answer.setGroup(GroupCreation.apply(change.getCreateGroup(), catalog));
       case SCHEDULE_BACKUPS -> BackupSchedules.schedule(change, answer, catalog);
       case CREATE_JOIN_TOKEN ->

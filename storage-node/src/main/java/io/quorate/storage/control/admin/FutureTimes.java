@@ -117,6 +117,9 @@ public final class FutureTimes {
             .setLastBackupAtMs(within(0, tenant.getLastBackupAtMs()))
             .setRemoveAtMs(within(graceMs, tenant.getRemoveAtMs()))
             .setExpiresAtMs(within(RestoredCopies.KEPT_MS, tenant.getExpiresAtMs()));
+    next.getVersionRuleStartsBuilderList()
+        .forEach(start -> start.setAtMs(within(0, start.getAtMs())));
+    next.getVersionLossesBuilderList().forEach(loss -> loss.setAtMs(within(0, loss.getAtMs())));
     if (tenant.hasBackupSchedule()) {
       next.setBackupSchedule(corrected(tenant.getBackupSchedule()));
     }

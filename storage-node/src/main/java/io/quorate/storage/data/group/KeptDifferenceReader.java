@@ -41,7 +41,8 @@ record KeptDifferenceReader(
               keys.start(),
               keys.end(),
               read.beforeMs(),
-              read.rules()),
+              read.rules(),
+              read.lost()),
           queue);
     }
     List<Entry> found = new ArrayList<>();

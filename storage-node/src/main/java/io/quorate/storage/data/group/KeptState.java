@@ -1,6 +1,9 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeptNames;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.apply.state.KeptRow;
 import io.quorate.storage.data.apply.state.StateView;
@@ -33,12 +36,14 @@ public final class KeptState {
   private final int shard;
   private final long beforeMs;
   private final VersionRules rules;
+  private final LostVersions lost;
   private final ShardCursor keys;
   private final ShardCursor kept;
 
   /**
    * @param end exclusive; empty: no end
    * @param rules those that have applied since {@code beforeMs}
+   * @param lost since then
    */
   public KeptState(
       StateView view,
@@ -48,13 +53,15 @@ public final class KeptState {
       byte[] start,
       byte[] end,
       long beforeMs,
-      VersionRules rules) {
+      VersionRules rules,
+      LostVersions lost) {
     this.view = view;
     this.revision = revision;
     this.tenantId = tenantId;
     this.shard = shard;
     this.beforeMs = beforeMs;
     this.rules = rules;
+    this.lost = lost;
     this.keys = cursor(shard, start, end);
     this.kept =
         cursor(StoreKeys.keptShard(shard), KeptNames.ofPrefix(start), KeptNames.ofPrefix(end));
@@ -118,38 +125,48 @@ public final class KeptState {
     if (current != null && current.leaseId() != 0) {
       return TEMPORARY;
     }
-    // Without a rule, a deletion leaves no trace, so nothing proves that a key was absent.
-    boolean hadRule = rules.versionsOf(key, 0) > 0;
+    // Only if each deletion has left a trace can the rows prove that a key was absent.
+    boolean hasTraces = rules.versionsOf(key, 0) > 0 && !lost.covers(KeptNames.ofKey(key));
     KeptRow newer = current == null ? null : KeptRow.of(key, 0, current);
     for (KeyVersion row : newestFirst) {
       if (row.version().stamp().timeMs() < beforeMs) {
-        return between(row, newer, hadRule);
+        return between(row, newer, hasTraces);
       }
       newer = nameOf(row);
     }
     KeptRow oldest = Objects.requireNonNull(newer);
-    if (!hadRule || oldest.sequence() > 1) {
+    if (!hasTraces || oldest.sequence() > 1) {
       return UNDECIDED;
     }
     return oldest.version() == 1 ? ABSENT : oldest.expires() ? TEMPORARY : UNDECIDED;
   }
 
   /** The state between the last row before the time and the next known change, if there is one. */
-  private Version between(KeyVersion stored, @Nullable KeptRow newer, boolean hadRule) {
+  private Version between(KeyVersion stored, @Nullable KeptRow newer, boolean hasTraces) {
     KeptRow row = nameOf(stored);
     if (newer == null) {
-      return hadRule || !row.hasGapUntil(null) ? ABSENT : UNDECIDED;
+      return hasTraces || !row.hasGapUntil(null) ? ABSENT : UNDECIDED;
     } else if (row.hasGapUntil(newer)) {
       return UNDECIDED;
     } else if (row.isDeletion()) {
-      return !hadRule ? UNDECIDED : newer.version() == 1 ? ABSENT : TEMPORARY;
+      return !hasTraces ? UNDECIDED : newer.version() == 1 ? ABSENT : TEMPORARY;
     } else if (row.expires()) {
       return TEMPORARY;
     }
     // A restore numbers a key's versions again, which can hide a gap.
-    return newer.isDeletion() || row.precedes(newer)
-        ? new Version(0, 0, 1, 0, 0, load(stored.key()).value())
-        : UNDECIDED;
+    return newer.isDeletion() || row.precedes(newer) ? keptValue(stored.key()) : UNDECIDED;
+  }
+
+  /** A purge during a revert must not end it for the other keys. */
+  private Version keptValue(byte[] storeKey) {
+    try {
+      return new Version(0, 0, 1, 0, 0, load(storeKey).value());
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.REVISION_COMPACTED && view.purgedAt(storeKey) > revision) {
+        return UNDECIDED;
+      }
+      throw e;
+    }
   }
 
   private Version load(byte[] storeKey) {

@@ -13,6 +13,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
@@ -349,18 +350,23 @@ class KeptVersionsTest {
   }
 
   private String before(long timeMs) {
+    return before(timeMs, group.machine().position().revision(), List.of());
+  }
+
+  private String before(long timeMs, long revision, List<Long> losses) {
     try (StateView view = group.machine().view()) {
       Version earlier =
           Objects.requireNonNull(
                   new KeptState(
-                          view,
-                          view.position().revision(),
+                          view.redacted(),
+                          revision,
                           TENANT,
                           0,
                           bytes("k"),
                           bytes("l"),
                           timeMs,
-                          rules)
+                          rules,
+                          new LostVersions(losses))
                       .next())
               .version();
       return KeptState.isUndecided(earlier)
@@ -473,5 +479,32 @@ class KeptVersionsTest {
 
     assertThat(HexFormat.of().formatHex(KeptRow.read(name).restored().name()))
         .isEqualTo("010000" + "fffffffffffffffd" + "03040506" + "05");
+  }
+
+  @Test
+  void onlyTheRecordOfAPurgeTellsARecreatedKeyFromANewOne() {
+    mergeEqual(3);
+    play("a-");
+    long deletedMs = group.wallMs;
+    byte[] names = KeptNames.ofKey(bytes("k"));
+    purge(names);
+    play("b");
+    long revision = group.machine().position().revision();
+
+    assertThat(before(deletedMs)).isEqualTo("-");
+    assertThat(before(deletedMs, revision, List.of(LostVersions.digest(names)))).isEqualTo("?");
+  }
+
+  @Test
+  void aPurgeDuringARevertMakesItsKeyUndecided() {
+    mergeEqual(3);
+    play("ab");
+    long changedMs = group.wallMs;
+    long revision = group.machine().position().revision();
+    byte[] names = KeptNames.ofKey(bytes("k"));
+    purge(names);
+    write(WriteContext.NONE, Operation.Revise.purge(TENANT, 0, 1, names));
+
+    assertThat(before(changedMs, revision, List.of())).isEqualTo("?");
   }
 }

@@ -118,7 +118,7 @@ final class LastingUndoTest {
     push("plain/", 12, "good");
     String revert = "kv revert --yes --prefix plain/ --before " + push("plain/", 12, "bad");
 
-    assertThat(run(revert)).contains("12 restored");
+    assertThat(run(revert + " --fail-on-skip")).contains("12 restored");
     assertThat(scan("plain/", "value").values()).containsOnly("good");
     assertThat(Set.copyOf(scan("plain/", "modified_at").values())).as("one transaction").hasSize(1);
     endWindow();
@@ -185,5 +185,24 @@ final class LastingUndoTest {
 
     assertThat(rejected("kv revert --yes --prefix late/ --before " + time))
         .contains("state of late/0", "without a trace");
+  }
+
+  @Test
+  void aPurgedKeyDoesNotCountAsNew() throws IOException {
+    run("kv version-rule set purged/ 5");
+    push("purged/", 2, "good");
+    String revert = "kv revert --yes --prefix purged/ --before " + push("purged/", 2, "bad");
+    run("kv delete purged/0");
+    run("kv purge purged/0 --yes");
+    run("kv put purged/0 again");
+    run("kv put purged/00 new");
+    endWindow();
+
+    assertThat(rejected(revert)).contains("state of purged/0;");
+    run(owner(), revert + " --skip-undecided --fail-on-skip", ExitCode.CONFLICT);
+    assertThat(scan("purged/", "value")).isEqualTo(Map.of("purged/0", "again", "purged/1", "good"));
+
+    http("POST", "/v1/compact", "{}");
+    assertThat(rejected(revert)).contains("state of purged/0, purged/1", "across a purge");
   }
 }

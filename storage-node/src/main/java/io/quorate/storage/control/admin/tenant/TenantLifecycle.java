@@ -10,6 +10,7 @@ import io.quorate.internal.v1.UndeleteTenantRequest;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
@@ -97,7 +98,9 @@ public final class TenantLifecycle {
     }
     catalog.claims().require(Claim.tenant(Use.TENANT_CHANGE, tenant));
     catalog.detail("shards", LostShards.text(tenant));
-    return catalog.update(tenant, tenant.toBuilder().clearLostShards().build());
+    return catalog.update(
+        tenant,
+        VersionLosses.withAll(tenant.toBuilder().clearLostShards().build(), catalog.nowMs()));
   }
 
   /** Lifts a tenant's reservations, so that other tenants can get shards in its groups. */

@@ -2,19 +2,22 @@ package io.quorate.storage.control.admin.tenant;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.ChangeVersionRuleRequest;
+import io.quorate.internal.v1.RecordPurgeRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.VersionRule;
 import io.quorate.proto.bytes.PercentEncoder;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.catalog.VersionRuleStarts;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.control.admin.transaction.AdminErrors;
+import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Sets and removes a tenant's rules for keeping versions. Pure. */
+/** Sets and removes a tenant's rules for keeping versions, and records their purges. Pure. */
 public final class VersionRuleChanges {
   private VersionRuleChanges() {}
 
@@ -59,6 +62,16 @@ public final class VersionRuleChanges {
             .clearVersionRuleStarts()
             .addAllVersionRuleStarts(VersionRuleStarts.after(present, rules, catalog.nowMs()))
             .build());
+  }
+
+  /** The gateway audits a purge, with its result. */
+  public static TenantRecord recordPurge(RecordPurgeRequest request, CatalogTransaction catalog) {
+    catalog.audit().setAction(AuditLog.NO_LINE);
+    TenantRecord tenant =
+        catalog
+            .findTenant(request.getTenantId())
+            .orElseThrow(() -> AdminErrors.notFound("there is no such tenant"));
+    return catalog.update(tenant, VersionLosses.with(tenant, request.getDigest(), catalog.nowMs()));
   }
 
   /** The rule with exactly this prefix. */

@@ -66,7 +66,12 @@ public final class FormatLevels {
       }
     }
     if (level > cluster.getFormatLevel()) {
-      catalog.put(CatalogKeys.CLUSTER, cluster.toBuilder().setFormatLevel(level).build());
+      ClusterRecord.Builder raised = cluster.toBuilder().setFormatLevel(level);
+      if (level >= FormatLevel.LONG_RUNNING.number()
+          && !isActive(FormatLevel.LONG_RUNNING, catalog)) {
+        raised.setVersionLossesFromMs(catalog.nowMs());
+      }
+      catalog.put(CatalogKeys.CLUSTER, raised.build());
     }
   }
 

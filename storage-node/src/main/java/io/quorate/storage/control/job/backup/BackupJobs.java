@@ -14,6 +14,7 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.job.BackupJob;
 import io.quorate.proto.job.Job;
 import io.quorate.storage.control.admin.tenant.TenantLifecycle;
@@ -156,6 +157,7 @@ public final class BackupJobs implements JobKind {
       catalog
           .findTenant(work.getTenant().getTenantId())
           .filter(LostShards::isDamaged)
+          .map(damaged -> VersionLosses.withAll(damaged, catalog.nowMs()))
           .ifPresent(whole -> catalog.put(whole.toBuilder().clearLostShards().build()));
     } else if (work.getRestore() && !work.getOverwrite() && others.isEmpty()) {
       restored(work, catalog)

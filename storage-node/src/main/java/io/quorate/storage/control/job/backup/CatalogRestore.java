@@ -9,6 +9,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.background.backup.RestoredCatalog;
 import io.quorate.storage.control.admin.access.ApiKeys;
@@ -132,7 +133,7 @@ final class CatalogRestore {
     if (tenant.getExpiresAtMs() > 0) {
       next.setExpiresAtMs(catalog.time().latestMs() + GRACE_MS);
     }
-    TenantRecord restored = next.build();
+    TenantRecord restored = VersionLosses.withAll(next.build(), catalog.nowMs());
     catalog.put(row.getName(), restored);
     CatalogNumbers.noteTenantId(tenant.getTenantId(), catalog);
     return restored;

@@ -13,6 +13,7 @@ import io.quorate.proto.backup.ShardScopes;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
@@ -132,6 +133,7 @@ final class GroupRestores {
       for (ShardRangeRecord range : scope.getRangesList()) {
         if (range.getTenantId() == damaged.getTenantId()) {
           repaired = LostShards.with(repaired, range.getFirstShard(), range.getLastShard(), false);
+          repaired = VersionLosses.withAll(repaired, catalog.nowMs());
         }
       }
       var unused = catalog.update(damaged, repaired);

@@ -106,7 +106,8 @@ public record RevertHistory(StateView view, HeldRevision held) {
               read.getRange().getStart().toByteArray(),
               read.getRange().getEnd().toByteArray(),
               read.getKept().getBeforeMs(),
-              RevertWorks.rules(read.getKept()));
+              RevertWorks.rules(read.getKept()),
+              RevertWorks.lost(read.getKept()));
       return state::next;
     }
     byte[] end =

@@ -16,6 +16,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
@@ -73,10 +74,11 @@ public final class Reverts implements JobKind {
     return change.hasRevert() ? Optional.of(start(change.getRevert(), catalog)) : Optional.empty();
   }
 
-  private static JobRecord start(RevertScope scope, CatalogTransaction catalog) {
+  private static JobRecord start(RevertScope requested, CatalogTransaction catalog) {
     String name = catalog.actor().getTenant();
-    catalog.describe(RevertWorks.KIND, RevertWorks.target(scope)).setTenant(name);
+    catalog.describe(RevertWorks.KIND, RevertWorks.target(requested)).setTenant(name);
     TenantRecord tenant = catalog.tenant(name);
+    RevertScope scope = requested.hasKept() ? withLosses(requested, tenant, catalog) : requested;
     if (tenant.getTenantId() != scope.getTenantId()
         || tenant.getSuspended()
         || tenant.getRemoveAtMs() > 0) {
@@ -107,6 +109,16 @@ public final class Reverts implements JobKind {
     JobRecord.Builder job = Jobs.create(catalog).setRevert(work);
     audit(job, "begun", catalog);
     return Jobs.save(job, catalog);
+  }
+
+  /** The gateway's catalog may lack a purge that its revisions already have. */
+  private static RevertScope withLosses(
+      RevertScope scope, TenantRecord tenant, CatalogTransaction catalog) {
+    List<Long> losses =
+        VersionLosses.since(catalog.cluster(), tenant, scope.getKept().getBeforeMs());
+    return scope.toBuilder()
+        .setKept(scope.getKept().toBuilder().clearLosses().addAllLosses(losses))
+        .build();
   }
 
   private static RevertWork work(

@@ -10,11 +10,15 @@ import io.quorate.internal.v1.ApplyTenantRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeVersionRuleRequest;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.VersionRule;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.catalog.VersionLosses;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.Administration;
@@ -145,5 +149,30 @@ class VersionRuleChangesTest {
 
     assertThat(DefinitionTags.of(apply(declaring(rule("a", 2))))).isNotEqualTo(without);
     assertThat(DefinitionTags.of(apply(declaring().setPrune(true)))).isEqualTo(without);
+  }
+
+  @Test
+  void theOldestPurgesBecomeOneOfAllKeys() {
+    TenantRecord tenant = change(of("").setVersions(2));
+    for (long i = 1; i <= 100; i++) {
+      tenant = VersionLosses.with(tenant, i, i);
+    }
+    ClusterRecord cluster = ClusterRecord.getDefaultInstance();
+
+    assertThat(VersionLosses.since(cluster, tenant, 37))
+        .hasSize(LostVersions.MAX_DIGESTS)
+        .startsWith(LostVersions.ALL_KEYS, 38L);
+    assertThat(VersionLosses.since(cluster, tenant, 38)).doesNotContain(LostVersions.ALL_KEYS);
+    assertThat(tenant.getVersionLossesCount()).isEqualTo(LostVersions.MAX_DIGESTS);
+  }
+
+  @Test
+  void lostShardsHaveLostTheirVersions() {
+    catalog.put(
+        CatalogKeys.tenant(TENANT), LostShards.with(change(of("").setVersions(2)), 0, 0, true));
+    TenantRecord tenant = change(CatalogChange.newBuilder().setAcceptLoss(TENANT)).getTenant();
+
+    assertThat(VersionLosses.since(ClusterRecord.getDefaultInstance(), tenant, 1))
+        .containsExactly(LostVersions.ALL_KEYS);
   }
 }

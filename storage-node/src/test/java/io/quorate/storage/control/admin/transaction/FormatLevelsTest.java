@@ -10,7 +10,10 @@ import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.JoinRequest;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.VersionLosses;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.cluster.catalog.CatalogContent;
 import io.quorate.storage.cluster.catalog.NodeRecordPlan;
@@ -46,6 +49,17 @@ class FormatLevelsTest {
         .extracting(AuditRecord::getAction)
         .containsExactly("cluster.raise_format_level");
     assertThat(report(node("n1", 4), node("n2", 3))).isEmpty();
+  }
+
+  @Test
+  void versionsFromBeforeTheUpgradeMayBeIncomplete() {
+    var unused = done(report(node("n1", 14), node("n2", 14)).orElseThrow());
+    TenantRecord tenant = TenantRecord.getDefaultInstance();
+    long raisedMs = catalog.audit().get(0).getTimeMs();
+
+    assertThat(VersionLosses.since(view().getCluster(), tenant, raisedMs))
+        .containsExactly(LostVersions.ALL_KEYS);
+    assertThat(VersionLosses.since(view().getCluster(), tenant, raisedMs + 1)).isEmpty();
   }
 
   @Test
