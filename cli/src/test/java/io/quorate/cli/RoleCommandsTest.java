@@ -105,4 +105,35 @@ class RoleCommandsTest {
     Cli.signedIn(home, gateway).run("role", "list");
     assertThat(gateway.requests()).last().isEqualTo("GET /admin/v1/roles");
   }
+
+  @Test
+  void anUpdateNamesTheRightsThatItRemoves() {
+    assertThat(
+            cli.run(
+                    "role",
+                    "update",
+                    "billing",
+                    "--tenant=default",
+                    "--read=bill",
+                    "--write=billing/")
+                .err())
+        .contains("removed: write all keys", "removed: read from a", "--add")
+        .doesNotContain("billing/");
+  }
+
+  @Test
+  void addKeepsTheCurrentGrantsAndRepeatsNone() {
+    assertThat(
+            cli.run(
+                    "role",
+                    "update",
+                    "billing",
+                    "--tenant=default",
+                    "--add",
+                    "--read=billing/",
+                    "--read=0/")
+                .err())
+        .isEmpty();
+    assertThat(gateway.lastBody()).containsOnlyOnce("billing/").contains("0/", "/w==");
+  }
 }

@@ -166,6 +166,7 @@ class VersionCommandsTest {
     assertThat(kv("purge k --yes").code()).isEqualTo(ExitCode.NOT_FOUND);
     history(put(8, "secret", false));
 
+    assertThat(kv("purge k").err()).contains("first run `quorate kv rollback KEY`");
     assertThat(kv("purge k").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
     assertThat(kv("purge k --prefix p --yes").code()).isEqualTo(ExitCode.USAGE);
     assertThat(kv("purge --prefix= --yes").code()).isEqualTo(ExitCode.USAGE);
@@ -186,6 +187,7 @@ class VersionCommandsTest {
     gateway.respond(
         "/v1/changes",
         json(changes.formatted("{" + BY_KEY + ",'keys':[{'key':'p1','revision':9,'version':0}]}")));
+    assertThat(kv("changes --prefix p").err()).contains("quorate kv diff KEY");
     assertThat(kv("purge --prefix p --yes").code()).isZero();
     assertThat(bodies).contains(json("{'prefix':'p'}"));
     assertThat(kv("compact --yes").out()).contains("deleted 3 kept versions");

@@ -7,8 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns once a minute while the keys can't be read, and enforces the limit. For one thread. */
 final class OutageReport {
+  /** A live map reports a revert with the code of an outage, so only this text tells them apart. */
+  private static final String REVERTING = "a revert or a restore is writing";
+
+  private static final Duration QUIET_REVERT = Duration.ofSeconds(30);
+
   private final Consumer<String> log;
   private final @Nullable Duration limit;
+  private boolean isFailing;
   private long startNanos;
   private long warnings;
 
@@ -19,14 +25,16 @@ final class OutageReport {
 
   /** Throws the error if the outage has reached its limit. */
   void failed(QuorateException error, long nowNanos) {
-    if (warnings == 0) {
+    if (!isFailing) {
+      isFailing = true;
       startNanos = nowNanos;
     }
     Duration length = Duration.ofNanos(nowNanos - startNanos);
     if (limit != null && length.compareTo(limit) >= 0) {
       throw error.prefixed("--max-outage has passed: ");
     }
-    if (length.toMinutes() >= warnings) {
+    boolean isExpected = error.detail().contains(REVERTING) && length.compareTo(QUIET_REVERT) < 0;
+    if (!isExpected && length.toMinutes() >= warnings) {
       warnings = length.toMinutes() + 1;
       log.accept(
           "warning: can't read the keys, retrying: "
@@ -38,6 +46,7 @@ final class OutageReport {
   }
 
   void succeeded() {
+    isFailing = false;
     if (warnings > 0) {
       warnings = 0;
       log.accept("the keys can be read again");

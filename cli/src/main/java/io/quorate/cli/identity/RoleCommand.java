@@ -6,13 +6,18 @@ import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Table;
+import io.quorate.client.Admin;
+import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.RoleInfo;
 import io.quorate.client.admin.RoleRequests.RoleDefinition;
 import io.quorate.proto.admin.ApiJson;
+import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate role}: manages a tenant's custom roles. */
@@ -46,11 +51,31 @@ public final class RoleCommand extends CommandGroup {
 
   @Command(
       name = "update",
-      header = "Replace the grants of a role.",
+      header = "Replace the grants of a role, or add to them.",
       description = "Takes effect within seconds, also in existing sessions.",
-      footer = "  quorate role update billing --read billing/")
-  void update(@Mixin ResultOptions options, @Mixin RoleArgument role, @Mixin GrantOptions grants) {
-    show(options, role.admin(options).updateRole(role.tenant, role.name, grants.grants(shell)));
+      footer = {
+        "  quorate role update billing --read billing/",
+        "  quorate role update billing --add --lock deploy"
+      })
+  void update(
+      @Mixin ResultOptions options,
+      @Mixin RoleArgument role,
+      @Mixin GrantOptions grants,
+      @Option(names = "--add", description = "Keep the role's current grants.") boolean adds) {
+    Admin admin = role.admin(options);
+    List<GrantInfo> given = grants.grants(shell);
+    List<GrantInfo> before = admin.role(role.tenant, role.name).grants();
+    List<GrantInfo> after =
+        adds
+            ? Stream.concat(before.stream(), RoleGrants.missing(given, before).stream()).toList()
+            : given;
+    show(options, admin.updateRole(role.tenant, role.name, after));
+    shell.out().flush();
+    List<GrantInfo> removed = RoleGrants.missing(before, after);
+    removed.forEach(grant -> shell.say("removed: " + RecordFormatter.grant(grant)));
+    if (!removed.isEmpty()) {
+      shell.say("note: an update replaces all grants of the role, unless you give --add");
+    }
   }
 
   @Command(

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
     header = "List the recent changes of the keys with a prefix, newest first.",
     description = {
       "The keys of a transaction have the same number and time. Beyond the history window, the list",
-      "has the current versions, and the versions and deletions that a rule has kept."
+      "has the current versions, and the versions and deletions that a rule has kept.",
+      "`quorate kv diff KEY` shows how a value has changed."
     },
     footer = {
       "  quorate kv changes --prefix config/ --since 2h",
@@ -114,6 +115,9 @@ final class ChangesCommand extends ResultCommand {
       shell.say("There are older changes; raise --limit to see them.");
     }
     shell.say("Before " + completeSince + ", only current and kept versions are known.");
+    if (number > 0) {
+      shell.say("To see what changed in a key: quorate kv diff KEY" + connection.arguments());
+    }
     shell.say(
         number == 0
             ? "No changes were found."

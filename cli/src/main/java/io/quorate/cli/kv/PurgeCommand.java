@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
     header = "Delete the earlier versions of a key, such as a leaked secret.",
     description = {
       "Deletes the earlier values of these keys, both kept ones and those in the history window.",
-      "Other keys keep their history. Current values stay, so first overwrite or delete the key.",
+      "Other keys keep their history. Current values stay, so if the secret is current, first run",
+      "`quorate kv rollback KEY`, or overwrite or delete the key. No rollback is possible afterwards.",
       "Backups are not changed. It needs the role owner, or without rules the right to write all",
       "keys."
     },
@@ -65,12 +66,17 @@ final class PurgeCommand extends ResultCommand {
         key == null
             ? "Current values under the prefix stay. If one is the secret, overwrite or delete it, and purge again."
             : "The key's current value stays. If that is the secret, overwrite or delete it, and purge again.";
+    String rollBackFirst =
+        exists
+            ? " A current value stays. If that is the secret, first run `quorate kv rollback KEY`, because the purge deletes the good version."
+            : "";
     dryRun.confirm(
         shell,
         confirmation,
-        "This permanently deletes the earlier values of %s. Other keys keep their history, if all servers are upgraded."
+        "This permanently deletes the earlier values of %s. Other keys keep their history, if all servers are upgraded.%s"
             .formatted(
-                key == null ? RecordFormatter.prefix(bytes) : "key " + RecordFormatter.text(bytes)),
+                key == null ? RecordFormatter.prefix(bytes) : "key " + RecordFormatter.text(bytes),
+                rollBackFirst),
         "purge");
     PurgeResult result = key == null ? client.kv().purgePrefix(bytes) : client.kv().purge(bytes);
     print(

@@ -35,7 +35,9 @@ import picocli.CommandLine.Spec;
       "6: the lock was not acquired in time. Exit code 5: the lock was lost.",
       "",
       "\"quorate lock list\" lists the held locks. With a command, --ttl, --wait or --show,",
-      "\"list\" is the name of a lock."
+      "\"list\" is the name of a lock.",
+      "",
+      "A custom role needs a grant for the lock: quorate role update ROLE --add --lock NAME"
     },
     footer = {
       "  quorate lock deploy -- ./deploy.sh",

@@ -36,6 +36,11 @@ final class EnvSource {
         if (!matches(next, VALUE, next.end())) {
           throw line.error("a quote is not closed, is typographic, or is followed by more text");
         }
+        String quoted = next.group("double");
+        if (quoted != null && WindowsPaths.isUnescaped(quoted)) {
+          throw line.error(
+              "the value looks like a Windows path, but in double quotes a backslash begins an escape; use single quotes");
+        }
         settings.put(name, SourceNode.string(line, value(next)));
       }
       number += (int) next.group().chars().filter(c -> c == '\n').count();

@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
 final class PropertiesSource {
   private static final Pattern COMMENT = Pattern.compile("[ \t\f]*[#!]");
 
+  private static final Pattern NAME =
+      Pattern.compile("(?s)^\\s*+(?:[^\\\\=:\\s]++|\\\\.)*+\\s*+[=:]?\\s*+");
+
   private PropertiesSource() {}
 
   static SourceNode parse(String file, String text) throws IOException {
@@ -30,9 +33,14 @@ final class PropertiesSource {
       while (end < lines.size() && continues(lines.get(end - 1))) {
         end++;
       }
+      String setting = String.join("\n", lines.subList(start, end));
+      if (WindowsPaths.isUnescaped(NAME.matcher(setting).replaceFirst(""))) {
+        throw line.error(
+            "the value looks like a Windows path, but a backslash begins an escape; write each backslash twice");
+      }
       Properties one = new Properties();
       try {
-        one.load(new StringReader(String.join("\n", lines.subList(start, end))));
+        one.load(new StringReader(setting));
       } catch (IllegalArgumentException e) {
         throw line.error("a Unicode escape needs four hexadecimal digits; write a backslash twice");
       }

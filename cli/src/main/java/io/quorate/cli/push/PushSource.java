@@ -3,6 +3,7 @@ package io.quorate.cli.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileErrors;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
@@ -33,6 +34,8 @@ import picocli.CommandLine.Parameters;
 final class PushSource {
   private static final int MAX_ERRORS = 50;
   private static final int MAX_FILE_BYTES = 8 << 20;
+  private static final int MAX_SHOWN_FILES = 5;
+  private static final String INVALID = "invalid files; nothing was changed:\n  ";
 
   @Parameters(
       paramLabel = "DIR|FILE",
@@ -74,11 +77,18 @@ final class PushSource {
       schemas.add(new SchemaCheck(argument));
     }
     Path path = Path.of(input);
-    DesiredKeys keys =
-        Files.isDirectory(path) ? directory(path, prefix, shell) : settings(path, prefix, shell);
+    DesiredKeys keys;
+    try {
+      keys =
+          Files.isDirectory(path) ? directory(path, prefix, shell) : settings(path, prefix, shell);
+    } catch (CliException e) {
+      throw e.exitCode() == ExitCode.USAGE
+          ? e
+          : new CliException(e.exitCode(), INVALID + e.getMessage(), e);
+    }
     if (!errors.isEmpty()) {
       throw CliException.error(
-          "invalid files; nothing was changed:\n  "
+          INVALID
               + errors.stream().limit(MAX_ERRORS).collect(Collectors.joining("\n  "))
               + (errors.size() > MAX_ERRORS ? "\n  and more" : ""));
     }
@@ -94,7 +104,9 @@ final class PushSource {
     NamePatterns raw = new NamePatterns(rawNames);
     DesiredKeys keys = new DesiredKeys(prefix, excluded);
     int converted = 0;
-    for (Map.Entry<String, Path> entry : SourceDirectory.list(root, excluded).entrySet()) {
+    Map<String, Path> files = SourceDirectory.list(root, excluded);
+    warnOfEnvFiles(files.keySet(), shell);
+    for (Map.Entry<String, Path> entry : files.entrySet()) {
       String file = entry.getValue().toString();
       try {
         if (Files.size(entry.getValue()) > MAX_FILE_BYTES) {
@@ -120,6 +132,20 @@ final class PushSource {
               + " to plain UTF-8 with LF; --raw keeps the bytes");
     }
     return keys;
+  }
+
+  private static void warnOfEnvFiles(Set<String> names, Shell shell) {
+    List<String> found =
+        names.stream()
+            .filter(name -> SourceFormat.of(name).equals(Optional.of(SourceFormat.ENV)))
+            .toList();
+    if (!found.isEmpty()) {
+      shell.say(
+          "warning: .env files often have secrets, and this push includes "
+              + found.stream().limit(MAX_SHOWN_FILES).collect(Collectors.joining(", "))
+              + (found.size() > MAX_SHOWN_FILES ? " and more" : "")
+              + "; --exclude GLOB skips files");
+    }
   }
 
   /** Returns the value for a file of a directory. */

@@ -32,4 +32,18 @@ class OutageReportTest {
     failAt(500);
     assertThatThrownBy(() -> failAt(600)).hasMessageContaining("--max-outage");
   }
+
+  @Test
+  void aRevertGetsAWarningOnlyIfItLasts() {
+    var reverting =
+        ErrorCode.UNAVAILABLE.error(
+            "a revert or a restore is writing these keys; wait for its end");
+    report.failed(reverting, 0);
+    report.succeeded();
+    report.failed(reverting, TimeUnit.SECONDS.toNanos(50));
+    report.failed(reverting, TimeUnit.SECONDS.toNanos(79));
+    assertThat(log).isEmpty();
+    report.failed(reverting, TimeUnit.SECONDS.toNanos(80));
+    assertThat(log).hasSize(1);
+  }
 }

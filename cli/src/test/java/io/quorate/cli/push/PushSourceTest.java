@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.Cli;
 import io.quorate.cli.Shell;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.op.Limits;
@@ -111,11 +112,12 @@ class PushSourceTest {
         "env|A=1;B=\"x|not closed",
         "env|A=1;B|NAME=value",
         "properties|a=1;a:2|already set",
-        "properties|a=1;b=c:\\users|backslash"
+        "properties|a=1;b=c:\\users|backslash",
+        "properties|a=1;b=\\u12|hexadecimal"
       })
   void anErrorNamesItsFileAndLine(String format, String lines, String cause) {
     assertThatThrownBy(() -> read(file("a." + format, lines.replace(';', '\n'))))
-        .hasMessageContainingAll("a." + format + ", line 2: ", cause);
+        .hasMessageContainingAll("a." + format + ", line 2: ", cause, "nothing was changed");
   }
 
   @Test
@@ -186,6 +188,36 @@ class PushSourceTest {
       assertThatThrownBy(() -> read(file("a.json", "{}"), "--schema=" + schema))
           .hasMessageContaining("never fetched");
       assertThat(server.requests()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"C:\\new\\tools", "\\\\host\\temp", ".\\tools", "%HOME%\\new", "bin;d:\\temp"})
+  void aWindowsPathIsNotReadAsEscapes(String path) throws IOException {
+    assertThatThrownBy(() -> read(file(".env", "A=\"" + path + "\"")))
+        .hasMessageContaining("single quotes");
+    assertThatThrownBy(() -> read(file("a.properties", "A = " + path)))
+        .hasMessageContaining("backslash twice");
+    String doubled = path.replace("\\", "\\\\");
+    assertThat(read(file(".env", "A='" + path + "'\nB=\"" + doubled + "\"")))
+        .isEqualTo(Map.of("A", path, "B", path));
+    assertThat(read(file("a.properties", "A=" + doubled + "\\u00f6\nB:\\tPlan B:\\nx")))
+        .isEqualTo(Map.of("A", path + "ö", "B", "\tPlan B:\nx"));
+  }
+
+  @Test
+  void anEnvFileInADirectoryGetsAWarning() throws IOException {
+    file("d/a", "1");
+    file("d/app/.env", "A=1");
+    String directory = home.resolve("d").toString();
+    try (FakeGateway gateway = new FakeGateway()) {
+      Cli cli = Cli.signedIn(home, gateway);
+      assertThat(cli.run("kv", "push", directory, "--prefix=c/", "--dry-run").err())
+          .contains("warning: .env files", "app/.env");
+      assertThat(
+              cli.run("kv", "push", directory, "--prefix=c/", "--dry-run", "--exclude=.env").err())
+          .doesNotContain("warning: .env files");
     }
   }
 }

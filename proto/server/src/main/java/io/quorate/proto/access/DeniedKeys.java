@@ -33,7 +33,7 @@ final class DeniedKeys {
 
   static String queue(QueueName queue) {
     String kind = queue.kind().name().toLowerCase(Locale.ROOT);
-    return "the keys of this %s, which have the prefix %s; an owner can grant them to a role with --%s %s"
+    return "the keys of this %s, which have the prefix %s; an owner can grant them with: quorate role update ROLE --add --%s %s"
         .formatted(kind, quoted(queue.prefix()), kind, quoted(queue.name()));
   }
 

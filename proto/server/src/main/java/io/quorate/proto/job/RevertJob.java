@@ -76,8 +76,6 @@ public record RevertJob(JobRecord record) implements Job {
     long keys = work.getPlanned().getRestored() + work.getPlanned().getDeleted();
     return work.getWriting()
         ? "reverting %s %s; waiting for %s".formatted(keys, keys == 1 ? "key" : "keys", groupIds)
-        : "checking the history of "
-            + groupIds
-            + (work.getYields() ? ", after any handover of shards that is ready" : "");
+        : "finding the keys to revert; waiting for " + groupIds;
   }
 }

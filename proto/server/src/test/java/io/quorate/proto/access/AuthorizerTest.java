@@ -90,7 +90,10 @@ class AuthorizerTest {
         .hasMessageEndingWith("write the key 'a/%0A'");
     QueueName web = new QueueName(QueueName.Kind.ELECTION, key("web"));
     assertThatThrownBy(() -> Authorizer.requireTurn(both, web))
-        .hasMessageContainingAll("read and write", "'elections/{web}/'", "--election 'web'");
+        .hasMessageContainingAll(
+            "read and write",
+            "'elections/{web}/'",
+            "quorate role update ROLE --add --election 'web'");
     assertThatThrownBy(() -> Authorizer.require(caller("reads-a"), Permission.DATA_WRITE))
         .hasMessageContaining("no right to write keys");
     assertThatThrownBy(() -> Authorizer.requireRead(both, new byte[4_096]))

@@ -54,7 +54,7 @@ final class KeyPurgeTest {
   void onlyTheKeysEarlierValuesAreRejected() {
     put("db", "later");
 
-    assertThat(value("db", leaked)).contains("key db were purged");
+    assertThat(value("db", leaked)).contains("key db were purged", "before and after that key");
     assertThat(value("db", replaced)).isEqualTo("harmless");
     assertThat(value("db2", leaked)).isEqualTo("old");
     assertThat(history("db")).containsExactly("later", "harmless");

@@ -32,7 +32,7 @@ record PurgeFilter(StateView view, CompactRevisions compact) {
 
   static QuorateException rejection(byte[] key) {
     return ErrorCode.REVISION_COMPACTED.error(
-        "the earlier values of key %s were purged; read a later revision, or leave that key out"
+        "the earlier values of key %s were purged; read a later revision, or scan the ranges before and after that key, or scan without values. To see what has changed since, use `quorate kv revert --dry-run`"
             .formatted(PercentEncoder.visible(key)));
   }
 
