@@ -209,4 +209,26 @@ class VersionCommandsTest {
     assertThat(kv("version-rule list -o jsonl").out()).isEqualTo(rule + "\n");
     assertThat(kv("version-rule delete config/").code()).isZero();
   }
+
+  @Test
+  void aRevertNamesTheKeysThatItLeftAlone() {
+    String revert =
+        json(
+            "{'job':{'job_id':'1','state':'ok','ended_at':'"
+                + AT
+                + "'},'skipped':3,'position':'g1:4'}");
+    gateway.staff("POST /admin/v1/reverts", revert).staff("GET /admin/v1/reverts/1", revert);
+    String command = "revert --prefix p --before 1m --yes --limit 1";
+    Cli.Result withoutPreview = kv(command);
+    assertThat(withoutPreview.err()).contains("can't be listed");
+    assertThat(withoutPreview.code()).isZero();
+
+    gateway.staff(
+        "POST /admin/v1/reverts:preview",
+        json(
+            "{'position':'g1:4','items':[{'key':'p0','effect':'overwrite'},{'key':'p1','effect':'skip'},{'key':'p2','effect':'skip'}]}"));
+    assertThat(kv(command).err())
+        .contains("left alone: p1", "purged", "2 not listed")
+        .doesNotContain("p0", "p2");
+  }
 }

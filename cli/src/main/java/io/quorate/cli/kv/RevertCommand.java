@@ -18,6 +18,7 @@ import io.quorate.client.admin.RevertRequests.GetRevert;
 import io.quorate.client.admin.RevertRequests.PreviewRevert;
 import io.quorate.client.admin.RevertRequests.StartRevert;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.RevertEffect;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -215,7 +216,24 @@ final class RevertCommand extends ResultCommand {
                   UndoState.of(shell, admin, bytes(prefix), bytes(key), ended.undoPosition()),
                   connection.arguments()));
     }
+    if (done.skipped() > 0) {
+      nameSkippedKeys(admin, done);
+    }
     return exitCode(done);
+  }
+
+  /**
+   * A job only counts its skipped keys, so another preview finds them. Its failure is only a note.
+   */
+  private void nameSkippedKeys(Admin admin, RevertSummary done) {
+    try {
+      shell
+          .err()
+          .print(preview(admin, page(admin, done.position(), null)).skippedLines(done.skipped()));
+      shell.err().flush();
+    } catch (QuorateException e) {
+      shell.say("note: the keys that were left alone can't be listed: " + e.detail());
+    }
   }
 
   private int exitCode(RevertSummary summary) {

@@ -48,6 +48,31 @@ record RevertSummary(
     return lines.toString();
   }
 
+  /** Names the keys of this preview that a job has left alone, out of {@code total}. */
+  String skippedLines(long total) {
+    StringBuilder lines = new StringBuilder();
+    long others = total;
+    for (RevertedKey key : keys) {
+      boolean isUndecided = key.effect().equals(RevertEffect.UNDECIDED);
+      if (isUndecided || key.effect().equals(RevertEffect.SKIP.text())) {
+        others--;
+        lines.append(
+            "left alone: %s (%s)\n"
+                .formatted(
+                    RecordFormatter.text(key.key()),
+                    isUndecided
+                        ? "its earlier state is not known"
+                        : "its earlier value was purged, or it has or had a TTL or a lease"));
+      }
+    }
+    if (others > 0) {
+      lines.append(
+          "left alone: %s not listed here, which clients changed meanwhile, or which --dry-run lists with a higher --limit\n"
+              .formatted(others));
+    }
+    return lines.toString();
+  }
+
   @Override
   public String toString() {
     return (partial ? "at least " : "")

@@ -103,7 +103,7 @@ public record CompactRoute(
         "a compaction",
         MAX_BODY_BYTES,
         (caller, requestKey, body) -> {
-          Authorizer.requireWrite(caller, new byte[0], new byte[0]);
+          Authorizer.requireCompaction(caller);
           Request request = StrictJson.read(body, "a compaction", new Request()::read);
           // The response tells how many versions these keys had.
           if (request.key != null) {

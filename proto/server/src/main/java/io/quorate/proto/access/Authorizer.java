@@ -82,6 +82,14 @@ public final class Authorizer {
     }
   }
 
+  /** Checks the right that every purge and compaction needs. */
+  public static void requireCompaction(Principal caller) {
+    if (!caller.data().write().isAll()) {
+      throw refusal(
+          "purge or compact: that needs the role owner, or the right to write all keys if the tenant has no version rules");
+    }
+  }
+
   /** Checks both branches, whichever will run. A comparison counts as a read of its key. */
   public static void require(Principal caller, Txn txn) {
     if (caller.data().read().isAll() && caller.data().write().isAll()) {

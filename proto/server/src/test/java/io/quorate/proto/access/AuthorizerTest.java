@@ -79,6 +79,7 @@ class AuthorizerTest {
 
   @Test
   void aDenialNamesTheRightAndTheKeys() {
+    assertThatThrownBy(() -> Authorizer.requireCompaction(both)).hasMessageContaining("role owner");
     assertThatThrownBy(() -> Authorizer.requireRead(both, key("b/1")))
         .hasMessageEndingWith("read the key 'b/1'");
     assertThatThrownBy(() -> Authorizer.requireRead(both, key("b/"), key("b0")))
