@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -74,16 +75,16 @@ public final class ProcessTree {
   public void end(Duration grace, BooleanSupplier isLate) throws InterruptedException {
     long startNanos = System.nanoTime();
     InterruptedException interrupt = null;
-    Set<ProcessHandle> signalled = new HashSet<>();
+    Set<ProcessHandle> signalled = Set.of();
     while (findRunning()) {
       boolean kill =
           grace.minusNanos(System.nanoTime() - startNanos).isNegative() || isLate.getAsBoolean();
-      for (ProcessHandle process : running) {
-        if (kill) {
-          process.destroyForcibly();
-        } else if (signalled.add(process)) {
-          process.destroy();
-        }
+      if (kill) {
+        running.forEach(ProcessHandle::destroyForcibly);
+      } else if (Collections.disjoint(signalled, running)) {
+        // What a signalled process starts can be its clean-up, so that waits for the next round.
+        signalled = Set.copyOf(running);
+        signalled.forEach(ProcessHandle::destroy);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
