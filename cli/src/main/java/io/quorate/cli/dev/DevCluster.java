@@ -7,6 +7,7 @@ import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -309,7 +310,7 @@ final class DevCluster {
       if (wishes.tls()) {
         Secrets.certify(layout.certificates(), topology.serviceIds());
       }
-      configs.create(topology, new Secrets(layout).create());
+      configs.create(topology, Passwords.hash(new Secrets(layout).create()));
       return topology;
     }
     Topology topology = known.get();

@@ -108,7 +108,8 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     DevLayout layout = new DevLayout(data);
     DevCluster cluster = new DevCluster(layout, shell::say);
     ProcessStarter starter =
-        new ProcessStarter(layout, property("quorate.launcher"), property("quorate.lib"));
+        new ProcessStarter(
+            layout, Path.of(property("quorate.launcher")), Path.of(property("quorate.lib")));
     Thread onSignal = new Thread(cluster::stopOnSignal, "stop");
     ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
     // Register before the first process starts, so that Ctrl-C leaves no orphans.
@@ -144,12 +145,13 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     throw CliException.error("all processes have ended; see their logs");
   }
 
-  private static Path property(String name) {
+  /** Returns a system property that the launcher sets. */
+  static String property(String name) {
     String value = System.getProperty(name);
     if (value == null) {
       throw CliException.error("start this with the launcher `quorate`");
     }
-    return Path.of(value);
+    return value;
   }
 
   /**

@@ -18,7 +18,7 @@ record Secrets(DevLayout layout) {
 
   private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(3_650);
 
-  /** Writes the missing secrets and returns the password's hash, in PHC format. */
+  /** Writes the missing secrets and returns the password. */
   String create() throws IOException {
     if (!Files.exists(layout.secretFile())) {
       renewClusterSecret();
@@ -30,7 +30,7 @@ record Secrets(DevLayout layout) {
       // No trailing newline, so that programs can use the whole file as the password.
       PrivateFiles.write(layout.passwordFile(), Passwords.generate(PASSWORD_LENGTH));
     }
-    return Passwords.hash(PrivateFiles.readSecret(layout.passwordFile()));
+    return PrivateFiles.readSecret(layout.passwordFile());
   }
 
   /** Generates the secret that authenticates processes to each other. All must be stopped. */

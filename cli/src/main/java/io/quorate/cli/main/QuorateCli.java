@@ -26,6 +26,7 @@ import io.quorate.cli.context.LogoutCommand;
 import io.quorate.cli.context.WhoamiCommand;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.cli.dev.HashPasswordCommand;
+import io.quorate.cli.dev.TestServerCommand;
 import io.quorate.cli.etcd.EtcdCommand;
 import io.quorate.cli.follow.RunCommand;
 import io.quorate.cli.identity.ApiKeyCommand;
@@ -85,6 +86,7 @@ public final class QuorateCli {
   private static final List<Class<?>> COMMANDS =
       List.of(
           DevCommand.class,
+          TestServerCommand.class,
           LoginCommand.class,
           LogoutCommand.class,
           WhoamiCommand.class,

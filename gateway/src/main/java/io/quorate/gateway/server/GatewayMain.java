@@ -55,7 +55,7 @@ public final class GatewayMain {
     return failure.isTransient() ? FAILED : USAGE;
   }
 
-  private static void run(GatewayConfig config) {
+  static Vertx newVertx(GatewayConfig config) {
     Vertx vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -70,6 +70,11 @@ public final class GatewayMain {
           "epoll is not available, so the send buffers of slow clients are not limited: {}",
           String.valueOf(vertx.unavailableNativeTransportCause()));
     }
+    return vertx;
+  }
+
+  private static void run(GatewayConfig config) {
+    Vertx vertx = newVertx(config);
     Modules modules = new Modules(vertx, config);
     Gateway gateway = new Gateway(vertx, config, modules, modules.operatorRoutes());
     Runtime.getRuntime()

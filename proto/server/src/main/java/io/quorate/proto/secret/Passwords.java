@@ -29,6 +29,17 @@ public final class Passwords {
     return Password.hash(password).addRandomSalt(SALT_BYTES).with(ARGON2ID).getResult();
   }
 
+  /**
+   * Returns a hash that takes no time. It is only safe for a long random password, which can't be
+   * guessed at any speed.
+   */
+  public static String hashCheaply(String password) {
+    return Password.hash(password)
+        .addRandomSalt(SALT_BYTES)
+        .with(Argon2Function.getInstance(8, 1, 1, 32, Argon2.ID))
+        .getResult();
+  }
+
   /** Generates a one-time password, which its user must replace. */
   public static String oneTime() {
     return generate(ONE_TIME_LENGTH);

@@ -1,0 +1,25 @@
+package io.quorate.gateway.server;
+
+import io.quorate.proto.settings.EmbeddedServer;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** The gateway of {@code quorate test-server}. */
+public final class EmbeddedGateway implements EmbeddedServer {
+  @Override
+  public Kind kind() {
+    return Kind.GATEWAY;
+  }
+
+  @Override
+  public BooleanSupplier start(Path configFile, Map<String, String> variables) {
+    GatewayConfig config = GatewayConfigFile.read(configFile, variables);
+    Vertx vertx = GatewayMain.newVertx(config);
+    Modules modules = new Modules(vertx, config);
+    Gateway gateway = new Gateway(vertx, config, modules, modules.operatorRoutes());
+    gateway.start().await();
+    return gateway::ready;
+  }
+}

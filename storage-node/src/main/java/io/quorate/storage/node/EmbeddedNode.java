@@ -1,0 +1,21 @@
+package io.quorate.storage.node;
+
+import io.quorate.proto.settings.EmbeddedServer;
+import io.quorate.storage.platform.config.NodeConfigFile;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** The storage node of {@code quorate test-server}. */
+public final class EmbeddedNode implements EmbeddedServer {
+  @Override
+  public Kind kind() {
+    return Kind.NODE;
+  }
+
+  @Override
+  public BooleanSupplier start(Path configFile, Map<String, String> variables) {
+    StorageNode node = StorageNode.start(NodeConfigFile.read(configFile, variables));
+    return () -> node.readiness().isReady();
+  }
+}
