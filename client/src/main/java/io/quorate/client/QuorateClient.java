@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,15 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   public static Builder builder(URI server) {
-    return new Builder(server);
+    return builder(List.of(server));
+  }
+
+  /**
+   * Builds a client of several gateways of one cluster. It uses the first, and moves to the next
+   * when one is unreachable, unavailable or does not respond in time.
+   */
+  public static Builder builder(List<URI> gateways) {
+    return new Builder(gateways);
   }
 
   public Auth auth() {
@@ -82,6 +91,7 @@ public final class QuorateClient implements AutoCloseable {
     return new Identities(transport, tenant);
   }
 
+  /** Returns the gateway that the next call uses. */
   public URI server() {
     return transport.server();
   }
@@ -115,7 +125,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Builds a client. Every setting but the server has a default. */
   public static final class Builder {
-    private final URI server;
+    private final List<URI> gateways;
     private TokenStore tokens = TokenStore.inMemory();
     private RetryPolicy retries = RetryPolicy.DEFAULT;
     private Duration timeout = Duration.ofSeconds(10);
@@ -125,14 +135,21 @@ public final class QuorateClient implements AutoCloseable {
     private @Nullable NodeTls nodeTls;
     private @Nullable Path ca;
 
-    private Builder(URI server) {
+    private Builder(List<URI> gateways) {
+      if (gateways.isEmpty()) {
+        throw new IllegalArgumentException("a client needs the URL of at least one gateway");
+      }
+      this.gateways = gateways.stream().map(Builder::baseUrl).toList();
+    }
+
+    private static URI baseUrl(URI server) {
       String scheme = server.getScheme();
       boolean http = "http".equals(scheme) || "https".equals(scheme);
       if (!http || server.getHost() == null) {
         throw new IllegalArgumentException("not an http(s) URL: " + server);
       }
       String text = server.toString();
-      this.server = text.endsWith("/") ? URI.create(text.substring(0, text.length() - 1)) : server;
+      return text.endsWith("/") ? URI.create(text.substring(0, text.length() - 1)) : server;
     }
 
     public Builder tokens(TokenStore newTokens) {
@@ -213,7 +230,7 @@ public final class QuorateClient implements AutoCloseable {
         } catch (TlsFileException e) {
           throw new IllegalArgumentException(e.getMessage(), e);
         }
-      } else if (server.getScheme().equals("http")) {
+      } else if (gateways.stream().allMatch(gateway -> gateway.getScheme().equals("http"))) {
         // The default context parses the JDK's trust store, which slows a short program down.
         http.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
       }
@@ -221,7 +238,7 @@ public final class QuorateClient implements AutoCloseable {
       Transport anonymous =
           new Transport(
               http.build(),
-              server,
+              new GatewayFailover(gateways),
               new TokenSupplier(tokens, stale -> stale),
               retries,
               timeout,

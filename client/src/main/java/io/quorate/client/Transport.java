@@ -30,23 +30,27 @@ import org.jspecify.annotations.Nullable;
  */
 record Transport(
     HttpClient http,
-    URI server,
+    GatewayFailover gateways,
     TokenSupplier credentials,
     RetryPolicy retries,
     Duration timeout,
     String userAgent,
     @Nullable Direct direct) {
+  URI server() {
+    return gateways.current();
+  }
+
   Transport withTimeout(Duration newTimeout) {
-    return new Transport(http, server, credentials, retries, newTimeout, userAgent, direct);
+    return new Transport(http, gateways, credentials, retries, newTimeout, userAgent, direct);
   }
 
   Transport withCredentials(TokenSupplier newCredentials) {
-    return new Transport(http, server, newCredentials, retries, timeout, userAgent, direct);
+    return new Transport(http, gateways, newCredentials, retries, timeout, userAgent, direct);
   }
 
   /** Returns a transport that uses direct access where it can. */
   Transport by(Direct way) {
-    return new Transport(http, server, credentials, retries, timeout, userAgent, way);
+    return new Transport(http, gateways, credentials, retries, timeout, userAgent, way);
   }
 
   /** Sends a call and waits for its result. */
@@ -57,7 +61,8 @@ record Transport(
   /** Sends a token request, which carries no access token. */
   <T> CompletableFuture<T> sendAnonymous(HttpCall call, ResponseDecoder<T> answer) {
     AttemptSender<T> way = throughGateway(call, answer);
-    return new Attempts<>(server, way, answer.afterUnknown(), call.effect(), null, retries, timeout)
+    return new Attempts<>(
+            server(), way, answer.afterUnknown(), call.effect(), null, retries, timeout)
         .start();
   }
 
@@ -105,7 +110,7 @@ record Transport(
 
   private <T> CompletableFuture<T> start(
       HttpCall call, UnaryOperator<T> afterUnknown, AttemptSender<T> way) {
-    return new Attempts<>(server, way, afterUnknown, call.effect(), credentials, retries, timeout)
+    return new Attempts<>(server(), way, afterUnknown, call.effect(), credentials, retries, timeout)
         .start();
   }
 
@@ -129,17 +134,33 @@ record Transport(
       BodyHandler<B> handler,
       @Nullable Tokens tokens,
       Function<HttpResponse<B>, AttemptResult<T>> read) {
-    CompletableFuture<HttpResponse<B>> sent = http.sendAsync(request(call, tokens), handler);
+    URI server = server();
+    CompletableFuture<HttpResponse<B>> sent =
+        http.sendAsync(request(server, call, tokens), handler);
     CompletableFuture<AttemptResult<T>> tried =
         sent.handle(
-            (response, error) ->
-                error == null ? read.apply(response) : new Failed<>(failure(error, call)));
-    // A no-op, unless the attempt was cancelled.
-    var unused = tried.whenComplete((result, error) -> sent.cancel(true));
+            (response, error) -> {
+              if (error != null || (response.statusCode() >= 502 && response.statusCode() <= 504)) {
+                gateways.failed(server);
+              }
+              return error == null
+                  ? read.apply(response)
+                  : new Failed<>(failure(server, error, call));
+            });
+    var unused =
+        tried.whenComplete(
+            (result, error) -> {
+              if (tried.isCancelled()) {
+                // A gateway that hangs shows only in the deadline, which cancels the attempt.
+                gateways.failed(server);
+              }
+              // A no-op, unless the attempt was cancelled.
+              sent.cancel(true);
+            });
     return tried;
   }
 
-  private HttpRequest request(HttpCall call, @Nullable Tokens tokens) {
+  private HttpRequest request(URI server, HttpCall call, @Nullable Tokens tokens) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + call.target())).header("User-Agent", userAgent);
     call.applyTo(request);
@@ -154,7 +175,7 @@ record Transport(
     return request.build();
   }
 
-  private FailedAttempt failure(Throwable error, HttpCall call) {
+  private static FailedAttempt failure(URI server, Throwable error, HttpCall call) {
     Throwable cause = AsyncChain.unwrapped(error);
     if (cause instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       cause = unchecked.getCause();

@@ -1,0 +1,52 @@
+package io.quorate.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class GatewayFailoverTest {
+  @AutoClose private final ScriptedServer first;
+  @AutoClose private final ScriptedServer second;
+  @AutoClose private final QuorateClient client;
+
+  GatewayFailoverTest() throws IOException {
+    first = new ScriptedServer();
+    second = new ScriptedServer();
+    client =
+        QuorateClient.builder(List.of(first.url(), second.url()))
+            .tokens(TokenStore.of(Tokens.of("token")))
+            .timeout(Duration.ofMinutes(1))
+            .build();
+  }
+
+  @Test
+  void aLostWriteIsRetriedAtTheNextGatewayWithTheSameKey() {
+    first.thenDrop();
+    second.thenProblem(409, "not_a_counter");
+    assertThatThrownBy(() -> client.kv().increment("a", 1)).hasMessageContaining("as scripted");
+    assertThat(second.requests().get(0).idempotencyKey())
+        .isNotNull()
+        .isEqualTo(first.requests().get(0).idempotencyKey());
+    assertThat(client.server()).isEqualTo(second.url());
+  }
+
+  @Test
+  void theFirstGatewayFollowsTheLast() {
+    first.thenProblem(503, "unavailable").thenProblem(404, "not_found");
+    second.thenProblem(503, "unavailable");
+    assertThat(client.kv().get("a")).isEmpty();
+    assertThat(second.requests()).hasSize(1);
+  }
+
+  @Test
+  void anAbandonedCallLeavesAGatewayThatHangs() {
+    first.serve("/v1/kv", exchange -> {});
+    client.async().kv().get("a").cancel(true);
+    assertThat(client.server()).isEqualTo(second.url());
+  }
+}
