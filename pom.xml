@@ -32,6 +32,8 @@
     <module>gateway</module>
     <module>admin-ui</module>
     <module>client</module>
+    <module>client/junit</module>
+    <module>client/spring</module>
     <module>cli</module>
     <module>system-test</module>
     <module>deploy</module>
@@ -93,6 +95,11 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
+
+    <!-- Only client/spring uses these. A BOM of Spring would be downloaded by every build, also that of ./quorate. -->
+    <spring-boot.version>3.4.5</spring-boot.version>
+    <spring-boot-health.version>4.0.0</spring-boot-health.version>
+    <spring-cloud-context.version>4.2.1</spring-cloud-context.version>
 
     <!-- Tests. -->
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -266,6 +273,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
-import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,10 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The library is installed as docs/JAVA.md says, and works in its users' Maven projects. Maven sees
- * a local repository that holds only Quorate's artifacts, and links to all others.
- */
+/** The library is installed as docs/JAVA.md says, and works in its users' Maven projects. */
 @Order(18)
 @ExtendWith(SharedCluster.class)
 @SlowTest(seconds = 150)
@@ -63,25 +57,14 @@ final class ConsumerProjectIT {
 
   private static DevCluster cluster;
   private static DevCluster withTls;
-  private static Path repository;
+  private static InstalledLibraries installed;
   private static String apiKey;
 
   @BeforeAll
   static void installTheLibrary(DevCluster shared) throws Exception {
     cluster = shared;
-    // Not JUnit's temporary directory, which warns of each link.
-    repository = cluster.distribution().workDirectory("consumer");
-    Distribution.deleteTree(repository);
-    Files.createDirectories(repository.resolve("io"));
-    link(localRepository(), repository, "io");
-    link(localRepository().resolve("io"), repository.resolve("io"), "quorate");
-
-    // A build in the checkout itself would change the classes of the running tests.
+    installed = InstalledLibraries.asIn(PAGE, cluster);
     Runbook reader = reader();
-    reader.command(
-        "(cd '%s' && tar -c --exclude=target .mvn LICENSE pom.xml */pom.xml */*/pom.xml proto client) | tar -x"
-            .formatted(cluster.distribution().root()));
-    reader.run("Get the library");
     apiKey = reader.command("quorate api-key create hello --user admin");
 
     var options =
@@ -123,8 +106,9 @@ final class ConsumerProjectIT {
 
   @Test
   void theJarHasNothingUnderAnotherLibrarysName() throws IOException {
-    Path installed = repository.resolve("io/quorate/quorate-client/0.5.0/quorate-client-0.5.0.jar");
-    try (JarFile jar = new JarFile(installed.toFile())) {
+    Path file =
+        installed.repository().resolve("io/quorate/quorate-client/0.5.0/quorate-client-0.5.0.jar");
+    try (JarFile jar = new JarFile(file.toFile())) {
       assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(JarEntry::getName))
           .filteredOn(name -> !name.contains("quorate") && !name.startsWith("META-INF/maven/"))
           .containsOnly("META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/NOTICE");
@@ -176,34 +160,11 @@ final class ConsumerProjectIT {
   }
 
   private static Runbook reader() throws Exception {
-    Runbook reader = new Runbook(cluster, PAGE);
-    reader.command("MAVEN_OPTS='-XX:TieredStopAtLevel=1 -Dmaven.repo.local=" + repository + "'");
-    // The Maven and the JDK that run this build need not be on the PATH.
-    for (String property : List.of("maven.home", "java.home")) {
-      String home = System.getProperty(property);
-      if (home != null) {
-        reader.command("PATH=\"" + home + "/bin:$PATH\"");
-      }
-    }
-    return reader;
+    return installed.reader();
   }
 
   private static String[] libraries(Runbook reader) {
     return reader.directory().resolve("target/dependency").toFile().list();
-  }
-
-  private static void link(Path from, Path to, String except) throws IOException {
-    try (Stream<Path> entries = Files.list(from)) {
-      for (Path entry : entries.filter(path -> !path.endsWith(except)).toList()) {
-        Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
-      }
-    }
-  }
-
-  /** Where Maven keeps what this build runs with: io/vertx/vertx-core/VERSION/JAR is below it. */
-  private static Path localRepository() throws URISyntaxException {
-    Path jar = Path.of(Vertx.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    return jar.resolve("../../../../..").normalize();
   }
 
   private static Set<String> jars(String classPath) {

@@ -114,7 +114,7 @@ final class ManualLinksTest {
       Path path = ROOT.relativize(file.toPath());
       if (file.isFile()) {
         files.add(path);
-      } else if (file.isDirectory() && !path.toString().matches("\\..*|data|([^/]+/)?target")) {
+      } else if (file.isDirectory() && !path.toString().matches("\\..*|data|([^/]+/){0,2}target")) {
         files.addAll(files(file));
       }
     }

@@ -8,12 +8,16 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The Markdown text of a page, or of one of its sections. */
 record ManualPage(String text) {
   private static final String LOCAL_URL = "http://127.0.0.1:8080";
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
+  private static final Pattern SAVED_FILE =
+      Pattern.compile("(?ms)[Ss]ave this file as `([^`]+)`.*?^```\\w*\\n(.*?)^```$");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
 
@@ -43,6 +47,14 @@ record ManualPage(String text) {
         .filter(block -> block.group(1).equals(language))
         .flatMap(block -> block.group(2).lines())
         .toList();
+  }
+
+  /** Returns the code blocks that the reader is told to save, by the names of their files. */
+  Map<String, String> files() {
+    return SAVED_FILE
+        .matcher(text)
+        .results()
+        .collect(Collectors.toMap(file -> file.group(1), file -> file.group(2)));
   }
 
   /** Returns the targets of the links and images. */

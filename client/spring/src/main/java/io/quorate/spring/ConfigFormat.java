@@ -1,0 +1,13 @@
+package io.quorate.spring;
+
+/** The values of {@code quorate.config.format}, which says how a folder holds its properties. */
+public enum ConfigFormat {
+  /** Each key is one property. */
+  KEY_VALUE,
+  /** The data key is a YAML document. */
+  YAML,
+  /** The data key is a properties document. */
+  PROPERTIES,
+  /** The keys are files such as {@code application-prod.yml}. */
+  FILES
+}
