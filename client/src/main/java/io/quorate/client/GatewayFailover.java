@@ -19,6 +19,10 @@ final class GatewayFailover {
     return Objects.requireNonNull(current.get());
   }
 
+  boolean canFailOver() {
+    return gateways.size() > 1;
+  }
+
   /** Calls that fail together advance by one gateway in all. */
   void failed(URI gateway) {
     current.compareAndSet(gateway, gateways.get((gateways.indexOf(gateway) + 1) % gateways.size()));

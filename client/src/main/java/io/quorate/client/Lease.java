@@ -58,20 +58,24 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Completes with the cause if the lease is lost, and never otherwise. Callbacks run on a thread
-   * of the client and must not block.
+   * of the client, or in {@link #isLost}, and must not block.
    */
   public CompletionStage<QuorateException> onLost() {
     return lost.minimalCompletionStage();
   }
 
+  /** Checks the clock too, so it is true directly after a pause that outlasted the TTL. */
   public boolean isLost() {
+    if (!nextRenewal.isCancelled() && leftNanos(System.nanoTime()) <= 0) {
+      lost.complete(ErrorCode.UNAVAILABLE.error("the lease was not renewed in time"));
+    }
     return lost.isDone();
   }
 
   /** Returns the remaining TTL, counted from the last successful keep-alive; zero if lost. */
   public Duration remaining() {
     long leftNanos = leftNanos(System.nanoTime());
-    return isLost() || leftNanos < 0 ? Duration.ZERO : Duration.ofNanos(leftNanos);
+    return lost.isDone() || leftNanos < 0 ? Duration.ZERO : Duration.ofNanos(leftNanos);
   }
 
   private long leftNanos(long nowNanos) {
@@ -83,7 +87,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void keepAlive() {
-    if (nextRenewal.isCancelled()) {
+    if (nextRenewal.isCancelled() || lost.isDone()) {
       return;
     }
     long calledNanos = System.nanoTime();

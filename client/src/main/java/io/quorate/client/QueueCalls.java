@@ -85,7 +85,7 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
     String query =
         "?lease=" + lease.id() + "&wait=" + waitMs + "ms" + (leftMs > waitMs ? "&keep=true" : "");
     HttpCall call = new HttpCall("POST", path(name) + query, HttpCall.Effect.REPEATABLE);
-    JsonNode answer = send(value == null ? call : call.bytes(value), ANSWER.plusMillis(waitMs));
+    JsonNode answer = send(value == null ? call : call.bytes(value), Duration.ofMillis(waitMs));
     return answer.path("fencing_token").asLong();
   }
 
@@ -112,7 +112,8 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
   /** Leaves the queue; does nothing if the lease is not in it. */
   void leave(QueueName name, Lease lease) {
     try {
-      JsonNode unused = send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), ANSWER);
+      JsonNode unused =
+          send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), Duration.ZERO);
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.LOCK_NOT_HELD && e.code() != ErrorCode.NOT_A_CANDIDATE) {
         throw e;
@@ -136,19 +137,20 @@ record QueueCalls(Transport transport, QueueName.Kind kind) {
   }
 
   JsonNode get(String target) {
-    return send(HttpCall.get(target), ANSWER);
+    return send(HttpCall.get(target), Duration.ZERO);
   }
 
   JsonNode put(String target, byte[] body) {
     return send(
-        new HttpCall("PUT", target, HttpCall.Effect.NOT_IDEMPOTENT).bytes(body).once(), ANSWER);
+        new HttpCall("PUT", target, HttpCall.Effect.NOT_IDEMPOTENT).bytes(body).once(),
+        Duration.ZERO);
   }
 
-  private JsonNode send(HttpCall call, Duration timeout) {
+  private JsonNode send(HttpCall call, Duration wait) {
     ResponseDecoder<JsonNode> json =
         ResponseDecoder.ofBody(
             body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body));
-    return transport.withTimeout(timeout).await(call, json);
+    return transport.withTimeout(ANSWER, wait).await(call, json);
   }
 
   String path(QueueName name) {

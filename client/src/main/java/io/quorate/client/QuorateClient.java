@@ -36,8 +36,9 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Builds a client of several gateways of one cluster. It uses the first, and moves to the next
-   * when one is unreachable, unavailable or does not respond in time.
+   * Builds a client of several gateways of one cluster. It uses the first, and changes to the next
+   * when the current one is unreachable, responds with 502, 503 or 504, or is silent for half of
+   * the timeout.
    */
   public static Builder builder(List<URI> gateways) {
     return new Builder(gateways);
@@ -242,6 +243,7 @@ public final class QuorateClient implements AutoCloseable {
               new TokenSupplier(tokens, stale -> stale),
               retries,
               timeout,
+              timeout.dividedBy(2),
               userAgent,
               null);
       Auth auth = new Auth(anonymous);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Sends calls over HTTP to a gateway, or directly to storage nodes. {@link Attempts} has the retry
  * rules. Thread-safe.
  *
+ * @param attemptTimeout how long a gateway may be silent before another one is tried
  * @param direct null for a transport that uses only the gateway
  */
 record Transport(
@@ -34,6 +35,7 @@ record Transport(
     TokenSupplier credentials,
     RetryPolicy retries,
     Duration timeout,
+    Duration attemptTimeout,
     String userAgent,
     @Nullable Direct direct) {
   URI server() {
@@ -41,16 +43,31 @@ record Transport(
   }
 
   Transport withTimeout(Duration newTimeout) {
-    return new Transport(http, gateways, credentials, retries, newTimeout, userAgent, direct);
+    return withTimeout(newTimeout, Duration.ZERO);
+  }
+
+  /** Returns a transport for long polls, which the server may hold for {@code wait}. */
+  Transport withTimeout(Duration newTimeout, Duration wait) {
+    return new Transport(
+        http,
+        gateways,
+        credentials,
+        retries,
+        newTimeout.plus(wait),
+        newTimeout.dividedBy(2).plus(wait),
+        userAgent,
+        direct);
   }
 
   Transport withCredentials(TokenSupplier newCredentials) {
-    return new Transport(http, gateways, newCredentials, retries, timeout, userAgent, direct);
+    return new Transport(
+        http, gateways, newCredentials, retries, timeout, attemptTimeout, userAgent, direct);
   }
 
   /** Returns a transport that uses direct access where it can. */
   Transport by(Direct way) {
-    return new Transport(http, gateways, credentials, retries, timeout, userAgent, way);
+    return new Transport(
+        http, gateways, credentials, retries, timeout, attemptTimeout, userAgent, way);
   }
 
   /** Sends a call and waits for its result. */
@@ -164,6 +181,9 @@ record Transport(
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + call.target())).header("User-Agent", userAgent);
     call.applyTo(request);
+    if (gateways.canFailOver() && call.effect() != HttpCall.Effect.NOT_IDEMPOTENT) {
+      request.timeout(Duration.ofMillis(Math.max(1, attemptTimeout.toMillis())));
+    }
     if (tokens != null) {
       if (tokens.accessToken().chars().anyMatch(c -> c < ' ' || c > '~')) {
         // The JDK's own error would quote the token.

@@ -77,12 +77,24 @@ class LeasesTest {
     for (int i = 0; i < 1_000; i++) {
       server.then(200, GRANTED);
     }
-    Lease lease = leases().hold(Duration.ofMillis(150));
-    awaitRequests(4);
+    Lease lease = leases().hold(Duration.ofSeconds(3));
+    awaitRequests(3);
     assertThat(lease.isLost()).isFalse();
     lease.close();
     assertThat(asked().get(1)).isEqualTo("PUT /v1/leases/7312");
     assertThat(asked()).contains("DELETE /v1/leases/7312");
+  }
+
+  @Test
+  void aHolderThatWasPausedSeesTheLossBeforeAnyResponse() throws Exception {
+    try (SilentServer silent = new SilentServer("")) {
+      Duration ttl = Duration.ofMinutes(1);
+      AsyncLeases leases = silent.client().build().async().leases();
+      try (Lease lease = new Lease(leases, 7312, ttl, System.nanoTime() - ttl.toNanos())) {
+        assertThat(lease.isLost()).isTrue();
+        assertThat(lease.onLost().toCompletableFuture()).isDone();
+      }
+    }
   }
 
   private void awaitRequests(int count) throws InterruptedException {
@@ -95,8 +107,10 @@ class LeasesTest {
 
   @Test
   void aLeaseThatIsGoneTellsSo() throws Exception {
-    server.then(201, GRANTED).then(200, GRANTED).thenProblem(404, "lease_not_found");
-    try (Lease lease = leases().hold(Duration.ofMillis(150))) {
+    server.thenProblem(404, "lease_not_found");
+    AsyncLeases leases = server.client().build().async().leases();
+    Duration ttl = Duration.ofHours(1);
+    try (Lease lease = new Lease(leases, 7312, ttl, System.nanoTime() - ttl.toNanos() / 2)) {
       QuorateException why = lease.onLost().toCompletableFuture().get(60, TimeUnit.SECONDS);
       assertThat(why.code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
       assertThat(lease.isLost()).isTrue();
