@@ -138,7 +138,7 @@ final class PlainHttpIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"python3 client.py", "node client.mjs", "go run client.go"})
+  @ValueSource(strings = {"node client.mjs", "go run client.go"})
   void theProgramOfTheManualRuns(String line) throws Exception {
     List<String> command = new ArrayList<>(List.of(line.split(" ")));
     Programs.assume(command.get(0));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
+import io.quorate.system.harness.Python;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
 import java.io.IOException;
@@ -34,12 +35,13 @@ final class JobQueueIT {
    */
   private static final String OBSERVED =
       """
-      send = call
-      def call(method, path, body=None):
-          response = send(method, path, body)
-          if response.get("succeeded") is False:
+      commit = client.transaction
+      def observed(**parts):
+          result = commit(**parts)
+          if not result.succeeded:
               print("lost", flush=True)
-          return response
+          return result
+      client.transaction = observed
       def handle(value):
           print(value, flush=True)
           time.sleep(%s)
@@ -97,13 +99,13 @@ final class JobQueueIT {
   }
 
   /** Starts a worker, and returns the file of its output. */
-  private Path start(Duration perJob) throws IOException {
+  private Path start(Duration perJob) throws IOException, InterruptedException {
     List<String> recipe =
         ManualPage.read("docs/DEVELOPING.md").section("A job queue").code("python");
     Path log = Files.createTempFile(directory, "worker", ".log");
     String program = String.join("\n", recipe) + "\n" + OBSERVED.formatted(perJob.toMillis() / 1e3);
     ProcessBuilder worker =
-        new ProcessBuilder("python3", "-c", program)
+        new ProcessBuilder(Python.interpreter(), "-c", program)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     worker.environment().put("QUORATE_URL", cluster.url().toString());

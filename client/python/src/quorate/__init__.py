@@ -1,0 +1,53 @@
+"""A client of the Quorate key-value store. Start with `Client`; docs/PYTHON.md is the guide."""
+
+from . import compare, op
+from ._client import Client
+from ._draft import Difference, Update
+from ._errors import (
+    AuthenticationError,
+    CompactedError,
+    LeaseLostError,
+    LockHeldError,
+    OutcomeUnknownError,
+    PermissionDeniedError,
+    PreconditionFailedError,
+    QuorateError,
+    UnavailableError,
+)
+from ._lease import Lease
+from ._live_map import LiveMap
+from ._lock import Lock
+from ._records import Change, Record, WatchEvent, WriteResult
+from ._scan import Scan
+from ._transaction import Comparison, Operation, Rows, TransactionResult
+from ._watch import Watch
+
+__all__ = [
+    "AuthenticationError",
+    "Change",
+    "Client",
+    "CompactedError",
+    "Comparison",
+    "Difference",
+    "Lease",
+    "LeaseLostError",
+    "LiveMap",
+    "Lock",
+    "LockHeldError",
+    "Operation",
+    "OutcomeUnknownError",
+    "PermissionDeniedError",
+    "PreconditionFailedError",
+    "QuorateError",
+    "Record",
+    "Rows",
+    "Scan",
+    "TransactionResult",
+    "UnavailableError",
+    "Update",
+    "Watch",
+    "WatchEvent",
+    "WriteResult",
+    "compare",
+    "op",
+]

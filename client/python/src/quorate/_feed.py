@@ -1,0 +1,139 @@
+"""Keeps a live map current, as "Keep a copy of a prefix" in docs/COORDINATION.md describes."""
+
+import logging
+import threading
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+
+from ._draft import Draft, Selection, Update
+from ._encoding import Json
+from ._errors import CompactedError, QuorateError, UnavailableError, decoding
+from ._records import Record
+from ._retries import backoff
+from ._scan import Scan
+from ._stream import Stream
+from ._transport import Transport
+
+_logger = logging.getLogger("quorate")
+_POSITION_LOST = ("revision_compacted", "revision_in_future", "resume_token_invalid")
+_MAX_DELAY_SECONDS = 5
+# Each of these attempts reads as much as the map may hold.
+_MAX_DELAY_WHILE_TOO_LARGE_SECONDS = 60
+
+
+@dataclass(frozen=True)
+class State:
+    records: Mapping[str, Record]
+    current_at: float
+    failure: QuorateError | None = None
+
+
+class Feed:
+    """A thread that scans and watches. It replaces `state` as a whole, so readers need no lock."""
+
+    def __init__(
+        self,
+        transport: Transport,
+        selection: Selection,
+        state: State,
+        notify: Callable[[Update], None],
+    ) -> None:
+        self.state = state
+        self._transport = transport
+        self._selection = selection
+        self._notify = notify
+        self._stream = Stream(transport, {"prefix": selection.prefix or None, "atomic": True})
+        self._draft = Draft(selection, state.records)
+        self._data_id: str | None = None
+        self._is_resuming = False
+        self._failures = 0
+        self._has_published = False
+        self._settled = threading.Event()
+
+    def load(self) -> None:
+        """Starts, and waits for the first state."""
+        self._scan()
+        self.start()
+        self._settled.wait(self._transport.timeout)
+        failure = self.state.failure
+        if not self._has_published:
+            raise failure or UnavailableError("deadline_exceeded", "the watch did not catch up")
+
+    def start(self) -> None:
+        threading.Thread(target=self._follow, name="quorate-live-map", daemon=True).start()
+
+    def close(self) -> None:
+        self._stream.close()
+
+    def _follow(self) -> None:
+        while not self._stream.closed:
+            try:
+                with decoding():
+                    self._step()
+            except QuorateError as error:
+                self._recover(error)
+
+    def _step(self) -> None:
+        if self._stream.position is None:
+            self._scan()
+        event = self._stream.read()
+        for change in event.changes:
+            self._draft.apply(change.key, change.record)
+        self._draft.require_within_bounds()
+        if event.name == "progress":
+            self._progress(event.data)
+
+    def _scan(self) -> None:
+        self._draft = Draft(self._selection, self.state.records)
+        self._data_id, self._is_resuming = None, False
+        scan = Scan(self._transport, {"prefix": self._selection.prefix or None})
+        for record in scan:
+            self._draft.apply(record.key, record)
+            self._draft.require_within_bounds()
+        self._stream.position = scan.position
+
+    def _progress(self, data: Json) -> None:
+        data_id = data.get("data_id", "")
+        if self._is_resuming and data_id != self._data_id:
+            raise CompactedError("revision_compacted", "the tenant's data was restored or replaced")
+        self._data_id, self._is_resuming = data_id, False
+        match data["state"]:
+            case "current":
+                self._publish(time.monotonic() - data.get("lag_ms", 0) / 1000)
+            case "restoring":
+                self._fail(UnavailableError("unavailable", "a revert or a restore writes the keys"))
+            case "unavailable":
+                self._fail(UnavailableError("unavailable", data.get("detail", "a group is down")))
+
+    def _publish(self, current_at: float) -> None:
+        if self.state.failure:
+            _logger.info("live map is current again prefix=%r", self._selection.prefix)
+        update = self._draft.commit()
+        self.state = State(update.snapshot, current_at)
+        self._has_published = True
+        self._failures = 0
+        if update.differences:
+            self._notify(update)
+        self._settled.set()
+
+    def _recover(self, error: QuorateError) -> None:
+        self._stream.disconnect()
+        self._fail(error)
+        self._is_resuming = isinstance(error, UnavailableError) or error.code == "token_expired"
+        if not self._is_resuming:
+            self._stream.position = None
+            if error.code not in _POSITION_LOST:
+                self._settled.set()
+        is_too_large = error.code == "range_too_large"
+        max_delay = _MAX_DELAY_WHILE_TOO_LARGE_SECONDS if is_too_large else _MAX_DELAY_SECONDS
+        self._stream.pause(backoff(self._failures, max_delay))
+        self._failures += 1
+
+    def _fail(self, error: QuorateError) -> None:
+        before = self.state.failure
+        self.state = replace(self.state, failure=error)
+        if not self._stream.closed and (before is None or before.code != error.code):
+            _logger.warning(
+                "live map is not current prefix=%r error=%s", self._selection.prefix, error
+            )

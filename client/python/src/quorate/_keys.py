@@ -1,0 +1,142 @@
+"""The calls that read and write keys."""
+
+from collections.abc import Iterable
+from functools import partial
+
+from ._encoding import Data, Query, to_bytes, to_duration, to_path
+from ._errors import QuorateError
+from ._records import Record, WriteResult, record_from_response, write_from_response
+from ._scan import Scan
+from ._transaction import Comparison, Operation, TransactionResult, commit
+from ._transport import Request, Transport, once
+
+
+class Keys:
+    """The part of `Client` that keeps no state."""
+
+    def __init__(self, transport: Transport) -> None:
+        self._transport = transport
+
+    def get(self, key: Data, *, revision: int | None = None, stale: bool = False) -> Record | None:
+        """Reads a key, or returns None. A `stale` read can miss recent writes."""
+        query: Query = {"revision": revision, "consistency": "stale" if stale else None}
+        decode = partial(record_from_response, to_bytes(key))
+        try:
+            return self._transport.call(Request("GET", _path(key), query), decode)
+        except QuorateError as error:
+            if error.code != "not_found":
+                raise
+            return None
+
+    def put(
+        self,
+        key: Data,
+        value: Data,
+        *,
+        ttl: float | None = None,
+        lease: int | None = None,
+        if_revision: int | None = None,
+        if_absent: bool = False,
+        if_exists: bool = False,
+        idempotency_key: str | None = None,
+    ) -> WriteResult:
+        """Writes a key, or raises `PreconditionFailedError` if the condition does not hold.
+
+        `if_revision` is the key's expected `mod_revision`, or 0 if the key must be absent.
+        """
+        query: Query = {"ttl": to_duration(ttl), "lease": lease}
+        headers = _condition(if_revision, if_absent, if_exists)
+        request = Request("PUT", _path(key), query, to_bytes(value), headers, once(idempotency_key))
+        return self._transport.call(request, write_from_response)
+
+    def delete(
+        self, key: Data, *, if_revision: int | None = None, idempotency_key: str | None = None
+    ) -> bool:
+        """Deletes a key, and returns whether it existed."""
+        request = Request(
+            "DELETE",
+            _path(key),
+            headers=_condition(if_revision),
+            idempotency_key=once(idempotency_key),
+        )
+        try:
+            return self._transport.call(request, lambda _: True)
+        except QuorateError as error:
+            if error.code != "not_found":
+                raise
+            return False
+
+    def delete_prefix(self, prefix: Data, *, idempotency_key: str | None = None) -> int:
+        """Deletes the keys with a prefix, not atomically, and returns the last attempt's count."""
+        if not prefix:
+            raise ValueError("the prefix is empty, which would delete all keys")
+        query = {"prefix": prefix, "confirm": prefix}
+        request = Request("DELETE", "/v1/kv", query, idempotency_key=once(idempotency_key))
+        return self._transport.call(request, lambda response: int(response.json()["deleted"]))
+
+    def increment(self, key: Data, by: int = 1, *, idempotency_key: str | None = None) -> int:
+        """Adds to a decimal integer, and returns the sum. An absent key counts as 0."""
+        query: Query = {"op": "increment", "by": by}
+        request = Request("POST", _path(key), query, idempotency_key=once(idempotency_key))
+        return self._transport.call(request, lambda response: int(response.content))
+
+    def append(self, key: Data, suffix: Data, *, idempotency_key: str | None = None) -> WriteResult:
+        """Appends to a value, up to 1 MiB. An absent key counts as empty."""
+        request = Request(
+            "POST",
+            _path(key),
+            {"op": "append"},
+            to_bytes(suffix),
+            idempotency_key=once(idempotency_key),
+        )
+        return self._transport.call(request, write_from_response)
+
+    def scan(
+        self,
+        prefix: Data = "",
+        *,
+        start: Data | None = None,
+        end: Data | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+        keys_only: bool = False,
+        snapshot: bool = False,
+    ) -> Scan:
+        """Lists the keys with a prefix, or those from `start` (inclusive) to `end` (exclusive).
+
+        With `snapshot`, all groups of the tenant are read at the same instant.
+        """
+        query: Query = {
+            "prefix": prefix or None,
+            "start": start,
+            "end": end,
+            "reverse": reverse,
+            "keys_only": keys_only,
+            "consistency": "snapshot" if snapshot else None,
+        }
+        return Scan(self._transport, query, limit)
+
+    def transaction(
+        self,
+        *,
+        when: Iterable[Comparison] = (),
+        then: Iterable[Operation] = (),
+        otherwise: Iterable[Operation] = (),
+        idempotency_key: str | None = None,
+    ) -> TransactionResult:
+        """Atomically runs `then` if all comparisons hold, or else `otherwise`."""
+        return commit(self._transport, list(when), list(then), list(otherwise), idempotency_key)
+
+
+def _path(key: Data) -> str:
+    return "/v1/kv/" + to_path(key)
+
+
+def _condition(revision: int | None, absent: bool = False, exists: bool = False) -> dict[str, str]:
+    if (revision is not None) + absent + exists > 1:
+        raise ValueError("give only one of if_revision, if_absent and if_exists")
+    if absent or revision == 0:
+        return {"If-None-Match": "*"}
+    if exists:
+        return {"If-Match": "*"}
+    return {} if revision is None else {"If-Match": f'"{revision:d}"'}

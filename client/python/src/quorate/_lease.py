@@ -1,0 +1,61 @@
+"""Leases, as their holders see them."""
+
+import threading
+from collections.abc import Callable
+from types import TracebackType
+
+from ._errors import LeaseLostError
+from ._renewal import Renewal
+from ._resource import Resource
+
+
+class Lease(Resource):
+    """A lease that is renewed until it is closed or lost. Thread-safe.
+
+    The end of its `with` block raises `LeaseLostError` if it was lost, unless the block raises.
+    """
+
+    def __init__(self, renewal: Renewal) -> None:
+        self._renewal = renewal
+
+    @property
+    def id(self) -> int:
+        """Pass it to a put as `lease`, and the key is deleted when the lease ends."""
+        return self._renewal.id
+
+    @property
+    def lost(self) -> bool:
+        """Whether the server no longer has the lease, or no renewal succeeded for a whole TTL."""
+        return self._renewal.loss() is not None
+
+    def check(self) -> None:
+        """Raises `LeaseLostError` if the lease is lost."""
+        if loss := self._renewal.loss():
+            raise LeaseLostError(loss.code, loss.detail)
+
+    def wait_lost(self, timeout: float | None = None) -> bool:
+        """Waits until the lease is lost or closed, or until the timeout, and returns `lost`."""
+        return self._renewal.wait(timeout) is not None
+
+    def on_lost(self, callback: Callable[[LeaseLostError], object]) -> None:
+        """Calls the function once, on its own thread, if the lease is lost before it is closed."""
+
+        def wait() -> None:
+            if loss := self._renewal.wait(None):
+                callback(loss)
+
+        threading.Thread(target=wait, name="quorate-lease-lost", daemon=True).start()
+
+    def close(self) -> None:
+        """Revokes the lease. If that fails, it logs a warning, and the lease expires."""
+        self._renewal.close()
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        traceback: TracebackType | None,
+    ) -> None:
+        self.close()
+        if error is None:
+            self.check()

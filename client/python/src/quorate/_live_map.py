@@ -1,0 +1,105 @@
+"""A copy of a prefix in memory."""
+
+import logging
+import os
+import time
+from collections.abc import Callable, ItemsView, Iterator, KeysView, Mapping, ValuesView
+from functools import partial
+from types import MappingProxyType
+
+from ._draft import Selection, Update
+from ._errors import QuorateError
+from ._feed import Feed, State
+from ._records import Record
+from ._resource import Resource
+from ._transport import Transport
+
+_logger = logging.getLogger("quorate")
+
+
+class LiveMap(Resource, Mapping[str, Record]):
+    """The records below a prefix, by the rest of their keys, in no particular order.
+
+    Each state has only whole transactions, and reads never block. Names that are not UTF-8 are
+    decoded with `surrogateescape`. Thread-safe; each map has one daemon thread.
+    """
+
+    def __init__(self, transport: Transport, selection: Selection) -> None:
+        self._listeners: list[Callable[[Update], object]] = []
+        self._closed = False
+        self._new_feed = partial(Feed, transport, selection, notify=self._notify)
+        self._feed = self._new_feed(State(MappingProxyType({}), time.monotonic()))
+        self._feeds_by_pid = {os.getpid(): self._feed}
+        try:
+            self._feed.load()
+        except BaseException:
+            self.close()
+            raise
+
+    def snapshot(self) -> Mapping[str, Record]:
+        """Returns one immutable state. Two reads of the map itself can see different states."""
+        return self._state().records
+
+    @property
+    def age(self) -> float:
+        """The seconds since the state was last known to be current."""
+        current_at = self._state().current_at
+        return time.monotonic() - current_at
+
+    @property
+    def failure(self) -> QuorateError | None:
+        """Why the map is not being updated, or None if it is."""
+        if self._closed:
+            return QuorateError("closed", "the live map was closed")
+        return self._state().failure
+
+    def add_listener(self, listener: Callable[[Update], object]) -> None:
+        """Calls the listener on the map's thread after each update. Its exceptions are logged."""
+        self._listeners.append(listener)
+        self._resume_after_fork()
+
+    def remove_listener(self, listener: Callable[[Update], object]) -> None:
+        self._listeners.remove(listener)
+
+    def close(self) -> None:
+        """Stops the updates. The last state stays readable."""
+        self._closed = True
+        self._feed.close()
+
+    def __getitem__(self, name: str) -> Record:
+        return self.snapshot()[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.snapshot())
+
+    def __len__(self) -> int:
+        return len(self.snapshot())
+
+    # The inherited views would look each name up again, possibly in a later state.
+    def keys(self) -> KeysView[str]:
+        return self.snapshot().keys()
+
+    def values(self) -> ValuesView[Record]:
+        return self.snapshot().values()
+
+    def items(self) -> ItemsView[str, Record]:
+        return self.snapshot().items()
+
+    def _state(self) -> State:
+        self._resume_after_fork()
+        return self._feed.state
+
+    def _resume_after_fork(self) -> None:
+        if os.getpid() not in self._feeds_by_pid:
+            feed = self._new_feed(self._feed.state)
+            if self._feeds_by_pid.setdefault(os.getpid(), feed) is feed:
+                self._feed = feed
+                if not self._closed:
+                    feed.start()
+
+    def _notify(self, update: Update) -> None:
+        for listener in self._listeners.copy():
+            try:
+                listener(update)
+            except (Exception, SystemExit):
+                _logger.exception("listener of a live map failed")

@@ -1,0 +1,72 @@
+"""Distributed locks."""
+
+import math
+import time
+
+import httpx
+
+from . import compare
+from ._encoding import Query, from_json, to_duration, to_path
+from ._errors import LockHeldError, QuorateError, UnavailableError
+from ._lease import Lease
+from ._renewal import Renewal
+from ._transaction import Comparison
+from ._transport import Request, Transport
+
+# The first is below the usual idle timeouts, and every gateway accepts the second.
+_MAX_POLL_SECONDS = 20.0
+_SAFE_POLL_SECONDS = 0.8
+_PAUSE_SECONDS = 0.1
+
+
+class Lock(Lease):
+    """A lease that holds a lock. Closing it releases the lock."""
+
+    fencing_token: int
+    """Higher than that of every earlier holder. Pass it to the resource that the lock protects."""
+
+    def __init__(
+        self, transport: Transport, renewal: Renewal, name: str, wait: float | None
+    ) -> None:
+        deadline = math.inf if wait is None else time.monotonic() + wait
+        super().__init__(renewal)
+        self.name = name
+        try:
+            self._key, self.fencing_token = self._acquire(transport, deadline)
+            self.check()
+        except BaseException:
+            self.close()
+            raise
+
+    def while_held(self) -> Comparison:
+        """Returns a comparison that makes a transaction succeed only while this lock is held."""
+        return compare.create_revision(self._key, "=", self.fencing_token)
+
+    def _acquire(self, transport: Transport, deadline: float) -> tuple[bytes, int]:
+        """Repeats long polls. The place in the queue belongs to the lease, so it outlasts them."""
+        path = "/v1/locks/" + to_path(self.name)
+        max_poll = _MAX_POLL_SECONDS
+        while True:
+            self.check()
+            left = max(0, deadline - time.monotonic())
+            poll = min(left, max_poll)
+            query: Query = {"lease": self.id, "wait": to_duration(poll), "keep": left > poll}
+            try:
+                return transport.call(Request("POST", path, query, poll_seconds=poll), _holder)
+            except LockHeldError:
+                if left <= poll:
+                    raise
+            except UnavailableError:
+                if time.monotonic() >= deadline:
+                    raise
+                self.wait_lost(_PAUSE_SECONDS)
+            except QuorateError as error:
+                # A gateway rejects a poll that its idle timeout would cut off.
+                if error.field != "wait" or poll <= _SAFE_POLL_SECONDS:
+                    raise
+                max_poll = poll / 2
+
+
+def _holder(response: httpx.Response) -> tuple[bytes, int]:
+    holder = response.json()
+    return from_json(holder["key"]), holder["fencing_token"]

@@ -1,0 +1,108 @@
+"""Grants, renews and revokes a lease, and decides when it is lost."""
+
+import logging
+import math
+import os
+import sys
+import threading
+import time
+from dataclasses import replace
+
+from ._encoding import Json, to_duration, to_json
+from ._errors import LeaseLostError, QuorateError
+from ._resource import Resource
+from ._transport import Request, Transport, once
+
+_logger = logging.getLogger("quorate")
+
+
+def _now() -> float:
+    if sys.platform == "linux":
+        # Unlike time.monotonic(), this clock continues while the machine is suspended.
+        return time.clock_gettime(time.CLOCK_BOOTTIME)
+    return time.monotonic()
+
+
+class Renewal(Resource):
+    """A thread that renews a lease after each third of its TTL.
+
+    The deadline counts from the moment when a successful request was sent, so it comes before the
+    server's. Every reader checks it, because the thread may be blocked. A loss is final.
+    """
+
+    def __init__(self, transport: Transport, ttl: float, scope: bytes | None = None) -> None:
+        self._transport = transport
+        self._ttl = ttl
+        self._pid = os.getpid()
+        self._ended = threading.Event()
+        self._ending = threading.RLock()
+        self._loss: LeaseLostError | None = None
+        self._deadline = _now() + ttl
+        body: Json = {"ttl": to_duration(ttl)}
+        if scope:
+            body["scope"] = to_json(scope)
+        grant = Request("POST", "/v1/leases", body=body, idempotency_key=once())
+        self.id = transport.call(grant, lambda response: int(response.json()["id"]))
+        self._path = f"/v1/leases/{self.id}"
+        if self._remaining() < ttl / 2:  # Retries of the grant have used up the time.
+            self._renew(transport.timeout)
+        threading.Thread(target=self._run, name="quorate-lease", daemon=True).start()
+
+    def loss(self) -> LeaseLostError | None:
+        if self._pid != os.getpid():
+            return LeaseLostError("lease_lost", "the lease belongs to the parent process")
+        if self._remaining() <= 0:
+            self._end(LeaseLostError("lease_lost", f"the lease was not renewed for {self._ttl} s"))
+        return self._loss
+
+    def wait(self, timeout: float | None) -> LeaseLostError | None:
+        """Waits until the lease is lost or revoked."""
+        until = math.inf if timeout is None else _now() + timeout
+        while not self.loss() and not self._ended.is_set() and _now() < until:
+            self._ended.wait(min(self._deadline, until) - _now())
+        return self.loss()
+
+    def close(self) -> None:
+        if self.loss() or not self._end(None):
+            return
+        try:
+            self._transport.call(
+                Request("DELETE", self._path, idempotency_key=once()), lambda _: None
+            )
+        except LeaseLostError as error:
+            self._loss = error
+        except QuorateError as error:
+            _logger.warning(
+                "lease not revoked, leaving it to expire id=%d error=%s", self.id, error
+            )
+
+    def _remaining(self) -> float:
+        return self._deadline - _now()
+
+    def _end(self, loss: LeaseLostError | None) -> bool:
+        with self._ending:
+            if self._ended.is_set():
+                return False
+            self._loss = loss
+            self._ended.set()
+            return True
+
+    def _run(self) -> None:
+        while True:
+            self.wait(max(self._remaining() - self._ttl * 2 / 3, self._ttl / 10))
+            if self._ended.is_set():
+                return
+            try:
+                self._renew(min(self._remaining(), self._transport.timeout))
+            except LeaseLostError as error:
+                self._end(error)
+            except QuorateError as error:
+                _logger.warning("lease not renewed id=%d error=%s", self.id, error)
+
+    def _renew(self, timeout: float) -> None:
+        sent = _now()
+        transport = replace(self._transport, timeout=timeout)
+        ttl_ms = transport.call(
+            Request("PUT", self._path), lambda reply: int(reply.json()["ttl_ms"])
+        )
+        self._deadline = sent + ttl_ms / 1000

@@ -1,0 +1,62 @@
+import ssl
+import subprocess
+
+import pytest
+from fakes import reply
+
+import quorate
+from quorate import testing
+
+
+@pytest.mark.parametrize("url", ["", [], "127.0.0.1:8080", "ftp://127.0.0.1", "http://127.0.0.1:x"])
+def test_an_invalid_url_is_rejected(url):
+    with pytest.raises(ValueError, match="URL"):
+        quorate.Client(url, "token")
+
+
+def test_an_invalid_token_is_not_quoted(scripted):
+    with pytest.raises(quorate.AuthenticationError) as raised:
+        quorate.Client(scripted().url, "secret\nsecret").get("k")
+    assert "secret" not in str(raised.value)
+
+
+def test_only_the_given_authority_is_trusted(scripted, tmp_path, monkeypatch):
+    command = (
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca"
+        " -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
+    )
+    subprocess.run(command.split(), cwd=tmp_path, check=True)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(tmp_path / "ca", tmp_path / "key")
+    gateway = scripted(reply(1), tls=tls)
+    with pytest.raises(quorate.UnavailableError):
+        gateway.client(timeout=0.5).increment("n")
+    monkeypatch.setenv("QUORATE_CA", str(tmp_path / "ca"))
+    assert gateway.client().increment("n") == 1
+    assert len(gateway.requests) == 1
+
+
+def test_a_server_that_fails_to_start_shows_its_log(tmp_path, monkeypatch):
+    program = tmp_path / "broken"
+    program.write_text("#!/bin/sh\necho no Java >&2\n")
+    program.chmod(0o755)
+    monkeypatch.setenv("QUORATE_COMMAND", str(program))
+    with pytest.raises(RuntimeError, match="no Java"), testing.server():
+        pass
+
+
+def test_tenants_are_separate(client, quorate_server):
+    client.put("k", "v")
+    with quorate_server.tenant() as tenant, quorate.Client(token=tenant.token) as other:
+        assert other.get("k") is None
+
+
+def test_closing_the_client_closes_what_it_opened(client):
+    with quorate.Client() as other:
+        other.lock("job", ttl=600)
+        watch, config = other.watch("a/"), other.live_map("a/")
+    client.lock("job", wait=0)
+    assert list(watch) == []
+    assert config.failure.code == "closed"
+    with pytest.raises(quorate.QuorateError, match="closed"):
+        other.get("k")

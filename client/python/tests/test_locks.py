@@ -1,0 +1,65 @@
+from concurrent.futures import ThreadPoolExecutor
+from queue import Queue
+
+import httpx
+import pytest
+from fakes import PATIENCE, eventually, problem, reply, silence
+
+import quorate
+
+GRANTED = reply({"id": "7", "ttl_ms": 3000})
+
+
+def test_a_lease_ends_its_keys(client):
+    with client.lease(600) as lease:
+        client.put("k", "v", lease=lease.id)
+        assert client.get("k").lease == lease.id
+    assert client.get("k") is None
+    assert not lease.wait_lost()
+
+
+def test_a_waiter_gets_a_higher_token_and_the_old_holder_is_fenced(client):
+    with ThreadPoolExecutor() as threads, client.lock("a/../b") as first:
+        with pytest.raises(quorate.LockHeldError):
+            client.lock("a/../b", wait=0.05)
+        waiter = threads.submit(client.lock, "a/../b")
+        eventually(lambda: len(list(client.scan("locks/"))) == 2)
+    assert waiter.result().fencing_token > first.fencing_token
+    assert client.transaction(when=[waiter.result().while_held()])
+    assert not client.transaction(when=[first.while_held()])
+
+
+def test_the_end_of_the_block_reports_a_revoked_lock(client, quorate_tenant):
+    headers = {"Authorization": f"Bearer {quorate_tenant.token}"}
+    with pytest.raises(quorate.LeaseLostError), client.lock("job", ttl=600) as lock:
+        httpx.delete(
+            f"{quorate_tenant.url}/v1/leases/{lock.id}",
+            headers=headers,
+            timeout=PATIENCE,
+            trust_env=False,
+        )
+
+
+def test_a_lease_is_renewed_beyond_its_ttl_until_the_server_drops_it(scripted):
+    gateway, losses = scripted(*[GRANTED] * 4, problem(404, "lease_not_found")), Queue()
+    gateway.client().lease(3).on_lost(losses.put)
+    assert losses.get(timeout=PATIENCE).code == "lease_not_found"
+
+
+def test_a_lease_is_lost_at_its_deadline_without_any_response(scripted, monkeypatch):
+    monkeypatch.setattr("quorate._renewal._now", lambda: 0)
+    lease = scripted(GRANTED, silence).client().lease(600)
+    assert not lease.lost
+    monkeypatch.setattr("quorate._renewal._now", lambda: 600)
+    assert lease.lost
+
+
+def test_a_waiter_shortens_its_polls_and_keeps_its_place(scripted):
+    gateway = scripted(
+        GRANTED,
+        problem(400, "invalid_argument", field="wait"),
+        problem(409, "lock_held"),
+        reply({"key": "k", "fencing_token": 5}),
+    )
+    with gateway.client().lock("job", ttl=600):
+        assert gateway.requests[-1].path == "/v1/locks/job?lease=7&wait=10000ms&keep=true"

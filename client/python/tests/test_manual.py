@@ -1,0 +1,18 @@
+import re
+from importlib.metadata import version
+from pathlib import Path
+from xml.etree import ElementTree
+
+ROOT = Path(__file__).parents[3]
+
+
+def test_the_tutorial_prints_what_it_says(quorate_tenant, capsys):
+    tutorial = (ROOT / "docs/PYTHON.md").read_text().split("\n## Tutorial\n")[1]
+    code = "".join(re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL))
+    exec(code, {})
+    assert capsys.readouterr().out.splitlines() == re.findall(r"# prints (.*)", code) != []
+
+
+def test_the_library_has_the_version_of_the_product():
+    product = ElementTree.parse(ROOT / "pom.xml").findtext("{*}version")
+    assert version("quorate") == product.replace("-SNAPSHOT", ".dev0")
