@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,5 +49,13 @@ final class GatewayFailoverTest {
     first.serve("/v1/kv", exchange -> {});
     client.async().kv().get("a").cancel(true);
     assertThat(client.server()).isEqualTo(second.url());
+  }
+
+  @Test
+  @SlowTest(seconds = 6)
+  void aGatewayThatHangsLeavesTimeForTheNext() {
+    first.serve("/v1/kv", exchange -> {});
+    second.then(200, "v");
+    assertThat(client.withTimeout(Duration.ofSeconds(10)).kv().get("a")).isPresent();
   }
 }
