@@ -6,6 +6,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.Programs;
+import io.quorate.system.harness.Python;
 import io.quorate.testreport.SlowTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,8 @@ final class PythonGuideIT {
       git -C "$CHECKOUT" init -q
       git -C "$CHECKOUT" add .
       git -C "$CHECKOUT" -c user.name=test -c user.email=test@example.com commit -qm copy
-      python3 -m venv .venv
+      "$PYTHON" -m venv --without-pip .venv
+      pip() { PIP_COMPILE=0 "$PYTHON" -m pip --disable-pip-version-check --python .venv "$@"; }
       . .venv/bin/activate
       @INSTALL@
       rm -rf "$CHECKOUT"
@@ -40,7 +42,7 @@ final class PythonGuideIT {
   @ParameterizedTest
   @ValueSource(strings = {"wheel", "git+"})
   void theServicePassesItsTests(String source, @TempDir Path service) throws Exception {
-    Programs.assume("python3", "git");
+    Programs.assume("git");
     ManualPage guide = ManualPage.read("docs/PYTHON.md");
     Files.write(service.resolve("shop.py"), guide.section("A first service").code("python"));
     Files.write(service.resolve("test_shop.py"), guide.section("Test the service").code("python"));
@@ -48,6 +50,7 @@ final class PythonGuideIT {
         guide.section("Install").code("sh").stream().filter(line -> line.contains(source)).toList();
     Distribution distribution = Distribution.find();
     Map<String, String> environment = new HashMap<>(distribution.environment());
+    environment.put("PYTHON", Python.interpreter());
     environment.put("SERVICE", service.toString());
     environment.put("LIBRARY", distribution.root().resolve("client/python").toString());
     environment.put("CHECKOUT", service.resolve("checkout").toString());
