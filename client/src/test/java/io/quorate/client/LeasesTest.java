@@ -109,8 +109,9 @@ class LeasesTest {
   void aLeaseThatIsGoneTellsSo() throws Exception {
     server.thenProblem(404, "lease_not_found");
     AsyncLeases leases = server.client().build().async().leases();
-    Duration ttl = Duration.ofHours(1);
-    try (Lease lease = new Lease(leases, 7312, ttl, System.nanoTime() - ttl.toNanos() / 2)) {
+    // The first renewal is almost due.
+    long grantedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(19_900);
+    try (Lease lease = new Lease(leases, 7312, Duration.ofMinutes(1), grantedNanos)) {
       QuorateException why = lease.onLost().toCompletableFuture().get(60, TimeUnit.SECONDS);
       assertThat(why.code()).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
       assertThat(lease.isLost()).isTrue();
