@@ -26,6 +26,7 @@ import picocli.CommandLine;
       RestartBench.class,
       CliBench.class,
       TenantsBench.class,
+      TestServerBench.class,
     })
 public final class Benchmarks extends CommandGroup {
   public static void main(String[] arguments) {
