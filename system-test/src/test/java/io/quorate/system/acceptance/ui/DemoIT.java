@@ -110,7 +110,8 @@ final class DemoIT {
     QuorateClient owner = cluster.client("search");
     Map<String, String> environment = cluster.environment();
     environment.put(
-        "API_KEY", owner.identities().createApiKey("program", "admin", List.of(), "1d").apiKey());
+        "QUORATE_TOKEN",
+        owner.identities().createApiKey("program", "admin", List.of(), "1d").apiKey());
     environment.put("PATH", cluster.distribution().root() + ":" + System.getenv("PATH"));
     String name = cluster.admin().get("/admin/v1/cluster").required("name").asText();
     try (Chromium chromium = Chromium.start();
@@ -120,16 +121,32 @@ final class DemoIT {
       assertThat(screen.page.locator(".cluster-name").innerText()).isEqualTo(name);
       screen.button("Connect a program").click();
       for (String tool : List.of("curl", "CLI")) {
-        String command =
-            screen.page.locator(".connect span:text-is('" + tool + "') + code").innerText();
+        String command = example(screen, tool);
         assertThat(
                 Command.run(List.of("bash", "-c", command), environment, Await.PATIENCE)
                     .orFail()
                     .out())
             .contains("config/ranking");
       }
+      // The Java guide reads the API key from a file, and the Python guide the URL from a variable.
+      assertInGuide(
+          "JAVA.md", example(screen, "Java").replace("System.getenv(\"QUORATE_TOKEN\"));", ""));
+      assertInGuide("SPRING.md", example(screen, "Spring Boot"));
+      assertInGuide(
+          "PYTHON.md", example(screen, "Python").replace("\"" + cluster.url() + "\"", ""));
       assertThat(screen.shoot("connect").axe()).isEmpty();
     }
+  }
+
+  private static String example(Screen screen, String tool) {
+    return screen.page.locator(".connect span:text-is('" + tool + "') + code").innerText();
+  }
+
+  private static void assertInGuide(String page, String example) {
+    assertThat(cluster.distribution().root().resolve("docs").resolve(page))
+        .content(UTF_8)
+        .contains(
+            example.replace(cluster.url().toString(), "http://127.0.0.1:8080").lines().toList());
   }
 
   @Test
