@@ -223,6 +223,9 @@ final class KeyVersionsIT {
 
     List<String> db2 = List.of("4 by admin", "3 by admin", "2 by admin", "SECRET by admin");
     assertThat(purged.required("purged").asInt()).isEqualTo(2);
+    assertThat(admin.history("config/db")).containsExactly("2 by admin");
+    assertThat(admin.history("config/db2")).as("the window of another key").endsWith("1 by admin");
+    admin.send("POST", "/v1/compact", "{\"revision\":0}").expect(200);
     for (Caller caller : List.of(admin, restore(backup, "latest", null, "latest"))) {
       assertThat(caller.history("config/db")).containsExactly("2 by admin");
       assertThat(caller.history("config/db2")).isEqualTo(db2);
