@@ -26,7 +26,7 @@ public final class QuorateServer {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static @Nullable QuorateServer shared;
-  private static @Nullable IllegalStateException startFailure;
+  private static @Nullable String startFailure;
 
   private final QuorateClient operator;
   private final AtomicLong tenants = new AtomicLong();
@@ -45,13 +45,13 @@ public final class QuorateServer {
    */
   public static synchronized QuorateServer shared() {
     if (startFailure != null) {
-      throw new IllegalStateException(startFailure.getMessage(), startFailure);
+      throw new IllegalStateException(startFailure);
     }
     if (shared == null) {
       try {
         shared = new QuorateServer(ServerLauncher.start(ServerLauncher.program()));
       } catch (IllegalStateException e) {
-        startFailure = e;
+        startFailure = e.getMessage();
         throw e;
       } catch (InterruptedException e) {
         // One test's timeout must not fail the others, so the next call tries again.
