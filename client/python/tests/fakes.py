@@ -46,7 +46,7 @@ class Handler(BaseHTTPRequestHandler):
         with suppress(OSError):  # The client has given up.
             replies[min(len(requests), len(replies)) - 1](self)
 
-    do_GET = do_PUT = do_POST = do_DELETE = serve  # noqa: N815
+    do_GET = do_PUT = do_POST = do_DELETE = do_CONNECT = serve  # noqa: N815
 
 
 def reply(body, status=200):

@@ -38,8 +38,8 @@ class Driver:
 
     def lock(self, ttl):
         self.held = self.client.lock(self.prefix, ttl=int(ttl))
-        self.loss = threading.Event()
-        self.held.on_lost(lambda _: self.loss.set())
+        self.loss = loss = threading.Event()
+        self.held.on_lost(lambda _: loss.set())
         return self.held.fencing_token
 
     def lost(self):

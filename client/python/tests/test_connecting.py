@@ -1,8 +1,9 @@
+import os
 import ssl
 import subprocess
 
 import pytest
-from fakes import reply
+from fakes import PATIENCE, reply
 
 import quorate
 from quorate import testing
@@ -47,12 +48,15 @@ def test_a_server_that_fails_to_start_shows_its_log(tmp_path, monkeypatch):
 
 def test_tenants_are_separate(client, quorate_server):
     client.put("k", "v")
-    with quorate_server.tenant() as tenant, quorate.Client(token=tenant.token) as other:
+    with (
+        quorate_server.tenant() as tenant,
+        quorate.Client(token=tenant.token, timeout=PATIENCE) as other,
+    ):
         assert other.get("k") is None
 
 
 def test_closing_the_client_closes_what_it_opened(client):
-    with quorate.Client() as other:
+    with quorate.Client(timeout=PATIENCE) as other:
         other.lock("job", ttl=600)
         watch, config = other.watch("a/"), other.live_map("a/")
     client.lock("job", wait=0)
@@ -60,3 +64,30 @@ def test_closing_the_client_closes_what_it_opened(client):
     assert config.failure.code == "closed"
     with pytest.raises(quorate.QuorateError, match="closed"):
         other.get("k")
+
+
+@pytest.mark.parametrize("url", ["secret", "http://secret@127.0.0.1", "http://127.0.0.1?t=secret"])
+def test_an_invalid_url_is_not_quoted(url):
+    with pytest.raises(ValueError, match="URL") as raised:
+        quorate.Client(url, "token")
+    assert "secret" not in str(raised.value)
+
+
+@pytest.fixture
+def proxy(scripted, monkeypatch):
+    """A proxy that rejects everything. The name localhost counts as a remote host."""
+    proxy = scripted(reply("", 403))
+    for name in list(os.environ):
+        if name.lower().endswith("_proxy"):
+            monkeypatch.delenv(name)
+    monkeypatch.setenv("all_proxy", proxy.url)
+    monkeypatch.setattr("quorate._gateways._is_loopback", lambda host: host != "localhost")
+    return proxy
+
+
+def test_only_remote_gateways_use_the_proxy_and_a_denied_tunnel_writes_nothing(scripted, proxy):
+    sidecar = scripted(reply("", 401))
+    urls = [f"https://localhost:{sidecar.server_port}", sidecar.url]
+    with pytest.raises(quorate.AuthenticationError):
+        quorate.Client(urls, "token", timeout=PATIENCE).put("k", "v")
+    assert {request.command for request in proxy.requests} == {"CONNECT"}

@@ -1,8 +1,9 @@
+import asyncio
 import threading
 from queue import Queue
 
 import pytest
-from fakes import PATIENCE, change, eventually, page, problem, progress, silence, stream
+from fakes import PATIENCE, change, event, eventually, page, problem, progress, silence, stream
 
 import quorate
 from quorate import op
@@ -63,3 +64,21 @@ def test_a_map_scans_again_if_its_position_is_lost(scripted, resumed):
 def test_a_rejected_watch_fails_the_load(scripted):
     with pytest.raises(quorate.PermissionDeniedError):
         scripted(page("1"), problem(403, "permission_denied")).client().live_map("")
+
+
+def test_a_map_outlives_unexpected_exceptions(scripted):
+    def cancel(_):
+        raise asyncio.CancelledError
+
+    loaded = threading.Event()
+    overflow = event("progress", 2, state="current", lag_ms=10**400)
+    gateway = scripted(
+        page("1"),
+        stream(progress(1), lambda _: loaded.wait(), change(2, "a"), progress(2), overflow),
+        page("9", "b"),
+        stream(progress(9), silence),
+    )
+    with gateway.client().live_map("") as config:
+        config.add_listener(cancel)
+        loaded.set()
+        eventually(lambda: set(config) == {"b"})

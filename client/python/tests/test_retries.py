@@ -58,3 +58,11 @@ def test_the_deadline_ends_a_slow_response(scripted):
 def test_the_page_of_a_proxy_is_no_result(scripted, status, code):
     with pytest.raises(quorate.QuorateError, match=code):
         scripted(reply("<html>", status)).client().get("k")
+
+
+def test_a_write_is_not_resent_after_its_response_may_have_expired(scripted, monkeypatch):
+    gateway = scripted(drop, reply(2))
+    monkeypatch.setattr("quorate._transport.now", lambda: 600 * len(gateway.requests))
+    with pytest.raises(quorate.OutcomeUnknownError):
+        gateway.client(timeout=3600).increment("n")
+    assert len(gateway.requests) == 1

@@ -99,5 +99,7 @@ def decoding() -> Iterator[None]:
     try:
         yield
     except (ValueError, LookupError, TypeError, AttributeError) as cause:
-        detail = f"can't read the response; check that the URL is that of a gateway: {cause!r}"
+        # The repr of a UnicodeDecodeError has the whole input, which can contain secret values.
+        reason = f"{type(cause).__name__}: {cause}"
+        detail = f"can't read the response; check that the URL is that of a gateway: {reason}"
         raise QuorateError("invalid_response", detail) from cause

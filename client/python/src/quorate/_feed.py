@@ -2,10 +2,10 @@
 
 import logging
 import threading
-import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 
+from ._clock import now
 from ._draft import Draft, Selection, Update
 from ._encoding import Json
 from ._errors import CompactedError, QuorateError, UnavailableError, decoding
@@ -73,6 +73,10 @@ class Feed:
                     self._step()
             except QuorateError as error:
                 self._recover(error)
+            except Exception as cause:
+                # Without this thread, the map would go stale and report no failure.
+                _logger.exception("live map failed prefix=%r", self._selection.prefix)
+                self._recover(QuorateError("internal", f"unexpected {type(cause).__name__}"))
 
     def _step(self) -> None:
         if self._stream.position is None:
@@ -100,7 +104,7 @@ class Feed:
         self._data_id, self._is_resuming = data_id, False
         match data["state"]:
             case "current":
-                self._publish(time.monotonic() - data.get("lag_ms", 0) / 1000)
+                self._publish(now() - data.get("lag_ms", 0) / 1000)
             case "restoring":
                 self._fail(UnavailableError("unavailable", "a revert or a restore writes the keys"))
             case "unavailable":
@@ -119,6 +123,8 @@ class Feed:
 
     def _recover(self, error: QuorateError) -> None:
         self._stream.disconnect()
+        if error.code == "closed":  # A closing client misses a map that is still loading.
+            self.close()
         self._fail(error)
         self._is_resuming = isinstance(error, UnavailableError) or error.code == "token_expired"
         if not self._is_resuming:

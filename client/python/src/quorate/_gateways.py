@@ -3,6 +3,7 @@
 import os
 import ssl
 from collections.abc import Sequence
+from ipaddress import ip_address
 
 import httpx
 
@@ -10,7 +11,6 @@ from ._errors import QuorateError
 
 # Each waiting thread needs one connection. With a cap, watches could starve the renewal of leases.
 _LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=32)
-_LOOPBACK = ("127.0.0.1", "::1", "localhost")
 
 
 class Gateways:
@@ -21,11 +21,11 @@ class Gateways:
 
     def __init__(self, urls: Sequence[str], ca: str | os.PathLike[str] | None) -> None:
         self._urls = list(dict.fromkeys(_validated(url) for url in urls))
+        # HTTP_PROXY must not divert the requests to a test server or a sidecar.
+        self._direct = [url for url in self._urls if _is_loopback(httpx.URL(url).host)]
         self.current = self._urls[0]
         self._closed = False
         self._pools: dict[int, httpx.Client] = {}
-        # HTTP_PROXY must not divert the requests to a test server or a sidecar.
-        self._uses_proxies = any(httpx.URL(url).host not in _LOOPBACK for url in self._urls)
         # Loading the authorities takes time, which plain HTTP does not need.
         self._tls = (
             ssl.create_default_context(cafile=ca)
@@ -43,7 +43,13 @@ class Gateways:
         self._require_open()
         pid = os.getpid()
         pool = self._pools.get(pid) or self._pools.setdefault(
-            pid, httpx.Client(verify=self._tls, limits=_LIMITS, trust_env=self._uses_proxies)
+            pid,
+            httpx.Client(
+                verify=self._tls,
+                limits=_LIMITS,
+                trust_env=self._direct != self._urls,
+                mounts=dict.fromkeys(self._direct),
+            ),
         )
         try:
             return pool.send(request, stream=True)
@@ -61,11 +67,28 @@ class Gateways:
             raise QuorateError("closed", "the client was closed")
 
 
+def _is_loopback(host: str) -> bool:
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
 def _validated(text: str) -> str:
+    """The error does not quote the text, which may contain a token."""
+    invalid = ValueError(
+        "invalid URL of a gateway: expected one such as https://quorate.example:8080,"
+        " without credentials or a query"
+    )
     try:
         url = httpx.URL(text.strip())
-    except httpx.InvalidURL as cause:
-        raise ValueError(f"invalid URL of a gateway: {cause}") from cause
-    if url.scheme not in ("http", "https") or not url.host or url.userinfo or url.query:
-        raise ValueError(f"invalid {url!r}: expected one such as https://quorate.example:8080")
+    except httpx.InvalidURL:
+        raise invalid from None
+    if (
+        url.scheme not in ("http", "https")
+        or not url.host
+        or url.userinfo
+        or {"?", "#"} & set(text)
+    ):
+        raise invalid
     return str(url).rstrip("/")

@@ -3,10 +3,13 @@
 import threading
 from collections.abc import Callable
 from types import TracebackType
+from typing import TypeVar
 
 from ._errors import LeaseLostError
 from ._renewal import Renewal
 from ._resource import Resource
+
+L = TypeVar("L", bound="Lease")
 
 
 class Lease(Resource):
@@ -29,9 +32,10 @@ class Lease(Resource):
         return self._renewal.loss() is not None
 
     def check(self) -> None:
-        """Raises `LeaseLostError` if the lease is lost."""
-        if loss := self._renewal.loss():
-            raise LeaseLostError(loss.code, loss.detail)
+        """Raises `LeaseLostError` if the lease is lost or closed."""
+        self._raise_if_lost()
+        if self._renewal.ended:
+            raise LeaseLostError("lease_lost", "the lease has ended; get a new one from the client")
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the lease is lost or closed, or until the timeout, and returns `lost`."""
@@ -48,7 +52,11 @@ class Lease(Resource):
 
     def close(self) -> None:
         """Revokes the lease. If that fails, it logs a warning, and the lease expires."""
-        self._renewal.close()
+        self._renewal.revoke()
+
+    def __enter__(self: L) -> L:
+        self.check()
+        return self
 
     def __exit__(
         self,
@@ -58,4 +66,8 @@ class Lease(Resource):
     ) -> None:
         self.close()
         if error is None:
-            self.check()
+            self._raise_if_lost()
+
+    def _raise_if_lost(self) -> None:
+        if loss := self._renewal.loss():
+            raise LeaseLostError(loss.code, loss.detail)

@@ -2,11 +2,11 @@
 
 import logging
 import os
-import time
 from collections.abc import Callable, ItemsView, Iterator, KeysView, Mapping, ValuesView
 from functools import partial
 from types import MappingProxyType
 
+from ._clock import now
 from ._draft import Selection, Update
 from ._errors import QuorateError
 from ._feed import Feed, State
@@ -28,7 +28,7 @@ class LiveMap(Resource, Mapping[str, Record]):
         self._listeners: list[Callable[[Update], object]] = []
         self._closed = False
         self._new_feed = partial(Feed, transport, selection, notify=self._notify)
-        self._feed = self._new_feed(State(MappingProxyType({}), time.monotonic()))
+        self._feed = self._new_feed(State(MappingProxyType({}), now()))
         self._feeds_by_pid = {os.getpid(): self._feed}
         try:
             self._feed.load()
@@ -44,7 +44,7 @@ class LiveMap(Resource, Mapping[str, Record]):
     def age(self) -> float:
         """The seconds since the state was last known to be current."""
         current_at = self._state().current_at
-        return time.monotonic() - current_at
+        return now() - current_at
 
     @property
     def failure(self) -> QuorateError | None:
@@ -101,5 +101,5 @@ class LiveMap(Resource, Mapping[str, Record]):
         for listener in self._listeners.copy():
             try:
                 listener(update)
-            except (Exception, SystemExit):
+            except BaseException:  # SystemExit or CancelledError would end the map's thread.
                 _logger.exception("listener of a live map failed")

@@ -7,7 +7,8 @@ import httpx
 
 from . import compare
 from ._encoding import Query, from_json, to_duration, to_path
-from ._errors import LockHeldError, QuorateError, UnavailableError
+from ._errors import LeaseLostError, LockHeldError, QuorateError, UnavailableError
+from ._keys import Keys
 from ._lease import Lease
 from ._renewal import Renewal
 from ._transaction import Comparison
@@ -33,6 +34,7 @@ class Lock(Lease):
         self.name = name
         try:
             self._key, self.fencing_token = self._acquire(transport, deadline)
+            renewal.verify = self._verify
             self.check()
         except BaseException:
             self.close()
@@ -41,6 +43,12 @@ class Lock(Lease):
     def while_held(self) -> Comparison:
         """Returns a comparison that makes a transaction succeed only while this lock is held."""
         return compare.create_revision(self._key, "=", self.fencing_token)
+
+    def _verify(self, transport: Transport) -> None:
+        """Another client can release the lock or delete its key, which leaves the lease alive."""
+        record = Keys(transport).get(self._key)
+        if record is None or record.create_revision != self.fencing_token:
+            raise LeaseLostError("lock_not_held", "the lock was released, or its key was deleted")
 
     def _acquire(self, transport: Transport, deadline: float) -> tuple[bytes, int]:
         """Repeats long polls. The place in the queue belongs to the lease, so it outlasts them."""

@@ -3,24 +3,17 @@
 import logging
 import math
 import os
-import sys
 import threading
-import time
+from collections.abc import Callable
 from dataclasses import replace
 
+from ._clock import now
 from ._encoding import Json, to_duration, to_json
 from ._errors import LeaseLostError, QuorateError
 from ._resource import Resource
 from ._transport import Request, Transport, once
 
 _logger = logging.getLogger("quorate")
-
-
-def _now() -> float:
-    if sys.platform == "linux":
-        # Unlike time.monotonic(), this clock continues while the machine is suspended.
-        return time.clock_gettime(time.CLOCK_BOOTTIME)
-    return time.monotonic()
 
 
 class Renewal(Resource):
@@ -30,6 +23,9 @@ class Renewal(Resource):
     server's. Every reader checks it, because the thread may be blocked. A loss is final.
     """
 
+    verify: Callable[[Transport], None] | None = None
+    """Runs after each renewal, and raises `LeaseLostError` if what the lease held is gone."""
+
     def __init__(self, transport: Transport, ttl: float, scope: bytes | None = None) -> None:
         self._transport = transport
         self._ttl = ttl
@@ -37,7 +33,7 @@ class Renewal(Resource):
         self._ended = threading.Event()
         self._ending = threading.RLock()
         self._loss: LeaseLostError | None = None
-        self._deadline = _now() + ttl
+        self._deadline = now() + ttl
         body: Json = {"ttl": to_duration(ttl)}
         if scope:
             body["scope"] = to_json(scope)
@@ -48,6 +44,10 @@ class Renewal(Resource):
             self._renew(transport.timeout)
         threading.Thread(target=self._run, name="quorate-lease", daemon=True).start()
 
+    @property
+    def ended(self) -> bool:
+        return self._ended.is_set()
+
     def loss(self) -> LeaseLostError | None:
         if self._pid != os.getpid():
             return LeaseLostError("lease_lost", "the lease belongs to the parent process")
@@ -57,13 +57,17 @@ class Renewal(Resource):
 
     def wait(self, timeout: float | None) -> LeaseLostError | None:
         """Waits until the lease is lost or revoked."""
-        until = math.inf if timeout is None else _now() + timeout
-        while not self.loss() and not self._ended.is_set() and _now() < until:
-            self._ended.wait(min(self._deadline, until) - _now())
+        until = math.inf if timeout is None else now() + timeout
+        while not self.loss() and not self._ended.is_set() and now() < until:
+            self._ended.wait(min(self._deadline, until) - now())
         return self.loss()
 
     def close(self) -> None:
-        if self.loss() or not self._end(None):
+        """Revokes the lease for a closing client. Its holder may still work, so this is a loss."""
+        self.revoke(LeaseLostError("lease_lost", "the client was closed"))
+
+    def revoke(self, loss: LeaseLostError | None = None) -> None:
+        if self.loss() or not self._end(loss):
             return
         try:
             self._transport.call(
@@ -77,7 +81,7 @@ class Renewal(Resource):
             )
 
     def _remaining(self) -> float:
-        return self._deadline - _now()
+        return self._deadline - now()
 
     def _end(self, loss: LeaseLostError | None) -> bool:
         with self._ending:
@@ -100,9 +104,12 @@ class Renewal(Resource):
                 _logger.warning("lease not renewed id=%d error=%s", self.id, error)
 
     def _renew(self, timeout: float) -> None:
-        sent = _now()
+        sent = now()
         transport = replace(self._transport, timeout=timeout)
         ttl_ms = transport.call(
             Request("PUT", self._path), lambda reply: int(reply.json()["ttl_ms"])
         )
         self._deadline = sent + ttl_ms / 1000
+        if self.verify:
+            # A slow check must not delay the next renewal.
+            self.verify(replace(transport, timeout=min(timeout, self._ttl / 3)))

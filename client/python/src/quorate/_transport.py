@@ -2,6 +2,7 @@
 
 import itertools
 import json
+import math
 import time
 import uuid
 from collections.abc import Callable, Mapping
@@ -11,6 +12,7 @@ from typing import TypeVar
 
 import httpx
 
+from ._clock import now
 from ._encoding import Json, Query, to_query
 from ._errors import AuthenticationError, QuorateError, UnavailableError, decoding, from_problem
 from ._gateways import Gateways
@@ -22,6 +24,9 @@ _CONNECT_SECONDS = 3.0
 _MAX_DELAY_SECONDS = 2.0
 # A retry that the deadline cuts off would turn a clean rejection into an unknown outcome.
 _MAX_RESERVE_SECONDS = 0.25
+# Half of the time for which a group keeps a response. After that time, it applies a retry again.
+_MAX_RESEND_SECONDS = 300
+_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.ProxyError)
 
 
 @dataclass(frozen=True)
@@ -62,7 +67,10 @@ class Transport:
         last_start = deadline - min(_MAX_RESERVE_SECONDS, self.timeout / 10)
         failures = itertools.count()
         unknown = False
+        last_resend = math.inf
         while True:
+            if request.idempotency_key and not unknown:
+                last_resend = now() + _MAX_RESEND_SECONDS
             retry_after = 0.0
             try:
                 response = self._attempt(request, deadline)
@@ -77,7 +85,7 @@ class Transport:
                 if isinstance(error, UnavailableError) and time.monotonic() + delay < last_start:
                     time.sleep(delay)
                     # A process that was paused must not write long after its deadline.
-                    if time.monotonic() < deadline:
+                    if time.monotonic() < deadline and not (unknown and now() > last_resend):
                         continue
                 if request.idempotency_key and unknown and not is_conclusive(error):
                     raise unknown_outcome(error, request.idempotency_key) from error
@@ -98,7 +106,7 @@ class Transport:
             raise QuorateError("invalid_argument", f"invalid request: {cause}") from cause
         except httpx.RequestError as cause:
             self.gateways.failed(url)
-            if isinstance(cause, httpx.ConnectError | httpx.ConnectTimeout):
+            if isinstance(cause, _NOT_SENT):
                 raise UnavailableError("unavailable", f"can't connect to {url}: {cause}") from cause
             raise UnavailableError("no_response", f"no response from {url}: {cause}") from cause
 
