@@ -31,7 +31,7 @@ public final class TestServerCommand extends ShellCommand implements Callable<In
   @Override
   public Integer call() throws IOException, InterruptedException {
     long parentPid = Long.parseLong(DevCommand.property("quorate.parent"));
-    DevLayout layout = new DevLayout(Path.of(DevCommand.property("java.io.tmpdir")));
+    DevLayout layout = new DevLayout(Path.of(DevCommand.property("quorate.scratch")));
     Thread parentWatch = new Thread(() -> exitAfter(parentPid), "parent-watch");
     parentWatch.start();
     TestServer server = TestServer.start(layout);
