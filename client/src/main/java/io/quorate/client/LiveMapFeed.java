@@ -156,10 +156,7 @@ final class LiveMapFeed {
             draft, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(data.path("lag_ms").asLong()));
         return true;
       }
-      case "restoring" ->
-          map.fail(
-              ErrorCode.UNAVAILABLE.error(
-                  "a revert or a restore is writing these keys; wait for its end"));
+      case "restoring" -> map.fail(new RestoreInProgressException());
       case "unavailable" ->
           map.fail(
               ErrorCode.UNAVAILABLE.error(

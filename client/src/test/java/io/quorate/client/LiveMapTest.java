@@ -147,4 +147,27 @@ final class LiveMapTest {
     }
     assertThat(draft.commit().snapshot()).hasSize(2);
   }
+
+  @Test
+  void aRestoreIsAFailureOfItsOwnType() throws InterruptedException {
+    scan("a");
+    server.serve(
+        "/v1/watch",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange
+              .getResponseBody()
+              .write((progress("current", "x") + progress("restoring", "x")).getBytes(UTF_8));
+          exchange.getResponseBody().flush();
+        });
+    try (LiveMap map = client.withTimeout(Duration.ofMinutes(1)).kv().liveMap("p/")) {
+      long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+      while (map.failure().isEmpty()) {
+        assertThat(deadline - System.nanoTime()).isPositive();
+        Thread.sleep(5);
+      }
+      assertThat(map.failure().orElseThrow().thrownHere())
+          .isInstanceOf(RestoreInProgressException.class);
+    }
+  }
 }

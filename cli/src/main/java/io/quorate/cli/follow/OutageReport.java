@@ -1,5 +1,6 @@
 package io.quorate.cli.follow;
 
+import io.quorate.client.RestoreInProgressException;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -7,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns once a minute while the keys can't be read, and enforces the limit. For one thread. */
 final class OutageReport {
-  /** A live map reports a revert with the code of an outage, so only this text tells them apart. */
-  private static final String REVERTING = "a revert or a restore is writing";
 
   private static final Duration QUIET_REVERT = Duration.ofSeconds(30);
 
@@ -33,7 +32,8 @@ final class OutageReport {
     if (limit != null && length.compareTo(limit) >= 0) {
       throw error.prefixed("--max-outage has passed: ");
     }
-    boolean isExpected = error.detail().contains(REVERTING) && length.compareTo(QUIET_REVERT) < 0;
+    boolean isExpected =
+        error instanceof RestoreInProgressException && length.compareTo(QUIET_REVERT) < 0;
     if (!isExpected && length.toMinutes() >= warnings) {
       warnings = length.toMinutes() + 1;
       log.accept(

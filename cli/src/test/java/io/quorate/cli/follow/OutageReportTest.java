@@ -3,6 +3,7 @@ package io.quorate.cli.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.RestoreInProgressException;
 import io.quorate.proto.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +36,7 @@ class OutageReportTest {
 
   @Test
   void aRevertGetsAWarningOnlyIfItLasts() {
-    var reverting =
-        ErrorCode.UNAVAILABLE.error(
-            "a revert or a restore is writing these keys; wait for its end");
+    var reverting = new RestoreInProgressException();
     report.failed(reverting, 0);
     report.succeeded();
     report.failed(reverting, TimeUnit.SECONDS.toNanos(50));
