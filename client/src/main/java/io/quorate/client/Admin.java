@@ -151,7 +151,7 @@ public final class Admin {
           new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT);
       // These set a desired state, so they are idempotent.
       case "PUT", "PATCH" ->
-          new HttpCall(method, path + query, headers, null, HttpCall.Effect.REPEATABLE)
+          new HttpCall(method, path + query, headers, null, HttpCall.Effect.OVERWRITING)
               .json(Json.body(body));
       default -> HttpCall.post(path + query).json(Json.body(body));
     };

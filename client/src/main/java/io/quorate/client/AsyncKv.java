@@ -155,7 +155,7 @@ public final class AsyncKv {
         new HttpCall(
             "DELETE",
             ROOT + "?prefix=" + encoded + "&confirm=" + encoded,
-            HttpCall.Effect.REPEATABLE);
+            HttpCall.Effect.OVERWRITING);
     return transport.send(
         call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
   }
@@ -231,7 +231,7 @@ public final class AsyncKv {
 
   /** Sends a batch of idempotent operations, as {@link Kv#batchRepeatable} does. */
   public CompletableFuture<List<BatchResult>> batchRepeatable(Batch batch) {
-    return batch.hasUpdates() ? batch(batch) : send(batch, HttpCall.Effect.REPEATABLE);
+    return batch.hasUpdates() ? batch(batch) : send(batch, HttpCall.Effect.OVERWRITING);
   }
 
   /** Sends a bulk write, as {@link Kv#bulk(BulkWrite)} does. */

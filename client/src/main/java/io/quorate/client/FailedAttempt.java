@@ -109,7 +109,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
     return switch (effect) {
       case NONE -> error.code().retryable();
       case NOT_IDEMPOTENT -> error.code().retryable() && !applied;
-      case REPEATABLE -> error.code().isTransient();
+      case REPEATABLE, OVERWRITING -> error.code().isTransient();
     };
   }
 

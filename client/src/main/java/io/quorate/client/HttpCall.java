@@ -31,7 +31,13 @@ record HttpCall(
     /** A write that is retried only if it was certainly not applied. */
     NOT_IDEMPOTENT,
     /** An idempotent or deduplicated write: safe to retry after an unknown outcome. */
-    REPEATABLE
+    REPEATABLE,
+    /**
+     * An idempotent write that is not deduplicated. It is retried after a failure, but not after
+     * mere silence: a paused gateway could still apply the first attempt, and undo the caller's
+     * later writes.
+     */
+    OVERWRITING
   }
 
   HttpCall {

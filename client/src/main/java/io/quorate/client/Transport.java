@@ -38,6 +38,9 @@ record Transport(
     Duration attemptTimeout,
     String userAgent,
     @Nullable Direct direct) {
+  /** A used refresh token is accepted again for 30 seconds, so its retry can't wait longer. */
+  private static final Duration MAX_TOKEN_ATTEMPT = Duration.ofSeconds(10);
+
   URI server() {
     return gateways.current();
   }
@@ -181,8 +184,12 @@ record Transport(
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + call.target())).header("User-Agent", userAgent);
     call.applyTo(request);
-    if (gateways.canFailOver() && call.effect() != HttpCall.Effect.NOT_IDEMPOTENT) {
-      request.timeout(Duration.ofMillis(Math.max(1, attemptTimeout.toMillis())));
+    if (gateways.canFailOver()
+        && (call.effect() == HttpCall.Effect.NONE || call.effect() == HttpCall.Effect.REPEATABLE)) {
+      long timeoutMs = Math.max(1, attemptTimeout.toMillis());
+      request.timeout(
+          Duration.ofMillis(
+              tokens == null ? Math.min(timeoutMs, MAX_TOKEN_ATTEMPT.toMillis()) : timeoutMs));
     }
     if (tokens != null) {
       if (tokens.accessToken().chars().anyMatch(c -> c < ' ' || c > '~')) {

@@ -58,4 +58,25 @@ final class GatewayFailoverTest {
     second.then(200, "v");
     assertThat(client.withTimeout(Duration.ofSeconds(10)).kv().get("a")).isPresent();
   }
+
+  @Test
+  void aDeletionThatASilentGatewayCanStillApplyIsNotRepeated() {
+    first.serve("/v1/kv", exchange -> {});
+    second.then(200, "{\"deleted\":1}");
+    Kv kv = client.withTimeout(Duration.ofSeconds(1)).kv();
+    assertThatThrownBy(() -> kv.deletePrefix(new byte[] {'p'}))
+        .hasMessageContaining("no response in time");
+    assertThat(second.requests()).isEmpty();
+  }
+
+  @Test
+  @SlowTest(seconds = 11)
+  void aRefreshIsRetriedWhileItsTokenIsStillAccepted() {
+    first.serve("/v1/auth", exchange -> {});
+    second.then(200, "{\"access_token\":\"new\"}");
+    long beganNanos = System.nanoTime();
+    assertThat(client.auth().refresh(new Tokens("old", "refresh", null)).accessToken())
+        .isEqualTo("new");
+    assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isLessThan(Duration.ofSeconds(30));
+  }
 }

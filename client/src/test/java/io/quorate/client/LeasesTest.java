@@ -9,6 +9,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Lifetime;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,12 +73,13 @@ class LeasesTest {
   }
 
   @Test
+  @SlowTest(seconds = 11)
   void aHeldLeaseIsKeptAliveUntilItIsClosed() throws Exception {
     server.then(201, GRANTED);
     for (int i = 0; i < 1_000; i++) {
       server.then(200, GRANTED);
     }
-    Lease lease = leases().hold(Duration.ofSeconds(3));
+    Lease lease = leases().hold(Duration.ofSeconds(15));
     awaitRequests(3);
     assertThat(lease.isLost()).isFalse();
     lease.close();
