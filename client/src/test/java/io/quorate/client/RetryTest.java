@@ -156,9 +156,10 @@ class RetryTest {
   @Test
   void theDeadlineEndsAttemptsBeforeTheirNumberDoes() {
     for (int i = 0; i < 9; i++) {
-      server.then(503, "{\"code\":\"overloaded\"}", "Retry-After", "1");
+      server.then(503, "{\"code\":\"overloaded\"}", "Retry-After", "120");
     }
-    Kv kv = server.client().timeout(Duration.ofMillis(200)).build().kv();
+    RetryPolicy patient = new RetryPolicy(8, Duration.ofMillis(50), Duration.ofMinutes(2));
+    Kv kv = server.client().retries(patient).timeout(Duration.ofMinutes(1)).build().kv();
     assertThat(failure(() -> kv.get("k".getBytes(StandardCharsets.UTF_8))).code())
         .isEqualTo(ErrorCode.OVERLOADED);
     assertThat(server.requests()).hasSize(1);
