@@ -1,6 +1,6 @@
-# How to install: docs/KUBERNETES.md
+# How to install: docs/operating/KUBERNETES.md
 
-# docs/KUBERNETES.md says how to build it. The default tag is the chart's appVersion, which is the tag that the build makes.
+# docs/operating/KUBERNETES.md says how to build it. The default tag is the chart's appVersion, which is the tag that the build makes.
 image: {repository: quorate, tag: "", pullPolicy: IfNotPresent}
 imagePullSecrets: []
 
@@ -22,7 +22,7 @@ nodes:
   spread: true
   # Numbers below initial of nodes that lost their volume, and join the cluster again with a token.
   rejoin: []
-  # More of docs/CONFIGURATION.md, such as {backup: {s3: {bucket: backups}}}.
+  # More of docs/reference/SETTINGS.md, such as {backup: {s3: {bucket: backups}}}.
   config: {}
   # Environment variables, such as credentials for S3.
   env: []

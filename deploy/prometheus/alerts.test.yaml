@@ -12,7 +12,7 @@ tests:
           - exp_labels: {severity: warning, job: quorate-nodes, instance: n1}
             exp_annotations:
               summary: 'n1 does not respond'
-              runbook: docs/OPERATIONS.md#a-node-is-lost
+              runbook: docs/operating/OPERATIONS.md#a-node-is-lost
   - interval: 1m
     input_series:
       - {series: 'up{job="quorate-nodes",instance="n1"}', values: '0x20'}
@@ -24,7 +24,7 @@ tests:
           - exp_labels: {severity: critical, job: quorate-nodes}
             exp_annotations:
               summary: 'No process of quorate-nodes responds'
-              runbook: docs/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/OPERATIONS.md#what-is-wrong
   # All gateway pods of cluster a are gone, and all node pods of b. In c, a gateway's pod was replaced.
   - interval: 1m
     input_series:
@@ -45,11 +45,11 @@ tests:
           - exp_labels: {severity: critical, cluster: a, job: quorate-gateways}
             exp_annotations:
               summary: 'Prometheus finds no process of quorate-gateways'
-              runbook: docs/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/OPERATIONS.md#what-is-wrong
           - exp_labels: {severity: critical, cluster: b, job: quorate-nodes}
             exp_annotations:
               summary: 'Prometheus finds no process of quorate-nodes'
-              runbook: docs/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/OPERATIONS.md#what-is-wrong
   # The gateways have been gone for longer than a day.
   - interval: 1m
     input_series:
@@ -61,7 +61,7 @@ tests:
           - exp_labels: {severity: critical, cluster: a, job: quorate-gateways}
             exp_annotations:
               summary: 'Prometheus finds no process of quorate-gateways'
-              runbook: docs/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/OPERATIONS.md#what-is-wrong
   - interval: 1m
     input_series:
       - {series: 'quorate_group_has_leader{group="g1",instance="n1"}', values: '0x20'}
@@ -75,7 +75,7 @@ tests:
           - exp_labels: {severity: critical, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves neither reads nor writes'
-              runbook: docs/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   # Another cluster's group of the same name hides nothing.
   - interval: 1m
     input_series:
@@ -88,7 +88,7 @@ tests:
           - exp_labels: {severity: critical, cluster: a, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves neither reads nor writes'
-              runbook: docs/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   # All replicas of g1 are lost. g2 was removed, which n3 has missed.
   - interval: 1m
     input_series:
@@ -112,7 +112,7 @@ tests:
           - exp_labels: {severity: critical, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves neither reads nor writes'
-              runbook: docs/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   # All nodes with g1 are lost; g2 has moved; cluster b was taken down.
   - interval: 1m
     input_series:
@@ -130,7 +130,7 @@ tests:
           - exp_labels: {severity: critical, cluster: a, group: g1}
             exp_annotations:
               summary: 'Raft group g1 serves neither reads nor writes'
-              runbook: docs/OPERATIONS.md#a-majority-is-lost
+              runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   - interval: 1m
     input_series:
       - {series: 'quorate_damage_found_total{file="store",instance="n1"}', values: '0x9 1x10'}
@@ -144,7 +144,7 @@ tests:
           - exp_labels: {severity: warning, file: store, instance: n1}
             exp_annotations:
               summary: 'n1 has found damage in its store files; check its disk and memory'
-              runbook: docs/OPERATIONS.md#a-replica-is-damaged
+              runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
   - interval: 1m
     input_series:
       - {series: 'quorate_damaged_tenants{instance="n1"}', values: '0x4 1x5'}
@@ -158,7 +158,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'A recovery has lost shards of tenants, which do not serve'
-              runbook: docs/OPERATIONS.md#a-tenant-has-lost-shards
+              runbook: docs/operating/OPERATIONS.md#a-tenant-has-lost-shards
   - interval: 1m
     input_series:
       - {series: 'quorate_failed_replicas{instance="n1"}', values: '1x20'}
@@ -169,7 +169,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'Replicas on n1 have stopped serving'
-              runbook: docs/OPERATIONS.md#a-replica-is-damaged
+              runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
   - interval: 1m
     input_series:
       - {series: 'quorate_group_applied_index_total{group="g1",instance="n1"}', values: '500000x40'}
@@ -181,7 +181,7 @@ tests:
           - exp_labels: {severity: warning, group: g1, instance: n2}
             exp_annotations:
               summary: 'The replica of g1 on n2 is far behind'
-              runbook: docs/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/OPERATIONS.md#what-is-wrong
   - interval: 1m
     input_series:
       - {series: 'quorate_disk_free_bytes{instance="n1"}', values: '10x20'}
@@ -193,7 +193,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 has less than 15 % of its disk left'
-              runbook: docs/OPERATIONS.md#a-disk-is-full
+              runbook: docs/operating/OPERATIONS.md#a-disk-is-full
   - interval: 1m
     input_series:
       - {series: 'quorate_gateway_requests_total{status="5xx"}', values: '0+10x40'}
@@ -205,7 +205,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'More than 1 % of all requests fail'
-              runbook: docs/OPERATIONS.md#what-is-wrong
+              runbook: docs/operating/OPERATIONS.md#what-is-wrong
   - interval: 1m
     input_series:
       - {series: 'quorate_gateway_request_duration_seconds_bucket{route="kv_write",le="0.5"}', values: '0+50x40'}
@@ -218,7 +218,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'One write in a hundred takes longer than 0.5 s'
-              runbook: docs/OPERATIONS.md#requests-are-slow
+              runbook: docs/operating/OPERATIONS.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'quorate_log_sync_duration_seconds_bucket{instance="n1",le="0.1"}', values: '0+50x40'}
@@ -231,7 +231,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 takes longer than 0.1 s to write its log to disk'
-              runbook: docs/OPERATIONS.md#requests-are-slow
+              runbook: docs/operating/OPERATIONS.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'quorate_gateway_queue_refused_total{queue="write"}', values: '0+5x40'}
@@ -242,7 +242,7 @@ tests:
           - exp_labels: {severity: warning, queue: write}
             exp_annotations:
               summary: 'Gateways reject requests: the queue write is full'
-              runbook: docs/OPERATIONS.md#requests-are-slow
+              runbook: docs/operating/OPERATIONS.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'quorate_memory_rejections_total{instance="n1",use="writes"}', values: '0+5x40'}
@@ -254,7 +254,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1, use: writes}
             exp_annotations:
               summary: 'n1 rejects requests: its memory budget has no room for writes'
-              runbook: docs/CAPACITY.md#memory-of-a-node
+              runbook: docs/operating/CAPACITY.md#memory-of-a-node
   - interval: 1m
     input_series:
       - {series: 'quorate_catalog_age_seconds{instance="n1"}', values: '0+60x20'}
@@ -266,7 +266,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 has a stale catalog, and may miss revocations'
-              runbook: docs/OPERATIONS.md#a-catalog-is-stale
+              runbook: docs/operating/OPERATIONS.md#a-catalog-is-stale
   - interval: 1m
     input_series:
       - {series: 'quorate_clock_skew_seconds{instance="n1"}', values: '-1.5x20'}
@@ -278,7 +278,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'The clock of n1 differs from the cluster time by more than a second'
-              runbook: docs/OPERATIONS.md#a-clock-is-wrong
+              runbook: docs/operating/OPERATIONS.md#a-clock-is-wrong
   - interval: 1m
     input_series:
       - {series: 'quorate_clock_doubted_step_seconds{instance="n1"}', values: '-3600x20'}
@@ -290,7 +290,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'The cluster time has stepped at n1; check the clocks before you restart a node'
-              runbook: docs/OPERATIONS.md#a-clock-is-wrong
+              runbook: docs/operating/OPERATIONS.md#a-clock-is-wrong
   - interval: 1m
     input_series:
       - {series: 'quorate_tls_certificate_expiry_seconds{instance="n1"}', values: '86400x20'}
@@ -301,7 +301,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'The certificate chain of n1 expires in 23h 45m 0s'
-              runbook: docs/ACCESS.md#renew-certificates
+              runbook: docs/operating/ACCESS.md#renew-certificates
   - interval: 1m
     input_series:
       - {series: 'quorate_tls_files_refused{instance="n1"}', values: '1x20'}
@@ -312,7 +312,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 can''t use its new certificate, and goes on with the old one'
-              runbook: docs/ACCESS.md#renew-certificates
+              runbook: docs/operating/ACCESS.md#renew-certificates
   - interval: 1m
     input_series:
       - {series: 'quorate_job_stalled_seconds{instance="n1"}', values: '0+60x40'}
@@ -327,7 +327,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'A job has made no progress for 35m 0s'
-              runbook: docs/OPERATIONS.md#a-job-does-not-end
+              runbook: docs/operating/OPERATIONS.md#a-job-does-not-end
   - interval: 1m
     input_series:
       - {series: 'quorate_group_txn_oldest_intent_seconds{instance="n1",group="g2"}', values: '0+60x5'}
@@ -343,7 +343,7 @@ tests:
           - exp_labels: {severity: warning, group: g2}
             exp_annotations:
               summary: 'A transaction has locked keys in g2 for 2m 0s'
-              runbook: docs/OPERATIONS.md#keys-stay-locked
+              runbook: docs/operating/OPERATIONS.md#keys-stay-locked
   - interval: 1m
     input_series:
       - {series: 'quorate_backup_overdue_seconds{instance="n1"}', values: '4000x20'}
@@ -354,7 +354,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'A scheduled backup should have begun 1h 6m 40s ago'
-              runbook: docs/BACKUP.md#findings
+              runbook: docs/operating/BACKUP.md#findings
   - interval: 1m
     input_series:
       - {series: 'quorate_backup_failed_schedules{instance="n1"}', values: '2x20'}
@@ -365,7 +365,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'The last scheduled backup of 2 tenants failed'
-              runbook: docs/BACKUP.md#findings
+              runbook: docs/operating/BACKUP.md#findings
   - interval: 1m
     input_series:
       - {series: 'quorate_backup_archive_lag_seconds{instance="n1"}', values: '1000x20'}
@@ -376,7 +376,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'Changes of the last 16m 40s can''t be restored'
-              runbook: docs/BACKUP.md#findings
+              runbook: docs/operating/BACKUP.md#findings
   - interval: 1m
     input_series:
       - {series: 'quorate_broken_links{instance="n1"}', values: '1x5'}
@@ -388,7 +388,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 reaches a running node only through another node'
-              runbook: docs/OPERATIONS.md#a-link-is-broken
+              runbook: docs/operating/OPERATIONS.md#a-link-is-broken
   - interval: 1m
     input_series:
       - {series: 'quorate_erasure_overdue_seconds{instance="n1"}', values: '1000x20'}
@@ -412,4 +412,4 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'API keys that expire soon: 2'
-              runbook: docs/TENANTS.md#an-api-key-expires
+              runbook: docs/using/TENANTS.md#an-api-key-expires

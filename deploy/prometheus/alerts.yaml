@@ -10,14 +10,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} does not respond'
-          runbook: docs/OPERATIONS.md#a-node-is-lost
+          runbook: docs/operating/OPERATIONS.md#a-node-is-lost
       - alert: QuorateClusterDown
         expr: 'sum by (cluster, namespace, job) (up{job=~"quorate.*"}) == 0'
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: 'No process of {{ $labels.job }} responds'
-          runbook: docs/OPERATIONS.md#what-is-wrong
+          runbook: docs/operating/OPERATIONS.md#what-is-wrong
       - alert: QuorateTargetsMissing
         # With service discovery, the series of a deleted pod disappears instead of becoming 0. The first half finds a job that had
         # targets in the last day. The second half finds nodes without any gateway, for however long.
@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Prometheus finds no process of {{ $labels.job }}'
-          runbook: docs/OPERATIONS.md#what-is-wrong
+          runbook: docs/operating/OPERATIONS.md#what-is-wrong
       - alert: QuorateGroupWithoutLeader
         # A group counts if at least half of the nodes have it in their catalogs, since a node that is cut off still lists a removed
         # group. If no node reports a catalog, the groups of the last day count. A cluster without targets was taken down.
@@ -50,159 +50,159 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Raft group {{ $labels.group }} serves neither reads nor writes'
-          runbook: docs/OPERATIONS.md#a-majority-is-lost
+          runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
       - alert: QuorateLinkBroken
         expr: 'quorate_broken_links > 0'
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} reaches a running node only through another node'
-          runbook: docs/OPERATIONS.md#a-link-is-broken
+          runbook: docs/operating/OPERATIONS.md#a-link-is-broken
       - alert: QuorateReplicaFailed
         expr: 'quorate_failed_replicas > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'Replicas on {{ $labels.instance }} have stopped serving'
-          runbook: docs/OPERATIONS.md#a-replica-is-damaged
+          runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
       - alert: QuorateShardsLost
         expr: 'max by (cluster, namespace) (quorate_damaged_tenants) > 0'
         labels: {severity: critical}
         annotations:
           summary: 'A recovery has lost shards of tenants, which do not serve'
-          runbook: docs/OPERATIONS.md#a-tenant-has-lost-shards
+          runbook: docs/operating/OPERATIONS.md#a-tenant-has-lost-shards
       - alert: QuorateDamageFound
         expr: 'increase(quorate_damage_found_total[1h]) > 0'
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has found damage in its {{ $labels.file }} files; check its disk and memory'
-          runbook: docs/OPERATIONS.md#a-replica-is-damaged
+          runbook: docs/operating/OPERATIONS.md#a-replica-is-damaged
       - alert: QuorateReplicaBehind
         expr: 'max by (cluster, namespace, group) (quorate_group_applied_index_total) - on (cluster, namespace, group) group_right quorate_group_applied_index_total > 100000'
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: 'The replica of {{ $labels.group }} on {{ $labels.instance }} is far behind'
-          runbook: docs/OPERATIONS.md#what-is-wrong
+          runbook: docs/operating/OPERATIONS.md#what-is-wrong
       - alert: QuorateDiskFillsUp
         expr: 'quorate_disk_free_bytes / quorate_disk_total_bytes < 0.15'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has less than 15 % of its disk left'
-          runbook: docs/OPERATIONS.md#a-disk-is-full
+          runbook: docs/operating/OPERATIONS.md#a-disk-is-full
       - alert: QuorateErrors
         expr: 'sum by (cluster, namespace) (rate(quorate_gateway_requests_total{status="5xx"}[5m])) / sum by (cluster, namespace) (rate(quorate_gateway_requests_total[5m])) > 0.01'
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: 'More than 1 % of all requests fail'
-          runbook: docs/OPERATIONS.md#what-is-wrong
+          runbook: docs/operating/OPERATIONS.md#what-is-wrong
       - alert: QuorateSlowWrites
         expr: 'histogram_quantile(0.99, sum by (cluster, namespace, le) (rate(quorate_gateway_request_duration_seconds_bucket{route="kv_write"}[5m]))) > 0.5'
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: 'One write in a hundred takes longer than 0.5 s'
-          runbook: docs/OPERATIONS.md#requests-are-slow
+          runbook: docs/operating/OPERATIONS.md#requests-are-slow
       - alert: QuorateSlowDisk
         expr: 'histogram_quantile(0.99, sum by (cluster, namespace, instance, le) (rate(quorate_log_sync_duration_seconds_bucket[5m]))) > 0.1'
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} takes longer than 0.1 s to write its log to disk'
-          runbook: docs/OPERATIONS.md#requests-are-slow
+          runbook: docs/operating/OPERATIONS.md#requests-are-slow
       - alert: QuorateRequestsRejected
         expr: 'sum by (cluster, namespace, queue) (rate(quorate_gateway_queue_refused_total[5m])) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'Gateways reject requests: the queue {{ $labels.queue }} is full'
-          runbook: docs/OPERATIONS.md#requests-are-slow
+          runbook: docs/operating/OPERATIONS.md#requests-are-slow
       - alert: QuorateMemoryBudgetFull
         expr: 'rate(quorate_memory_rejections_total{use=~"writes|responses|watches|leases"}[5m]) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} rejects requests: its memory budget has no room for {{ $labels.use }}'
-          runbook: docs/CAPACITY.md#memory-of-a-node
+          runbook: docs/operating/CAPACITY.md#memory-of-a-node
       - alert: QuorateCatalogStale
         expr: 'quorate_catalog_age_seconds > 10'
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has a stale catalog, and may miss revocations'
-          runbook: docs/OPERATIONS.md#a-catalog-is-stale
+          runbook: docs/operating/OPERATIONS.md#a-catalog-is-stale
       - alert: QuorateClockSkew
         expr: 'abs(quorate_clock_skew_seconds) > 1'
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: 'The clock of {{ $labels.instance }} differs from the cluster time by more than a second'
-          runbook: docs/OPERATIONS.md#a-clock-is-wrong
+          runbook: docs/operating/OPERATIONS.md#a-clock-is-wrong
       - alert: QuorateClockInDoubt
         expr: 'abs(quorate_clock_doubted_step_seconds) >= 600'
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: 'The cluster time has stepped at {{ $labels.instance }}; check the clocks before you restart a node'
-          runbook: docs/OPERATIONS.md#a-clock-is-wrong
+          runbook: docs/operating/OPERATIONS.md#a-clock-is-wrong
       - alert: QuorateApiKeyExpires
         expr: 'max by (cluster, namespace) (quorate_api_keys_expiring) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'API keys that expire soon: {{ $value }}'
-          runbook: docs/TENANTS.md#an-api-key-expires
+          runbook: docs/using/TENANTS.md#an-api-key-expires
       - alert: QuorateCertificateExpires
         expr: 'quorate_tls_certificate_expiry_seconds - time() < 14 * 86400'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'The certificate chain of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
-          runbook: docs/ACCESS.md#renew-certificates
+          runbook: docs/operating/ACCESS.md#renew-certificates
       - alert: QuorateCertificateRejected
         expr: 'quorate_tls_files_refused == 1'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} can''t use its new certificate, and goes on with the old one'
-          runbook: docs/ACCESS.md#renew-certificates
+          runbook: docs/operating/ACCESS.md#renew-certificates
       - alert: QuorateJobStalled
         expr: 'max by (cluster, namespace) (quorate_job_stalled_seconds) > 1800'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'A job has made no progress for {{ $value | humanizeDuration }}'
-          runbook: docs/OPERATIONS.md#a-job-does-not-end
+          runbook: docs/operating/OPERATIONS.md#a-job-does-not-end
       - alert: QuorateLocksStuck
         expr: 'max by (cluster, namespace, group) (quorate_group_txn_oldest_intent_seconds) > 10'
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: 'A transaction has locked keys in {{ $labels.group }} for {{ $value | humanizeDuration }}'
-          runbook: docs/OPERATIONS.md#keys-stay-locked
+          runbook: docs/operating/OPERATIONS.md#keys-stay-locked
       - alert: QuorateBackupOverdue
         expr: 'max by (cluster, namespace) (quorate_backup_overdue_seconds) > 3600'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'A scheduled backup should have begun {{ $value | humanizeDuration }} ago'
-          runbook: docs/BACKUP.md#findings
+          runbook: docs/operating/BACKUP.md#findings
       - alert: QuorateBackupFailed
         expr: 'max by (cluster, namespace) (quorate_backup_failed_schedules) > 0'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'The last scheduled backup of {{ $value }} tenants failed'
-          runbook: docs/BACKUP.md#findings
+          runbook: docs/operating/BACKUP.md#findings
       - alert: QuorateArchiveBehind
         expr: 'max by (cluster, namespace) (quorate_backup_archive_lag_seconds) > 900'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'Changes of the last {{ $value | humanizeDuration }} can''t be restored'
-          runbook: docs/BACKUP.md#findings
+          runbook: docs/operating/BACKUP.md#findings
       - alert: QuorateErasureOverdue
         expr: 'quorate_erasure_overdue_seconds > 0'
         for: 5m

@@ -1,4 +1,4 @@
-# Reads the metrics of a cluster that was installed as docs/INSTALL.md says, whose certs/ca.pem is beside this file.
+# Reads the metrics of a cluster that was installed as docs/operating/INSTALL.md says, whose certs/ca.pem is beside this file.
 # Add nodes here when they join the cluster, and remove them when they leave it.
 global: {scrape_interval: 15s}
 rule_files: [alerts.yaml]

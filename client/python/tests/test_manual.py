@@ -7,7 +7,7 @@ ROOT = Path(__file__).parents[3]
 
 
 def test_the_tutorial_prints_what_it_says(quorate_tenant, capsys):
-    tutorial = (ROOT / "docs/PYTHON.md").read_text().split("\n## Tutorial\n")[1]
+    tutorial = (ROOT / "docs/using/PYTHON.md").read_text().split("\n## Tutorial\n")[1]
     code = "".join(re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL))
     exec(code, {})
     assert capsys.readouterr().out.splitlines() == re.findall(r"# prints (.*)", code) != []

@@ -26,7 +26,7 @@
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $node }}
 {{- if lt $replicas (sub (int .spec.replicas) 1) }}
-{{- fail (printf "nodes.replicas can't fall from %d to %d at once, because a group could lose its quorum: drain and remove one node at a time, as docs/KUBERNETES.md describes" (int .spec.replicas) $replicas) }}
+{{- fail (printf "nodes.replicas can't fall from %d to %d at once, because a group could lose its quorum: drain and remove one node at a time, as docs/operating/KUBERNETES.md describes" (int .spec.replicas) $replicas) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-# A gateway. All keys: docs/CONFIGURATION.md
+# A gateway. All keys: docs/reference/SETTINGS.md
 cluster: {name: prod, secret_file: cluster.secret, master_key_file: master.key}
 gateway: {listen: "10.0.0.1:8443", metrics_listen: "10.0.0.1:8201"}
 nodes: ["10.0.0.1:7101", "10.0.0.2:7101", "10.0.0.3:7101"]

@@ -1,4 +1,4 @@
-# A storage node. All keys: docs/CONFIGURATION.md
+# A storage node. All keys: docs/reference/SETTINGS.md
 cluster: {name: prod, secret_file: cluster.secret, master_key_file: master.key}
 node:
   id: n1

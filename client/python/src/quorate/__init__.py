@@ -1,4 +1,4 @@
-"""A client of the Quorate key-value store. Start with `Client`; docs/PYTHON.md is the guide."""
+"""A client of the Quorate key-value store. The guide is docs/using/PYTHON.md."""
 
 from . import compare, op
 from ._client import Client

@@ -1,4 +1,4 @@
-"""Keeps a live map current, as "Keep a copy of a prefix" in docs/COORDINATION.md describes."""
+"""Keeps a live map current. See "Keep a copy of a prefix" in docs/reference/COORDINATION.md."""
 
 import logging
 import threading

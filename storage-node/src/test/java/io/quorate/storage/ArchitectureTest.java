@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The directions between packages, as docs/ARCHITECTURE.md has them. */
+/** The directions between packages, as docs/internals/ARCHITECTURE.md has them. */
 @AnalyzeClasses(packages = "io.quorate.storage", importOptions = ArchitectureTest.MainClasses.class)
 class ArchitectureTest {
 

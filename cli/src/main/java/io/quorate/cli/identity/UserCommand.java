@@ -210,7 +210,7 @@ public final class UserCommand extends CommandGroup {
     if (user.oneTimePassword() != null) {
       if (shell.out().checkError()) {
         throw CliException.error(
-            "the one-time password of %s is set, but could not be printed; reset it again, as \"A password is lost\" in docs/ACCESS.md describes"
+            "the one-time password of %s is set, but could not be printed; reset it again, as \"A password is lost\" in docs/operating/ACCESS.md describes"
                 .formatted(user.username()));
       }
       shell.say(

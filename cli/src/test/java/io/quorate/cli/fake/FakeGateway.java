@@ -29,9 +29,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gateway over a map in memory that keeps the contract of docs/API.md as far as the CLI uses it:
- * sign-in, single keys with conditions, counters, appends, transactions, leases, pages at one
- * moment, batches, and scripted staff routes.
+ * A gateway over a map in memory that keeps the contract of docs/reference/API.md as far as the CLI
+ * uses it: sign-in, single keys with conditions, counters, appends, transactions, leases, pages at
+ * one moment, batches, and scripted staff routes.
  */
 public final class FakeGateway implements AutoCloseable {
   public static final String PASSWORD = "correct horse";

@@ -1,5 +1,5 @@
 /**
- * Quorate for Spring Boot 3 and 4; docs/SPRING.md is the guide.
+ * Quorate for Spring Boot 3 and 4; docs/using/SPRING.md is the guide.
  *
  * <p>An import reads its folders once, and leaves nothing open. A bean then follows them for as
  * long as the application context runs. So a failed start has nothing to close, and no class needs

@@ -18,7 +18,7 @@ final class PropertyMetadataTest {
   void theMetadataAndTheGuideHaveEachPropertyWithItsDefault() throws IOException {
     Map<String, String> declared = new TreeMap<>();
     collect("quorate", QuorateProperties.class, declared);
-    String guide = Files.readString(Path.of("../../docs/SPRING.md"));
+    String guide = Files.readString(Path.of("../../docs/using/SPRING.md"));
     declared.forEach(
         (name, value) ->
             assertThat(guide)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** {@code /v1/kv/{key}} as it travels, against the contract of docs/API.md. */
+/** {@code /v1/kv/{key}} as it travels, against the contract of docs/reference/API.md. */
 final class KeyRoutesTest {
   private static EdgeFixture edge;
 

@@ -37,7 +37,7 @@ class ErrorCodeTest {
   @Test
   void theTableOfTheInterfacesIsTheEnum() throws IOException {
     List<String> documented =
-        Files.readAllLines(Path.of("..", "docs", "API.md")).stream()
+        Files.readAllLines(Path.of("..", "docs", "reference/API.md")).stream()
             .map(ROW::matcher)
             .filter(Matcher::matches)
             .map(row -> String.join(" ", row.group(1), row.group(2), row.group(3), row.group(4)))

@@ -5,7 +5,7 @@ import io.quorate.system.harness.ResultTable;
 /** A benchmark that reports figures, and has no limit that they must meet. */
 abstract class Benchmark extends BenchmarkCommand {
   /** The page of the manual that has the comparisons with etcd. */
-  static final String PAGE = "BENCHMARKS.md";
+  static final String PAGE = "internals/BENCHMARKS.md";
 
   static void print(ResultTable table) {
     System.out.println("\n" + table.text("The benchmark has finished."));

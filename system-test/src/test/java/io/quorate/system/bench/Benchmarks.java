@@ -7,7 +7,7 @@ import picocli.CommandLine;
 @CommandLine.Command(
     name = "system-test/bench",
     description = {
-      "Run a benchmark. The method is in docs/BENCHMARKS.md.",
+      "Run a benchmark. The method is in docs/internals/BENCHMARKS.md.",
       "The deadline is 30 minutes, or 180 if arguments select what is measured."
     },
     subcommands = {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** The result of a run, as docs/RELIABILITY.md shows it. */
+/** The result of a run, as docs/internals/RELIABILITY.md shows it. */
 final class FaultReport {
   private final RunResult result;
   private final List<RunResult.Stretch> rounds;

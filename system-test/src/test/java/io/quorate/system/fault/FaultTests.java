@@ -9,7 +9,7 @@ import picocli.CommandLine;
     name = "system-test/fault",
     description = {
       "Run a cluster under load and faults, and check what its clients saw. Needs root.",
-      "Exits with 1 if a check fails. The results are in docs/RELIABILITY.md.",
+      "Exits with 1 if a check fails. The results are in docs/internals/RELIABILITY.md.",
       "The deadline is 60 minutes, or 15 more than twice --minutes."
     },
     subcommands = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
     name = "leader-kills",
     description = "Kill a group's leader many times (15 minutes).")
 final class LeaderKills extends FaultCommand {
-  @Mixin final ResultPage page = new ResultPage("RELIABILITY.md");
+  @Mixin final ResultPage page = new ResultPage("internals/RELIABILITY.md");
   @Mixin final LoadRate rate = new LoadRate();
 
   @Option(names = "--kills", paramLabel = "N", description = "Leaders to kill (${DEFAULT-VALUE}).")

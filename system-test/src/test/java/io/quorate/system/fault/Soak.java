@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 final class Soak extends FaultCommand {
   private static final double OVERLAPPING_SLOTS = 0.25;
 
-  @Mixin final ResultPage page = new ResultPage("RELIABILITY.md");
+  @Mixin final ResultPage page = new ResultPage("internals/RELIABILITY.md");
   @Mixin final LoadRate rate = new LoadRate();
 
   @Option(

@@ -246,7 +246,7 @@ final class TenantsAsCodeIT {
   @Test
   void theGuideOnboardsATeam() throws Exception {
     try (DevCluster own = start("onboarding");
-        Runbook runbook = new Runbook(own, "docs/ONBOARDING.md")) {
+        Runbook runbook = new Runbook(own, "docs/operating/ONBOARDING.md")) {
       runbook.command("quorate context use system@" + own.url().getAuthority());
       assertThat(runbook.run("With commands", "With files")).contains("No changes");
     }

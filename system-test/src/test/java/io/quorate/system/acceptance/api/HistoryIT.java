@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Reads of past revisions, compaction and history windows, as docs/API.md describes them. */
+/**
+ * Reads of past revisions, compaction and history windows, as docs/reference/API.md describes them.
+ */
 @Order(16)
 @ExtendWith(SharedCluster.class)
 final class HistoryIT {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Transactions, counters and appends: what docs/API.md promises. */
+/** Transactions, counters and appends: what docs/reference/API.md promises. */
 @Order(15)
 @ExtendWith(SharedCluster.class)
 final class TxnIT {

@@ -17,7 +17,7 @@ final class AdminActionGuideTest {
 
   @Test
   void eachPieceStandsInTheFileThatItNames() throws IOException {
-    String guide = Files.readString(ROOT.resolve("docs/HACKING.md"));
+    String guide = Files.readString(ROOT.resolve("docs/internals/CONTRIBUTING.md"));
     int pieces = 0;
     for (Matcher found = PIECE.matcher(guide); found.find(); pieces++) {
       String source = Files.readString(ROOT.resolve(found.group(1)));

@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs docs/BACKUP.md on one node. {@link ClusterRebuildIT} runs its restore of a cluster. */
+/**
+ * Runs docs/operating/BACKUP.md on one node. {@link ClusterRebuildIT} runs its restore of a
+ * cluster.
+ */
 @LongTest(seconds = 100)
 final class BackupGuideIT {
   @Test
@@ -16,7 +19,7 @@ final class BackupGuideIT {
     Map<String, String> archive = Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "1000");
     DevCluster.Options options = new DevCluster.Options(1, 2, archive, false);
     try (DevCluster cluster = DevCluster.start("backup-guide", options.forBusyMachine());
-        Runbook runbook = new Runbook(cluster, "docs/BACKUP.md")) {
+        Runbook runbook = new Runbook(cluster, "docs/operating/BACKUP.md")) {
       runbook.replace(" BACKUP", () -> " " + newestBackup(runbook, "default"));
       runbook.replace("CLUSTER_BACKUP", () -> newestBackup(runbook, "system"));
       runbook.replace("2026-12-31T14:05:00Z", () -> Instant.now().toString());
@@ -36,7 +39,7 @@ final class BackupGuideIT {
       runbook.run("Restore to a time", "Read a store without a cluster", "Delete a backup");
       assertThat(runbook.directory().resolve("keys.ndjson")).content().contains("greeting");
       assertThat(runbook.run("Practise a rebuild")).contains("hello");
-      // The way out of a cluster whose administrators are locked out, in docs/ACCESS.md.
+      // The way out of a cluster whose administrators are locked out, in docs/operating/ACCESS.md.
       runbook.command("quorate restore start BACKUP --into from-the-old-cluster");
     }
   }

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The section "Rebuild a lost cluster" of docs/BACKUP.md, with S3 and an archive. */
+/** The section "Rebuild a lost cluster" of docs/operating/BACKUP.md, with S3 and an archive. */
 @LongTest(seconds = 80)
 final class ClusterRebuildIT {
-  private static final String PAGE = "docs/BACKUP.md";
+  private static final String PAGE = "docs/operating/BACKUP.md";
 
   /** The only copy is in a bucket; the next cluster has other nodes and groups. */
   @Test

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The tables of docs/CONFIGURATION.md are made from the definitions that the processes read their
- * files by: {@code -Ddocs.write=true} regenerates them.
+ * The tables of docs/reference/SETTINGS.md are made from the definitions that the processes read
+ * their files by: {@code -Ddocs.write=true} regenerates them.
  */
 final class ConfigurationPageTest {
   private static final long MIB = 1L << 20;
@@ -34,7 +34,7 @@ final class ConfigurationPageTest {
   @ParameterizedTest
   @ValueSource(strings = {"all", "node", "gateway"})
   void hasEachKey(String part) throws IOException {
-    Path page = Distribution.find().root().resolve("docs/CONFIGURATION.md");
+    Path page = Distribution.find().root().resolve("docs/reference/SETTINGS.md");
     MarkedText table = new MarkedText(page, part);
     if (Boolean.getBoolean("docs.write")) {
       table.replace(table(settings(part)));

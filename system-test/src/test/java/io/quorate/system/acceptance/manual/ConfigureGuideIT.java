@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs docs/CONFIGURE.md with a real nginx, and with a history window of seconds. */
+/** Runs docs/using/CONFIGURE.md with a real nginx, and with a history window of seconds. */
 @SlowTest(seconds = 70)
 final class ConfigureGuideIT {
   private final List<BackgroundCommand> background = new ArrayList<>();
@@ -61,7 +61,7 @@ final class ConfigureGuideIT {
   }
 
   private Runbook reader(DevCluster cluster) throws Exception {
-    Runbook reader = new Runbook(cluster, "docs/CONFIGURE.md");
+    Runbook reader = new Runbook(cluster, "docs/using/CONFIGURE.md");
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + free.getLocalPort();
       reader.replace("127.0.0.1:8000", () -> address);

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The library is installed as docs/JAVA.md says, and works in its users' Maven projects. */
+/** The library is installed as docs/using/JAVA.md says, and works in its users' Maven projects. */
 @Order(18)
 @ExtendWith(SharedCluster.class)
 @SlowTest(seconds = 150)
 final class ConsumerProjectIT {
-  private static final String PAGE = "docs/JAVA.md";
+  private static final String PAGE = "docs/using/JAVA.md";
   private static final String SECTION = "A first program";
 
   /** The application has its own versions of the libraries that direct access uses. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs docs/GROUPS.md on the demo's cluster. */
+/** Runs docs/operating/GROUPS.md on the demo's cluster. */
 @LongTest(seconds = 100)
 final class GroupsGuideIT {
   @Test
@@ -18,7 +18,7 @@ final class GroupsGuideIT {
     DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false).forBusyMachine();
     try (DevCluster cluster =
             DevCluster.start("groups-guide", options, data -> {}, List.of("--demo"));
-        Runbook reader = new Runbook(cluster, "docs/GROUPS.md")) {
+        Runbook reader = new Runbook(cluster, "docs/operating/GROUPS.md")) {
       reader.checkPrints();
       reader.run(reader.sections().toArray(String[]::new));
 

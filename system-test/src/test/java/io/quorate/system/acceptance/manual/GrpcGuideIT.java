@@ -22,7 +22,7 @@ final class GrpcGuideIT {
     Programs.assume("grpcurl", "protoc", "go", "python3", "curl", "jq");
     var options = new DevCluster.Options(1, 2, Map.of(), false).forBusyMachine();
     try (DevCluster cluster = DevCluster.start("grpc-guide", options)) {
-      Runbook guide = new Runbook(cluster, "docs/GRPC.md");
+      Runbook guide = new Runbook(cluster, "docs/using/GRPC.md");
       assertThat(guide.sections()).containsExactly(GATEWAY, STUBS, NODE);
       for (String folder : List.of("docs", "proto")) {
         Files.createSymbolicLink(

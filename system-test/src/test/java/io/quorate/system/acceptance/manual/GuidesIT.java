@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class GuidesIT {
   /** The README is last, because its tour stops the cluster. */
   private static final List<String> PAGES =
-      List.of("docs/DEVELOPING.md", "docs/TENANTS.md", "README.md");
+      List.of("docs/using/GETTING-STARTED.md", "docs/using/TENANTS.md", "README.md");
 
   @Test
   void eachPageDoesWhatItSays() throws Exception {

@@ -101,7 +101,7 @@ final class JobQueueIT {
   /** Starts a worker, and returns the file of its output. */
   private Path start(Duration perJob) throws IOException, InterruptedException {
     List<String> recipe =
-        ManualPage.read("docs/DEVELOPING.md").section("A job queue").code("python");
+        ManualPage.read("docs/using/GETTING-STARTED.md").section("A job queue").code("python");
     Path log = Files.createTempFile(directory, "worker", ".log");
     String program = String.join("\n", recipe) + "\n" + OBSERVED.formatted(perJob.toMillis() / 1e3);
     ProcessBuilder worker =

@@ -26,7 +26,7 @@ import org.w3c.dom.Node;
 final class ManualLinksTest {
   private static final Path ROOT = Distribution.find().root();
   private static final Pattern MENTION =
-      Pattern.compile("\\b(docs/)?(?!DESIGN)[A-Z][A-Z-]+\\.md(#[\\w-]+)?");
+      Pattern.compile("\\b(docs/([a-z]+/)?)?(?!DESIGN)[A-Z][A-Z-]+\\.md(#[\\w-]+)?");
 
   @Test
   void inTheRepository() throws IOException {
@@ -53,7 +53,6 @@ final class ManualLinksTest {
         for (; mention.find(); mentions++) {
           String link = mention.group();
           if (!exists(Path.of("README.md"), link, any -> true)
-              && !exists(Path.of("docs/API.md"), link, any -> true)
               && !exists(Path.of("cli/REFERENCE.md"), link, any -> true)) {
             dead.add(file + ": " + link);
           }

@@ -43,7 +43,7 @@ final class PythonGuideIT {
   @ValueSource(strings = {"wheel", "git+"})
   void theServicePassesItsTests(String source, @TempDir Path service) throws Exception {
     Programs.assume("git");
-    ManualPage guide = ManualPage.read("docs/PYTHON.md");
+    ManualPage guide = ManualPage.read("docs/using/PYTHON.md");
     Files.write(service.resolve("shop.py"), guide.section("A first service").code("python"));
     Files.write(service.resolve("test_shop.py"), guide.section("Test the service").code("python"));
     List<String> install =

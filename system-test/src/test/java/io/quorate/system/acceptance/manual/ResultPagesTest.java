@@ -38,14 +38,14 @@ final class ResultPagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"BENCHMARKS.md", "RELIABILITY.md"})
+  @ValueSource(strings = {"internals/BENCHMARKS.md", "internals/RELIABILITY.md"})
   void pagesHaveNoTargetsVerdictsOrSeeds(String name) throws IOException {
     assertThat(page(name))
         .doesNotContainPattern("(?i)[ |](targets?|aim|met|verdicts?|seed \\d+)\\b");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"BENCHMARKS.md", "RELIABILITY.md"})
+  @ValueSource(strings = {"internals/BENCHMARKS.md", "internals/RELIABILITY.md"})
   void scriptsAcceptTheCommandsOnThePages(String name) throws IOException {
     List<MatchResult> commands = COMMAND.matcher(page(name)).results().toList();
     assertThat(commands).isNotEmpty();

@@ -60,7 +60,7 @@ public final class Runbook implements AutoCloseable {
   private final Map<Pattern, Step> steps = new LinkedHashMap<>();
   private final StringBuilder output = new StringBuilder();
 
-  /** The page is a path in the checkout, such as {@code docs/OPERATIONS.md}. */
+  /** The page is a path in the checkout, such as {@code docs/operating/OPERATIONS.md}. */
   public Runbook(DevCluster cluster, String page) throws Exception {
     this.cluster = cluster;
     Path root = cluster.distribution().root();

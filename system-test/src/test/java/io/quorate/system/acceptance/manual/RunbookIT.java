@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs docs/OPERATIONS.md on one cluster. For a lost node and a lost majority it runs the
+ * Runs docs/operating/OPERATIONS.md on one cluster. For a lost node and a lost majority it runs the
  * exercises, which have the commands of the steps and also cause the failures.
  */
 @LongTest(seconds = 200)
@@ -23,7 +23,7 @@ final class RunbookIT {
   void thePageDoesWhatItSays() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("runbook", options.forBusyMachine());
-        Runbook runbook = new Runbook(cluster, "docs/OPERATIONS.md")) {
+        Runbook runbook = new Runbook(cluster, "docs/operating/OPERATIONS.md")) {
       runbook.instead("^export PATH|^cd |ssh root@", notOnThisMachine -> {});
       runbook.instead(
           "--user admin$",

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The application of docs/SPRING.md is built, tested and run as that guide says. */
+/** The application of docs/using/SPRING.md is built, tested and run as that guide says. */
 @Order(18)
 @ExtendWith(SharedCluster.class)
 @SlowTest(seconds = 120)
 final class SpringGuideIT {
-  private static final String PAGE = "docs/SPRING.md";
+  private static final String PAGE = "docs/using/SPRING.md";
   private static final String SPRING_CLOUD =
       """
       <dependency>

@@ -45,7 +45,9 @@ final class TestServerIT {
       assertThat(owner.auth().whoami().roles()).containsExactly("owner");
 
       List<String> script =
-          ManualPage.read("docs/TESTING.md").section("A fixture for another language").code("sh");
+          ManualPage.read("docs/using/TESTING.md")
+              .section("A fixture for another language")
+              .code("sh");
       Map<String, String> address =
           Map.of("URL", server.get("url"), "OPERATOR_TOKEN", server.get("operator_token"));
       assertThat(

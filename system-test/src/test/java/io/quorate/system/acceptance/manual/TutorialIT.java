@@ -33,7 +33,10 @@ final class TutorialIT {
   @Test
   void theTutorialDoesWhatItSays() throws Exception {
     List<String> code =
-        ManualPage.read("docs/JAVA.md").section("Tutorial").withUrl(cluster.url()).code("java");
+        ManualPage.read("docs/using/JAVA.md")
+            .section("Tutorial")
+            .withUrl(cluster.url())
+            .code("java");
     List<String> prints =
         code.stream()
             .filter(line -> line.contains(PRINTS))

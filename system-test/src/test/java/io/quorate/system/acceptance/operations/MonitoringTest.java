@@ -20,7 +20,7 @@ final class MonitoringTest {
 
   @Test
   void metricsExist() throws IOException {
-    Set<String> known = found(METRIC, "docs/METRICS.md");
+    Set<String> known = found(METRIC, "docs/reference/METRICS.md");
     for (String file : List.of("deploy/prometheus/alerts.yaml", "deploy/grafana/quorate.json")) {
       assertThat(found(METRIC, file))
           .as(file)

@@ -16,7 +16,7 @@ final class LostDevPasswordIT {
   void aClusterWithAnEtcdPortStartsWithAWrongOrMissingPasswordFile() throws Exception {
     DevCluster.Options options = new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine();
     try (EtcdCluster etcd = EtcdCluster.start("lost-password", options);
-        Runbook shell = new Runbook(etcd.cluster(), "docs/ACCESS.md")) {
+        Runbook shell = new Runbook(etcd.cluster(), "docs/operating/ACCESS.md")) {
       String start = "quorate dev --detach --data " + etcd.cluster().data();
 
       shell.command("echo an outdated password > data/admin.password");

@@ -61,10 +61,13 @@ final class TlsIT {
     gateway = new Port(cluster.url().getPort());
   }
 
-  /** The tables of docs/METRICS.md are what processes say; {@code -Ddocs.write=true} makes them. */
+  /**
+   * The tables of docs/reference/METRICS.md are what processes say; {@code -Ddocs.write=true} makes
+   * them.
+   */
   @Test
   void metricsAreDocumented() throws IOException, InterruptedException {
-    Path page = cluster.distribution().root().resolve("docs/METRICS.md");
+    Path page = cluster.distribution().root().resolve("docs/reference/METRICS.md");
     JsonNode processes = Json.parse(Files.readString(cluster.data().resolve("cluster.json")));
     for (Map.Entry<String, JsonNode> process :
         Map.of("node", processes.at("/nodes/0"), "gateway", processes.at("/gateway")).entrySet()) {

@@ -130,10 +130,11 @@ final class DemoIT {
       }
       // The Java guide reads the API key from a file, and the Python guide the URL from a variable.
       assertInGuide(
-          "JAVA.md", example(screen, "Java").replace("System.getenv(\"QUORATE_TOKEN\"));", ""));
-      assertInGuide("SPRING.md", example(screen, "Spring Boot"));
+          "using/JAVA.md",
+          example(screen, "Java").replace("System.getenv(\"QUORATE_TOKEN\"));", ""));
+      assertInGuide("using/SPRING.md", example(screen, "Spring Boot"));
       assertInGuide(
-          "PYTHON.md", example(screen, "Python").replace("\"" + cluster.url() + "\"", ""));
+          "using/PYTHON.md", example(screen, "Python").replace("\"" + cluster.url() + "\"", ""));
       assertThat(screen.shoot("connect").axe()).isEmpty();
     }
   }

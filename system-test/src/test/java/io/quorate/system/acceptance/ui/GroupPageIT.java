@@ -26,8 +26,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * An operator's tasks on a group of the demo's cluster, in a browser. With {@code
- * -Dui.screenshots=true}, this class takes the pictures of docs/GROUPS.md. The test that removes a
- * group runs last.
+ * -Dui.screenshots=true}, this class takes the pictures of docs/operating/GROUPS.md. The test that
+ * removes a group runs last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SlowTest(seconds = 120)

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
     name = "increments",
     description = "Retry increments while leaders, gateways and clients are killed (8 minutes).")
 public final class Increments extends FaultCommand {
-  @Mixin final ResultPage page = new ResultPage("RELIABILITY.md");
+  @Mixin final ResultPage page = new ResultPage("internals/RELIABILITY.md");
 
   @Option(
       names = "--increments",

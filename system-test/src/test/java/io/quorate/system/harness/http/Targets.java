@@ -3,7 +3,7 @@ package io.quorate.system.harness.http;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Request targets of docs/API.md. */
+/** Request targets of docs/reference/API.md. */
 public final class Targets {
   private static final String UNRESERVED =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/";

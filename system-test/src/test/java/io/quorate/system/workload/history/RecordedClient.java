@@ -17,8 +17,8 @@ import java.util.List;
  * A client that sends each operation once and records its result.
  *
  * <p>A write counts as not applied only after a refused connection, or an error code for which
- * docs/API.md guarantees that. A 500, a 504, a timeout and a reset have an unknown outcome. Any
- * response that the API does not specify fails the test.
+ * docs/reference/API.md guarantees that. A 500, a 504, a timeout and a reset have an unknown
+ * outcome. Any response that the API does not specify fails the test.
  *
  * <p>For one thread.
  */
