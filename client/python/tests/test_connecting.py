@@ -39,11 +39,24 @@ def test_only_the_given_authority_is_trusted(scripted, tmp_path, monkeypatch):
 
 def test_a_server_that_fails_to_start_shows_its_log(tmp_path, monkeypatch):
     program = tmp_path / "broken"
-    program.write_text("#!/bin/sh\necho no Java >&2\n")
+    program.write_text("#!/bin/sh\necho no Java >&2\nexit 7\n")
     program.chmod(0o755)
     monkeypatch.setenv("QUORATE_COMMAND", str(program))
-    with pytest.raises(RuntimeError, match="no Java"), testing.server():
+    with pytest.raises(RuntimeError, match="status 7\nno Java"), testing.server():
         pass
+
+
+def test_a_directory_is_no_launcher(tmp_path, monkeypatch):
+    monkeypatch.setenv("QUORATE_COMMAND", str(tmp_path))
+    with pytest.raises(RuntimeError, match="is a directory"), testing.server():
+        pass
+
+
+def test_a_wrong_path_is_no_empty_store(quorate_tenant):
+    with quorate.Client(quorate_tenant.url + "/v1", timeout=PATIENCE) as client:
+        for call in (client.get, client.delete):
+            with pytest.raises(quorate.QuorateError, match="check the gateway's URL"):
+                call("a")
 
 
 def test_tenants_are_separate(client, quorate_server):
@@ -59,7 +72,7 @@ def test_closing_the_client_closes_what_it_opened(client):
     with quorate.Client(timeout=PATIENCE) as other:
         other.lock("job", ttl=600)
         watch, config = other.watch("a/"), other.live_map("a/")
-    client.lock("job", wait=0)
+    client.lock("job", ttl=600, wait=0)
     assert list(watch) == []
     assert config.failure.code == "closed"
     with pytest.raises(quorate.QuorateError, match="closed"):

@@ -68,7 +68,7 @@ def test_each_comparison_and_operation(client):
     lease = client.lease(600)
     _, written, number, rows = client.transaction(
         then=[
-            op.put("a", "1", lease=lease.id),
+            op.put("a", "1", lease=lease),
             op.append("a", "0"),
             op.increment("a", 2),
             op.scan("a", limit=5),
@@ -84,6 +84,7 @@ def test_each_comparison_and_operation(client):
         compare.create_revision("a", "=", written.create_revision),
         compare.mod_revision("a", "=", written.mod_revision),
         compare.lease("a", lease.id),
+        compare.lease("a", lease),
         compare.count("a", "=", 1),
         compare.digest("a", rows.digest),
     ]
@@ -94,6 +95,12 @@ def test_each_comparison_and_operation(client):
     failed = client.transaction(when=when, otherwise=[op.get("a")])
     assert not failed
     assert failed.results == (None,)
+
+
+def test_a_number_with_a_line_break_fails_every_comparison(client):
+    client.put("n", "10\n")
+    for relation in ("=", "!="):
+        assert not client.transaction(when=[compare.number("n", relation, 10)], then=[op.get("n")])
 
 
 def test_a_transaction_reads_a_large_value(client):

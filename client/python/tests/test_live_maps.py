@@ -1,4 +1,5 @@
 import asyncio
+import math
 import threading
 from queue import Queue
 
@@ -82,3 +83,26 @@ def test_a_map_outlives_unexpected_exceptions(scripted):
         config.add_listener(cancel)
         loaded.set()
         eventually(lambda: set(config) == {"b"})
+
+
+def test_a_wait_ends_with_the_state_the_timeout_or_the_map(scripted):
+    waiting = threading.Event()
+    events = stream(progress(1), lambda _: waiting.wait(), change(2, "a"), progress(2), silence)
+    with scripted(page("1"), events).client().live_map("") as config:
+        with pytest.raises(TimeoutError):
+            config.wait_for(lambda state: "a" in state, 0.01)
+        snapshot = config.wait_for(lambda state: waiting.set() or "a" in state, math.inf)
+        assert config.get(b"a") == snapshot.get(b"a") == config["a"]
+        with pytest.raises(quorate.QuorateError, match="closed"):
+            config.wait_for(lambda _: threading.Timer(0.01, config.close).start(), math.inf)
+
+
+def test_a_map_leaves_a_gateway_that_stays_unavailable(scripted):
+    first = scripted(
+        page("1", "a"),
+        stream(progress(1), progress(2, "unavailable"), progress(3, "unavailable"), silence),
+    )
+    second = scripted(stream(change(4, "b"), progress(4), silence))
+    with quorate.Client([first.url, second.url], "token", timeout=PATIENCE) as client:
+        client.live_map("").wait_for(lambda state: set(state) == {"a", "b"}, PATIENCE)
+    assert second.requests[0].path.endswith("after=3")

@@ -33,7 +33,8 @@ class SkippingClock:
 def test_a_lease_ends_its_keys(client):
     with client.lease(600) as lease:
         client.put("k", "v", lease=lease.id)
-        assert client.get("k").lease == lease.id
+        client.put("l", "v", lease=lease)
+        assert client.get("k").lease == client.get("l").lease == lease.id
     assert client.get("k") is None
     assert not lease.wait_lost()
 
@@ -112,3 +113,10 @@ def test_closing_the_client_is_a_loss_for_a_holder(scripted):
     with scripted(GRANTED).client() as client:
         lease = client.lease(600)
     assert lease.lost
+
+
+def test_a_lease_that_is_already_lost_is_not_returned(scripted, monkeypatch):
+    gateway = scripted(GRANTED)
+    monkeypatch.setattr("quorate._renewal.now", lambda: 600 * len(gateway.requests))
+    with pytest.raises(quorate.LeaseLostError):
+        gateway.client().lease(600)

@@ -3,20 +3,30 @@ import socket
 import time
 
 import pytest
-from fakes import PATIENCE, drop, problem, reply, silence, stream
+from fakes import PATIENCE, drop, eventually, problem, reply, silence, stream
 
 import quorate
+from quorate._gateways import Gateways
 
 
 @pytest.mark.parametrize(
     "failure", [drop, silence, reply("<html>", 502), problem(504, "outcome_unknown")]
 )
-def test_a_write_fails_over_with_its_idempotency_key(scripted, failure):
+def test_a_write_fails_over_with_its_idempotency_key(scripted, failure, monkeypatch):
     first, second = scripted(failure), scripted(reply(7))
-    timeout = 8 if failure is silence else PATIENCE
-    with quorate.Client(f"{first.url}, {second.url}/", "token", timeout=timeout) as client:
+    send = Gateways.send
+
+    def skip_the_silence(gateways, request):
+        assert request.extensions["timeout"]["read"] <= PATIENCE / 2
+        if failure is silence and request.url.port == first.server_port:
+            request.extensions["timeout"]["read"] = 0.01
+        return send(gateways, request)
+
+    monkeypatch.setattr(Gateways, "send", skip_the_silence)
+    with quorate.Client(f"{first.url}, {second.url}/", "token", timeout=PATIENCE) as client:
         assert client.increment("n") == 7
         client.increment("n")
+    eventually(lambda: first.requests)
     lost, retry, other = (r.headers["Idempotency-Key"] for r in first.requests + second.requests)
     assert lost == retry != other
 

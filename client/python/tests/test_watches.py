@@ -2,9 +2,10 @@ import threading
 import time
 
 import pytest
-from fakes import change, event, problem, progress, silence, stream
+from fakes import PATIENCE, change, event, problem, progress, silence, stream
 
 import quorate
+from quorate._gateways import Gateways
 
 
 def test_a_watch_has_puts_deletes_and_previous_records(client):
@@ -37,11 +38,27 @@ def test_a_revoked_token_ends_a_watch(scripted):
         next(gateway.client().watch())
 
 
-def test_an_idle_watch_outlasts_the_timeout_until_another_thread_closes_it(scripted):
+def test_an_idle_watch_outlasts_the_timeout_until_another_thread_closes_it(scripted, monkeypatch):
+    send = Gateways.send
+
+    def shorten_the_timeout_after_the_headers(gateways, request):
+        response = send(gateways, request)
+        request.extensions["timeout"]["read"] = 0.01
+        return response
+
+    monkeypatch.setattr(Gateways, "send", shorten_the_timeout_after_the_headers)
     gateway = scripted(stream(progress(1), silence))
-    watch = gateway.client(timeout=3).watch()
+    watch = gateway.client().watch()
     connections, start = len(gateway.requests), time.monotonic()
-    threading.Timer(2, watch.close).start()
+    threading.Timer(0.5, watch.close).start()
     assert list(watch) == []
     assert time.monotonic() - start < 40, "only the idle timeout woke the reader"
     assert len(gateway.requests) == connections
+
+
+def test_the_idle_timeout_replaces_that_of_the_call(scripted, monkeypatch):
+    monkeypatch.setattr("quorate._stream._IDLE_SECONDS", 0.01)
+    start = time.monotonic()
+    with pytest.raises(quorate.UnavailableError, match="lost its connection"):
+        scripted(stream(silence)).client(timeout=2 * PATIENCE).watch()
+    assert time.monotonic() - start < PATIENCE

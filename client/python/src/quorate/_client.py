@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from weakref import WeakValueDictionary
 
 from ._draft import Selection
-from ._encoding import Data, Query, to_bytes
+from ._encoding import Data, Query, require_seconds, to_bytes
 from ._gateways import Gateways
 from ._keys import Keys
 from ._lease import Lease
@@ -44,6 +44,9 @@ class Client(Keys, Resource):
             raise ValueError("no gateway: pass url, or set QUORATE_URL")
         if not secret:
             raise ValueError("no token: pass token, or set QUORATE_TOKEN")
+        if not (isinstance(secret, str) or callable(secret)):
+            raise TypeError(f"token must be a str or a function, not {type(secret).__name__}")
+        require_seconds("timeout", timeout)
         if not 0 < timeout < math.inf:
             raise ValueError(f"timeout must be a positive number of seconds, not {timeout}")
         gateways = Gateways(
@@ -94,6 +97,8 @@ class Client(Keys, Resource):
 
     def lock(self, name: str, *, ttl: float = 15, wait: float | None = None) -> Lock:
         """Acquires a lock, or raises `LockHeldError` after `wait` seconds. It is not reentrant."""
+        if wait is not None:
+            require_seconds("wait", wait)
         renewal = self._own(Renewal(self._transport, ttl, scope=b"locks/{%b}/" % to_bytes(name)))
         return Lock(self._transport, renewal, name, wait)
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from types import MappingProxyType
 
 from ._errors import QuorateError
 from ._records import Record
+from ._snapshot import Snapshot
 
 
 @dataclass(frozen=True)
@@ -69,6 +69,6 @@ class Draft:
             if not (before and after and before.value == after.value):
                 differences.append(Difference(name, before, after))
         if self._changed:
-            self._published = MappingProxyType(self._records.copy())
+            self._published = Snapshot(self._records)
             self._changed.clear()
         return Update(self._published, tuple(differences))

@@ -3,6 +3,7 @@
 import base64
 import math
 from collections.abc import Mapping
+from numbers import Real
 from typing import Any, TypeAlias
 from urllib.parse import quote
 
@@ -51,5 +52,18 @@ def to_query(parameters: Query) -> str:
     return f"?{query}" if query else ""
 
 
-def to_duration(seconds: float | None) -> str | None:
-    return None if seconds is None else f"{math.ceil(seconds * 1000)}ms"
+def require_seconds(name: str, seconds: object) -> None:
+    if not isinstance(seconds, Real):
+        raise TypeError(
+            f"{name} must be a number of seconds, such as 300 or a timedelta's total_seconds(),"
+            f" not {type(seconds).__name__}"
+        )
+
+
+def to_duration(seconds: float | None, name: str = "ttl") -> str | None:
+    if seconds is None:
+        return None
+    require_seconds(name, seconds)
+    if not math.isfinite(seconds):
+        raise ValueError(f"{name} must be finite, not {seconds}")
+    return f"{math.ceil(seconds * 1000)}ms"

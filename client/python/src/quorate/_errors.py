@@ -84,7 +84,11 @@ def from_problem(problem: Json, status: int) -> QuorateError:
     """Maps the error of one attempt. A proxy's response gets a code such as `http_502`."""
     code = str(problem.get("code", f"http_{status}"))
     kind = _BY_CODE.get(code) or _BY_STATUS.get(status, QuorateError)
-    error = kind(code, str(problem.get("detail", f"the server returned HTTP {status}")))
+    detail = str(problem.get("detail", f"the server returned HTTP {status}"))
+    # Only its text distinguishes this error from that of an absent key.
+    if (code, detail) == ("not_found", "there is no such route"):
+        code, detail = "http_404", f"{detail}; check the gateway's URL, which must not end in /v1"
+    error = kind(code, detail)
     error.status = status
     error.field = problem.get("field")
     error.request_id = problem.get("request_id")

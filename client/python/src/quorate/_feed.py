@@ -50,6 +50,8 @@ class Feed:
         self._failures = 0
         self._has_published = False
         self._settled = threading.Event()
+        self._changed = threading.Condition()
+        self._was_unavailable = False
 
     def load(self) -> None:
         """Starts, and waits for the first state."""
@@ -64,7 +66,21 @@ class Feed:
         threading.Thread(target=self._follow, name="quorate-live-map", daemon=True).start()
 
     def close(self) -> None:
-        self._stream.close()
+        # A forked child must not take the lock, which the fork may have copied while it was held.
+        if not self._stream.closed:
+            self._stream.close()
+            self._wake_waiters()
+
+    def wait_for_change(self, seen: State, seconds: float) -> None:
+        with self._changed:
+            self._changed.wait_for(
+                lambda: self.state is not seen or self._stream.closed,
+                min(seconds, threading.TIMEOUT_MAX),
+            )
+
+    def _wake_waiters(self) -> None:
+        with self._changed:
+            self._changed.notify_all()
 
     def _follow(self) -> None:
         while not self._stream.closed:
@@ -109,12 +125,17 @@ class Feed:
                 self._fail(UnavailableError("unavailable", "a revert or a restore writes the keys"))
             case "unavailable":
                 self._fail(UnavailableError("unavailable", data.get("detail", "a group is down")))
+                # A repetition comes a heartbeat later, so this gateway may be cut off.
+                if self._was_unavailable and self._stream.fail_over():
+                    self._is_resuming = True
+        self._was_unavailable = data["state"] == "unavailable" and not self._is_resuming
 
     def _publish(self, current_at: float) -> None:
         if self.state.failure:
             _logger.info("live map is current again prefix=%r", self._selection.prefix)
         update = self._draft.commit()
         self.state = State(update.snapshot, current_at)
+        self._wake_waiters()
         self._has_published = True
         self._failures = 0
         if update.differences:

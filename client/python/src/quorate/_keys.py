@@ -5,6 +5,7 @@ from functools import partial
 
 from ._encoding import Data, Query, to_bytes, to_duration, to_path
 from ._errors import QuorateError
+from ._lease import Lease, to_lease_id
 from ._records import Record, WriteResult, record_from_response, write_from_response
 from ._scan import Scan
 from ._transaction import Comparison, Operation, TransactionResult, commit
@@ -34,7 +35,7 @@ class Keys:
         value: Data,
         *,
         ttl: float | None = None,
-        lease: int | None = None,
+        lease: Lease | int | None = None,
         if_revision: int | None = None,
         if_absent: bool = False,
         if_exists: bool = False,
@@ -44,7 +45,10 @@ class Keys:
 
         `if_revision` is the key's expected `mod_revision`, or 0 if the key must be absent.
         """
-        query: Query = {"ttl": to_duration(ttl), "lease": lease}
+        query: Query = {
+            "ttl": to_duration(ttl),
+            "lease": None if lease is None else to_lease_id(lease),
+        }
         headers = _condition(if_revision, if_absent, if_exists)
         request = Request("PUT", _path(key), query, to_bytes(value), headers, once(idempotency_key))
         return self._transport.call(request, write_from_response)

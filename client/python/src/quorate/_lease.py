@@ -5,6 +5,7 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import TypeVar
 
+from ._encoding import require_seconds
 from ._errors import LeaseLostError
 from ._renewal import Renewal
 from ._resource import Resource
@@ -23,7 +24,7 @@ class Lease(Resource):
 
     @property
     def id(self) -> int:
-        """Pass it to a put as `lease`, and the key is deleted when the lease ends."""
+        """A put takes the lease or this id. Its key is then deleted when the lease ends."""
         return self._renewal.id
 
     @property
@@ -39,6 +40,8 @@ class Lease(Resource):
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the lease is lost or closed, or until the timeout, and returns `lost`."""
+        if timeout is not None:
+            require_seconds("timeout", timeout)
         return self._renewal.wait(timeout) is not None
 
     def on_lost(self, callback: Callable[[LeaseLostError], object]) -> None:
@@ -71,3 +74,11 @@ class Lease(Resource):
     def _raise_if_lost(self) -> None:
         if loss := self._renewal.loss():
             raise LeaseLostError(loss.code, loss.detail)
+
+
+def to_lease_id(lease: Lease | int) -> int:
+    if isinstance(lease, Lease):
+        return lease.id
+    if isinstance(lease, int):
+        return lease
+    raise TypeError(f"lease must be a Lease or its id, not {type(lease).__name__}")

@@ -4,14 +4,15 @@ import logging
 import os
 from collections.abc import Callable, ItemsView, Iterator, KeysView, Mapping, ValuesView
 from functools import partial
-from types import MappingProxyType
 
 from ._clock import now
 from ._draft import Selection, Update
+from ._encoding import require_seconds
 from ._errors import QuorateError
 from ._feed import Feed, State
 from ._records import Record
 from ._resource import Resource
+from ._snapshot import Snapshot
 from ._transport import Transport
 
 _logger = logging.getLogger("quorate")
@@ -28,7 +29,7 @@ class LiveMap(Resource, Mapping[str, Record]):
         self._listeners: list[Callable[[Update], object]] = []
         self._closed = False
         self._new_feed = partial(Feed, transport, selection, notify=self._notify)
-        self._feed = self._new_feed(State(MappingProxyType({}), now()))
+        self._feed = self._new_feed(State(Snapshot({}), now()))
         self._feeds_by_pid = {os.getpid(): self._feed}
         try:
             self._feed.load()
@@ -39,6 +40,24 @@ class LiveMap(Resource, Mapping[str, Record]):
     def snapshot(self) -> Mapping[str, Record]:
         """Returns one immutable state. Two reads of the map itself can see different states."""
         return self._state().records
+
+    def wait_for(
+        self, predicate: Callable[[Mapping[str, Record]], object], timeout: float
+    ) -> Mapping[str, Record]:
+        """Returns a snapshot that satisfies the predicate, or raises `TimeoutError`.
+
+        It can miss a short-lived state. A listener must not call it, because that blocks updates.
+        """
+        require_seconds("timeout", timeout)
+        deadline = now() + timeout
+        while not predicate((state := self._state()).records):
+            if self._closed:
+                raise QuorateError("closed", "the live map was closed")
+            if not now() < deadline:
+                reason = f"; it is not current: {state.failure}" if state.failure else ""
+                raise TimeoutError(f"the live map did not reach the state in {timeout} s{reason}")
+            self._feed.wait_for_change(state, deadline - now())
+        return state.records
 
     @property
     def age(self) -> float:

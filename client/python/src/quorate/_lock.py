@@ -58,7 +58,11 @@ class Lock(Lease):
             self.check()
             left = max(0, deadline - time.monotonic())
             poll = min(left, max_poll)
-            query: Query = {"lease": self.id, "wait": to_duration(poll), "keep": left > poll}
+            query: Query = {
+                "lease": self.id,
+                "wait": to_duration(poll, "wait"),
+                "keep": left > poll,
+            }
             try:
                 return transport.call(Request("POST", path, query, poll_seconds=poll), _holder)
             except LockHeldError:

@@ -8,12 +8,13 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ._clock import now
-from ._encoding import Json, to_duration, to_json
+from ._encoding import Json, require_seconds, to_duration, to_json
 from ._errors import LeaseLostError, QuorateError
 from ._resource import Resource
 from ._transport import Request, Transport, once
 
 _logger = logging.getLogger("quorate")
+_MAX_FIRST_RENEWALS = 3
 
 
 class Renewal(Resource):
@@ -27,6 +28,7 @@ class Renewal(Resource):
     """Runs after each renewal, and raises `LeaseLostError` if what the lease held is gone."""
 
     def __init__(self, transport: Transport, ttl: float, scope: bytes | None = None) -> None:
+        require_seconds("ttl", ttl)
         self._transport = transport
         self._ttl = ttl
         self._pid = os.getpid()
@@ -40,8 +42,11 @@ class Renewal(Resource):
         grant = Request("POST", "/v1/leases", body=body, idempotency_key=once())
         self.id = transport.call(grant, lambda response: int(response.json()["id"]))
         self._path = f"/v1/leases/{self.id}"
-        if self._remaining() < ttl / 2:  # Retries of the grant have used up the time.
-            self._renew(transport.timeout)
+        for _ in range(_MAX_FIRST_RENEWALS):
+            if self._remaining() < ttl / 2:  # Retries have used up the time.
+                self._renew(transport.timeout)
+        if loss := self.loss():
+            raise loss
         threading.Thread(target=self._run, name="quorate-lease", daemon=True).start()
 
     @property

@@ -27,6 +27,7 @@ class Stream:
         self.position = position
         self._transport = transport
         self._query = query
+        self._gateway = transport.gateways.current
         self._pid = os.getpid()
         self._closed = threading.Event()
         self._reading = threading.Lock()
@@ -51,6 +52,14 @@ class Stream:
     def pause(self, seconds: float) -> None:
         """Sleeps, unless the stream is closed."""
         self._closed.wait(seconds)
+
+    def fail_over(self) -> bool:
+        """Leaves the gateway, unless it is the only one, and returns whether it did."""
+        self._transport.gateways.failed(self._gateway)
+        if self._transport.gateways.current == self._gateway:
+            return False
+        self.disconnect()
+        return True
 
     def disconnect(self) -> None:
         response, self._response = self._response, None
@@ -93,4 +102,5 @@ class Stream:
         # The call's timeout applied to the headers. httpx reads this entry again for the body.
         response.request.extensions["timeout"]["read"] = _IDLE_SECONDS
         self._events = parse(response.iter_bytes())
+        self._gateway = self._transport.gateways.current
         self._response = response

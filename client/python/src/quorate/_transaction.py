@@ -63,6 +63,9 @@ def commit(
         results = tuple(step.decode(result[step.name]) for step, result in steps)
         return TransactionResult(reply["succeeded"], results)
 
+    _require_all("when", when, Comparison, "compare")
+    _require_all("then", then, Operation, "op")
+    _require_all("otherwise", otherwise, Operation, "op")
     body = {
         "compare": [comparison.members for comparison in when],
         "success": [{step.name: step.members} for step in then],
@@ -72,3 +75,12 @@ def commit(
     writes = any(step.name not in ("get", "range") for step in (*then, *otherwise))
     key = once(idempotency_key) if writes else None
     return transport.call(Request("POST", "/v1/txn", body=body, idempotency_key=key), decode)
+
+
+def _require_all(name: str, items: Sequence[object], kind: type, module: str) -> None:
+    for index, item in enumerate(items):
+        if not isinstance(item, kind):
+            raise TypeError(
+                f"{name}[{index}] must come from quorate.{module}, but is {type(item).__name__};"
+                " a method of the client runs at once, outside the transaction"
+            )

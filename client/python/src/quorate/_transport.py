@@ -141,6 +141,8 @@ class Transport:
 
 def _header(name: str, value: str) -> str:
     """Validates a header here, because the error of httpx would quote a secret."""
+    if not isinstance(value, str):
+        raise TypeError(f"the {name} must be a str, not {type(value).__name__}")
     if not (value and value.isascii() and value.isprintable() and value == value.strip()):
         raise ValueError(f"invalid {name}: it must be printable ASCII without outer spaces")
     return value

@@ -3,6 +3,7 @@
 from typing import Literal, TypeAlias
 
 from ._encoding import Data, to_json
+from ._lease import Lease, to_lease_id
 from ._transaction import Comparison
 
 Relation: TypeAlias = Literal["=", "!=", "<", "<=", ">", ">="]
@@ -46,9 +47,9 @@ def count(prefix: Data, relation: Relation, operand: int) -> Comparison:
     return Comparison({"prefix": to_json(prefix), "op": relation, "count": operand})
 
 
-def lease(key: Data, lease_id: int) -> Comparison:
+def lease(key: Data, lease: Lease | int) -> Comparison:
     """Holds if the key is attached to the lease."""
-    return Comparison({"key": to_json(key), "lease": str(lease_id)})
+    return Comparison({"key": to_json(key), "lease": str(to_lease_id(lease))})
 
 
 def digest(prefix: Data, expected: str) -> Comparison:

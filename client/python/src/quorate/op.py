@@ -3,6 +3,7 @@
 from operator import itemgetter
 
 from ._encoding import Data, Json, to_duration, to_json
+from ._lease import Lease, to_lease_id
 from ._records import record_from_json, write_from_json
 from ._transaction import Operation, Rows
 
@@ -19,13 +20,15 @@ def scan(prefix: Data, *, limit: int) -> Operation:
     return Operation("range", {"prefix": to_json(prefix), "limit": limit}, _rows)
 
 
-def put(key: Data, value: Data, *, ttl: float | None = None, lease: int | None = None) -> Operation:
+def put(
+    key: Data, value: Data, *, ttl: float | None = None, lease: Lease | int | None = None
+) -> Operation:
     """Its result is a `WriteResult`."""
     members: Json = {"key": to_json(key), "value": to_json(value)}
     if ttl is not None:
         members["ttl"] = to_duration(ttl)
     if lease is not None:
-        members["lease"] = str(lease)
+        members["lease"] = str(to_lease_id(lease))
     return Operation("put", members, write_from_json)
 
 

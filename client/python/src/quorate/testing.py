@@ -64,6 +64,9 @@ def server() -> Iterator[Server]:
     """Runs the program of QUORATE_COMMAND, or else `quorate`, until the end of the block."""
     command = os.environ.get("QUORATE_COMMAND") or "quorate"
     if not shutil.which(command):
+        if os.sep in command and os.path.exists(command):
+            fault = "a directory" if os.path.isdir(command) else "not executable"
+            raise RuntimeError(f"{command} is {fault}: set QUORATE_COMMAND to Quorate's launcher")
         raise RuntimeError(f"can't find {command}: set QUORATE_COMMAND to Quorate's launcher")
     with tempfile.TemporaryFile("a+", errors="replace") as log:
         # Its own session keeps Ctrl-C in a debugger from ending the server.
@@ -76,11 +79,10 @@ def server() -> Iterator[Server]:
         )
         try:
             line = _first_line(process)
-            if not line.startswith(b"{"):
+            if not (line and line.startswith(b"{")):
+                reason = _failure(process, line)
                 log.seek(0)
-                raise RuntimeError(
-                    f"{command} test-server did not start: {line.decode()}{log.read()}"
-                )
+                raise RuntimeError(f"{command} test-server did not start: {reason}\n{log.read()}")
             started = json.loads(line)
             headers = {"Authorization": f"Bearer {started['operator_token']}"}
             with closing(
@@ -98,8 +100,18 @@ def server() -> Iterator[Server]:
                 process.kill()
 
 
-def _first_line(process: subprocess.Popen[bytes]) -> bytes:
+def _first_line(process: subprocess.Popen[bytes]) -> bytes | None:
     assert process.stdout is not None
     with selectors.DefaultSelector() as selector:
         selector.register(process.stdout, selectors.EVENT_READ)
-        return process.stdout.readline() if selector.select(_START_SECONDS) else b""
+        return process.stdout.readline() if selector.select(_START_SECONDS) else None
+
+
+def _failure(process: subprocess.Popen[bytes], line: bytes | None) -> str:
+    if line is None:
+        return f"it was silent for {_START_SECONDS} s; in a checkout, run ./quorate version first"
+    printed = f", and printed {line.decode(errors='replace').strip()!r}" if line else ""
+    try:
+        return f"it exited with status {process.wait(_STOP_SECONDS)}{printed}"
+    except subprocess.TimeoutExpired:
+        return f"it gave no address{printed}"
