@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,33 +34,31 @@ public final class AsyncLeases {
 
   private CompletableFuture<Lease> hold(Duration ttl, Map<String, Object> options) {
     long calledNanos = System.nanoTime();
-    return grant(ttl, options, id -> new Lease(this, id, ttl, calledNanos));
+    return new LeaseGrant(this, ttl).start(grant(ttl, options), calledNanos);
   }
 
   /** Grants a lease that expires after its TTL unless it is renewed; completes with its id. */
   public CompletableFuture<Long> grant(Duration ttl) {
-    return grant(ttl, Map.of(), id -> id);
+    return grant(ttl, Map.of());
   }
 
   /** As {@link #grant(Duration)}, but only for keys in the shard of the key {@code scope}. */
   public CompletableFuture<Long> grant(Duration ttl, byte[] scope) {
-    return grant(ttl, Map.of("scope", scope), id -> id);
+    return grant(ttl, Map.of("scope", scope));
   }
 
   /** Grants a lease with an id that the caller chooses, from 1 to 2^62 - 1. */
   public CompletableFuture<Long> grant(Duration ttl, long leaseId) {
-    return grant(ttl, Map.of("id", Long.toString(leaseId)), id -> id);
+    return grant(ttl, Map.of("id", Long.toString(leaseId)));
   }
 
-  private <T> CompletableFuture<T> grant(
-      Duration ttl, Map<String, Object> options, LongFunction<T> granted) {
+  private CompletableFuture<Long> grant(Duration ttl, Map<String, Object> options) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("ttl", ttl.toMillis() + "ms");
     body.putAll(options);
     return transport.send(
         HttpCall.post(ROOT).json(Json.body(body)).once(),
-        ResponseDecoder.ofBody(
-            json -> granted.apply(KvResponses.leaseId(Json.object(json).path("id")))));
+        ResponseDecoder.ofBody(json -> KvResponses.leaseId(Json.object(json).path("id"))));
   }
 
   /** Renews a lease for its full TTL; completes with the TTL in milliseconds. */

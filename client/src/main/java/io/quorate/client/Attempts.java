@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class Attempts<T> extends AsyncChain<T> {
   private static final long MAX_RESERVE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /**
+   * Half of the time for which a group keeps a response. After that time, it applies a retry again.
+   */
+  private static final long MAX_RESEND_NANOS = TimeUnit.MINUTES.toNanos(5);
+
   private final URI server;
   private final AttemptSender<T> way;
   private final UnaryOperator<T> afterUnknown;
@@ -40,6 +46,11 @@ final class Attempts<T> extends AsyncChain<T> {
    * applied nothing into an unknown outcome.
    */
   private final long reserveNanos;
+
+  private LongSupplier resendClock = System::nanoTime;
+
+  /** When the first attempt that may have been applied was sent. */
+  private long sentNanos;
 
   private int attempt = 1;
   private boolean renewed;
@@ -70,6 +81,12 @@ final class Attempts<T> extends AsyncChain<T> {
     this.retries = retries;
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     this.reserveNanos = Math.min(MAX_RESERVE_NANOS, timeout.toNanos() / 10);
+  }
+
+  /** Replaces the clock that limits the resending of a write, for tests. */
+  Attempts<T> withResendClock(LongSupplier nanos) {
+    resendClock = nanos;
+    return this;
   }
 
   CompletableFuture<T> start() {
@@ -127,6 +144,13 @@ final class Attempts<T> extends AsyncChain<T> {
   }
 
   private void send(@Nullable Tokens tokens) {
+    if (!isUnknown) {
+      sentNanos = resendClock.getAsLong();
+    } else if (effect == HttpCall.Effect.REPEATABLE
+        && resendClock.getAsLong() - sentNanos > MAX_RESEND_NANOS) {
+      fail(FailedAttempt.unknown("no result from " + server + " within five minutes", null));
+      return;
+    }
     isInFlight = true;
     if (pending.isCancelled()) {
       return;
@@ -162,7 +186,9 @@ final class Attempts<T> extends AsyncChain<T> {
       boolean isInconclusive =
           credentials == null ? error.code().retryable() : error.code().precedesDeduplication();
       completeExceptionally(
-          isUnknown && isInconclusive ? FailedAttempt.unknown(error.detail(), error) : error);
+          isUnknown && (isInconclusive || last.isMisrouted())
+              ? FailedAttempt.unknown(error.detail(), error)
+              : error);
       return;
     }
     attempt++;

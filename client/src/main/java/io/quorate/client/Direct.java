@@ -4,7 +4,6 @@ import io.quorate.proto.grpc.GroupLeader;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -19,11 +18,11 @@ import org.slf4j.LoggerFactory;
  */
 final class Direct {
   private static final Logger log = LoggerFactory.getLogger(Direct.class);
-  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RouteTable table;
   private final NodeCalls nodes;
   private final boolean isTls;
+  private final long restNanos;
   private final AtomicBoolean hasWarnedOfTls = new AtomicBoolean();
 
   private volatile boolean closed;
@@ -31,9 +30,10 @@ final class Direct {
   private final Map<String, Long> restingUntilNanos = new ConcurrentHashMap<>();
   private final LongAdder answered = new LongAdder();
 
-  private Direct(Transport gateway, @Nullable NodeTls tls) {
+  private Direct(Transport gateway, @Nullable NodeTls tls, NodeTimeouts timeouts) {
     this.table = new RouteTable(gateway);
-    this.nodes = new NodeCalls(tls);
+    this.nodes = new NodeCalls(tls, timeouts);
+    this.restNanos = timeouts.rest().toNanos();
     this.isTls = tls != null;
   }
 
@@ -43,9 +43,9 @@ final class Direct {
    *
    * @param tls null for nodes that use plaintext
    */
-  static Transport addTo(Transport gateway, @Nullable NodeTls tls) {
+  static Transport addTo(Transport gateway, @Nullable NodeTls tls, NodeTimeouts timeouts) {
     try {
-      return gateway.by(new Direct(gateway, tls));
+      return gateway.by(new Direct(gateway, tls, timeouts));
     } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
       log.warn("direct access can't start, using only the gateway server={}", gateway.server(), e);
       return gateway;
@@ -72,7 +72,7 @@ final class Direct {
 
   /** Skips a node for a while after a timeout, so that the next calls do not time out too. */
   void rest(String address) {
-    restingUntilNanos.put(address, System.nanoTime() + REST_NANOS);
+    restingUntilNanos.put(address, System.nanoTime() + restNanos);
   }
 
   boolean isResting(String address) {

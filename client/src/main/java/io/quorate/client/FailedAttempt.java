@@ -21,11 +21,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param applied whether the write may have been applied despite the error
  * @param retryAfterMs the server's Retry-After, or 0
+ * @param isMisrouted whether the request missed the API, and so says nothing about earlier attempts
  */
-record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs) {
+record FailedAttempt(
+    QuorateException error, boolean applied, long retryAfterMs, boolean isMisrouted) {
 
   /** The JDK's message for a response that is not TLS; the same in every locale. */
   private static final String NOT_TLS = "unrecognized ssl message";
+
+  FailedAttempt(QuorateException error, boolean applied, long retryAfterMs) {
+    this(error, applied, retryAfterMs, false);
+  }
+
+  /**
+   * An HTTP error response for one key. Its code is {@code NOT_FOUND} only if the key is absent.
+   */
+  static FailedAttempt ofKey(HttpResponse<byte[]> response, HttpCall.Effect effect) {
+    FailedAttempt failure = of(response, response.body(), effect);
+    QuorateException error = failure.error();
+    // A proxy's response has no code, and a gateway's unknown route differs only in its text.
+    if (error.code() == ErrorCode.NOT_FOUND
+        && (error.detail().equals("there is no such route")
+            || !parse(response.body()).path("code").isTextual())) {
+      String detail = error.detail() + "; check the gateway's URL, which must not end in /v1";
+      return new FailedAttempt(
+          ErrorCode.INVALID_ARGUMENT.error(detail, error.getCause()), false, 0, true);
+    }
+    return failure;
+  }
 
   /** An HTTP error response. */
   static FailedAttempt of(HttpResponse<?> response, byte[] body, HttpCall.Effect effect) {

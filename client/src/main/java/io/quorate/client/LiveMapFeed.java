@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,8 @@ final class LiveMapFeed {
   private @Nullable String dataId;
 
   private @Nullable WatchConnection connection;
+  private URI gateway;
+  private int unavailableReports;
   private boolean isResuming;
   private int failures;
 
@@ -43,6 +46,7 @@ final class LiveMapFeed {
     this.prefix = prefix.getBytes(UTF_8);
     this.options = options;
     this.map = map;
+    this.gateway = transport.server();
     this.draft = new LiveMapDraft(this.prefix.length, options);
   }
 
@@ -50,7 +54,8 @@ final class LiveMapFeed {
   void load() {
     for (int scans = 1; ; scans++) {
       try {
-        awaitFirstState(connect());
+        var unused = connect();
+        awaitFirstState();
         return;
       } catch (RuntimeException e) {
         disconnect();
@@ -63,10 +68,10 @@ final class LiveMapFeed {
     }
   }
 
-  private void awaitFirstState(WatchConnection events) {
+  private void awaitFirstState() {
     long deadlineNanos = System.nanoTime() + transport.timeout().toNanos();
     while (deadlineNanos - System.nanoTime() > 0) {
-      Optional<EventReader.Event> event = events.next(deadlineNanos - System.nanoTime());
+      Optional<EventReader.Event> event = connect().next(deadlineNanos - System.nanoTime());
       if (event.isPresent() && apply(event.get())) {
         return;
       }
@@ -98,6 +103,8 @@ final class LiveMapFeed {
         connection =
             WatchConnection.open(
                 transport, WatchRequest.prefix(prefix).withAtomic().target(position));
+        gateway = transport.server();
+        unavailableReports = 0;
       } catch (QuorateException e) {
         // The scan has accepted the same keys.
         throw e.code() == ErrorCode.INVALID_ARGUMENT
@@ -149,7 +156,9 @@ final class LiveMapFeed {
     }
     isResuming = false;
     dataId = reported;
-    switch (data.path("state").asText()) {
+    String state = data.path("state").asText();
+    unavailableReports = state.equals("unavailable") ? unavailableReports + 1 : 0;
+    switch (state) {
       case "current" -> {
         failures = 0;
         map.publish(
@@ -157,16 +166,22 @@ final class LiveMapFeed {
         return true;
       }
       case "restoring" -> map.fail(new RestoreInProgressException());
-      case "unavailable" ->
-          map.fail(
-              ErrorCode.UNAVAILABLE.error(
-                  "the gateway can't read these keys: " + data.path("detail").asText()));
+      case "unavailable" -> unavailable(data.path("detail").asText());
       case "" ->
           throw ErrorCode.OPERATION_UNKNOWN.error(
               "the gateway does not deliver whole transactions; upgrade it");
       default -> {} // The watch is catching up.
     }
     return false;
+  }
+
+  private void unavailable(String detail) {
+    map.fail(ErrorCode.UNAVAILABLE.error("the gateway can't read these keys: " + detail));
+    // A repetition comes a heartbeat later, so this gateway may be cut off.
+    if (unavailableReports > 1 && transport.gateways().canFailOver()) {
+      transport.gateways().failed(gateway);
+      disconnect();
+    }
   }
 
   private void recover(QuorateException why) {

@@ -42,15 +42,12 @@ final class NodeCalls {
   /** The response to a batch holds up to about 16 MiB of values. */
   private static final long MAX_ANSWER_BYTES = 32L << 20;
 
-  private static final int CONNECT_TIMEOUT_MS = 1_000;
-
-  /** Timeout per node: a stopped or partitioned node must not use up the call's deadline. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
-
+  private final NodeTimeouts timeouts;
   private final Vertx vertx;
   private final GrpcClient client;
 
-  NodeCalls(@Nullable NodeTls tls) {
+  NodeCalls(@Nullable NodeTls tls, NodeTimeouts timeouts) {
+    this.timeouts = timeouts;
     vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -68,7 +65,8 @@ final class NodeCalls {
           new GrpcClientImpl(
               vertx,
               new GrpcClientOptions().setMaxMessageSize(MAX_ANSWER_BYTES),
-              new ProbedClient(vertx, httpOptions(vertx, tls), NodeConnections.PING_INTERVAL_MS),
+              new ProbedClient(
+                  vertx, httpOptions(vertx, tls, timeouts.connectMs()), timeouts.pingIntervalMs()),
               true) {};
     } catch (RuntimeException | Error e) {
       var unused = vertx.close();
@@ -76,8 +74,8 @@ final class NodeCalls {
     }
   }
 
-  private static HttpClientOptions httpOptions(Vertx vertx, @Nullable NodeTls tls) {
-    HttpClientOptions options = NodeConnections.options(CONNECT_TIMEOUT_MS);
+  private static HttpClientOptions httpOptions(Vertx vertx, @Nullable NodeTls tls, int connectMs) {
+    HttpClientOptions options = NodeConnections.options(connectMs);
     return tls == null
         ? options
         : LiveCredentials.open(
@@ -93,7 +91,7 @@ final class NodeCalls {
    */
   <Q, R> CompletableFuture<NodeReply<R>> call(
       String address, Method<Q, R> method, Q message, Tokens tokens, Duration remaining) {
-    Duration timeout = remaining.compareTo(PATIENCE) < 0 ? remaining : PATIENCE;
+    Duration timeout = remaining.compareTo(timeouts.call()) < 0 ? remaining : timeouts.call();
     CompletableFuture<NodeReply<R>> reply = new CompletableFuture<>();
     if (timeout.compareTo(remaining) < 0) {
       Future<?> late =

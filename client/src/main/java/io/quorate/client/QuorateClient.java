@@ -133,6 +133,7 @@ public final class QuorateClient implements AutoCloseable {
     private Duration connectTimeout = Duration.ofSeconds(3);
     private String userAgent = "quorate-java";
     private boolean isDirect;
+    private NodeTimeouts nodeTimeouts = NodeTimeouts.DEFAULT;
     private @Nullable NodeTls nodeTls;
     private @Nullable Path ca;
 
@@ -218,6 +219,11 @@ public final class QuorateClient implements AutoCloseable {
       return this;
     }
 
+    Builder nodeTimeouts(NodeTimeouts newTimeouts) {
+      nodeTimeouts = newTimeouts;
+      return this;
+    }
+
     public QuorateClient build() {
       // HTTP/1.1: parallel calls get connections of their own, and the upgrade costs a round trip.
       HttpClient.Builder http =
@@ -248,7 +254,7 @@ public final class QuorateClient implements AutoCloseable {
               null);
       Auth auth = new Auth(anonymous);
       Transport gateway = anonymous.withCredentials(new TokenSupplier(tokens, auth::refresh));
-      return new QuorateClient(isDirect ? Direct.addTo(gateway, nodeTls) : gateway);
+      return new QuorateClient(isDirect ? Direct.addTo(gateway, nodeTls, nodeTimeouts) : gateway);
     }
   }
 }

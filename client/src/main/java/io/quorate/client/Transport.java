@@ -141,7 +141,10 @@ record Transport(
       if (response.statusCode() / 100 == 2 || response.statusCode() == 304) {
         return new Answered<>(answer.read().apply(response));
       }
-      FailedAttempt failure = FailedAttempt.of(response, response.body(), call.effect());
+      FailedAttempt failure =
+          call.target().startsWith(SingleKey.ROOT + "/")
+              ? FailedAttempt.ofKey(response, call.effect())
+              : FailedAttempt.of(response, response.body(), call.effect());
       T absent = answer.absent();
       return absent != null && failure.error().code() == ErrorCode.NOT_FOUND
           ? new Answered<>(absent)

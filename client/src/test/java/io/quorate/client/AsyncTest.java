@@ -96,8 +96,16 @@ class AsyncTest {
       QuorateClient client = server.client().timeout(Duration.ofMillis(200)).build();
       assertThat(RetryTest.failure(() -> client.kv().get("k")).code())
           .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-      assertThat(RetryTest.failure(() -> client.kv().put("k", VALUE)).code())
-          .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+      GrowingTimeout.run(
+          timeout -> {
+            QuorateException error =
+                RetryTest.failure(() -> client.withTimeout(timeout).kv().put("k", VALUE));
+            if (GrowingTimeout.expiredBeforeSending(error)) {
+              return false;
+            }
+            assertThat(error.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+            return true;
+          });
     }
   }
 

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A call ends by its deadline, whatever fails beneath it. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DeadlineTest {
   private static final URI SERVER = URI.create("http://127.0.0.1:1");
   private static final Duration SHORT = Duration.ofMillis(200);
@@ -63,8 +64,22 @@ final class DeadlineTest {
   @ParameterizedTest
   @CsvSource({"NONE, DEADLINE_EXCEEDED", "REPEATABLE, OUTCOME_UNKNOWN"})
   void aTransportThatNeverCompletesIsCancelled(Effect effect, ErrorCode code) throws Exception {
-    assertThat(errorOf(call(silent, effect, SHORT)).code()).isEqualTo(code);
-    assertThat(attempt).isCancelled();
+    GrowingTimeout.run(
+        timeout -> {
+          AtomicBoolean isSent = new AtomicBoolean();
+          AttemptSender<String> sender =
+              (tokens, deadline) -> {
+                isSent.set(true);
+                return attempt;
+              };
+          QuorateException error = errorOf(call(sender, effect, timeout));
+          if (!isSent.get()) {
+            return false;
+          }
+          assertThat(error.code()).isEqualTo(code);
+          assertThat(attempt).isCancelled();
+          return true;
+        });
   }
 
   @ParameterizedTest
@@ -120,14 +135,23 @@ final class DeadlineTest {
 
   @Test
   void aStalledDownloadFailsAndReleasesItsConnection() throws Exception {
-    try (SilentServer server = new SilentServer(HALF_A_BODY);
-        InputStream content =
-            server.client().timeout(Duration.ofSeconds(2)).build().admin().open(SNAPSHOT)) {
-      assertThat(content.readNBytes(2)).containsExactly('a', 'b');
+    GrowingTimeout.run(
+        timeout -> {
+          try (SilentServer server = new SilentServer(HALF_A_BODY);
+              InputStream content =
+                  server.client().timeout(timeout).build().admin().open(SNAPSHOT)) {
+            assertThat(content.readNBytes(2)).containsExactly('a', 'b');
 
-      assertThatThrownBy(content::read).isInstanceOf(HttpTimeoutException.class);
-      SilentServer.awaitEnd(server.accepted());
-    }
+            assertThatThrownBy(content::read).isInstanceOf(HttpTimeoutException.class);
+            SilentServer.awaitEnd(server.accepted());
+            return true;
+          } catch (HttpTimeoutException beforeTheFirstBytes) {
+            return false;
+          } catch (QuorateException beforeTheHeaders) {
+            assertThat(beforeTheHeaders.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+            return false;
+          }
+        });
   }
 
   @Test

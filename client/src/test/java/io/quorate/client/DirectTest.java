@@ -114,8 +114,10 @@ class DirectTest {
     Kv kv = openOne();
     gateway.at("/v1/kv/k", "v");
     first.isSilent = true;
-    var hasty = client.withTimeout(Duration.ofMillis(300)).async().kv().get(KEY);
-    assertThat(hasty).failsWithin(Duration.ofMinutes(1));
+    GrowingTimeout.run(
+        timeout ->
+            !GrowingTimeout.expiredBeforeSending(
+                RetryTest.failure(() -> client.withTimeout(timeout).kv().get(KEY))));
     first.isSilent = false;
     long answers = client.directAnswers();
 

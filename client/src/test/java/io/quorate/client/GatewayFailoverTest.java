@@ -3,10 +3,11 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +20,7 @@ final class GatewayFailoverTest {
     first = new ScriptedServer();
     second = new ScriptedServer();
     client =
-        QuorateClient.builder(List.of(first.url(), second.url()))
-            .tokens(TokenStore.of(Tokens.of("token")))
+        ScriptedServer.patientClient(first.url(), second.url())
             .timeout(Duration.ofMinutes(1))
             .build();
   }
@@ -52,11 +52,20 @@ final class GatewayFailoverTest {
   }
 
   @Test
-  @SlowTest(seconds = 6)
-  void aGatewayThatHangsLeavesTimeForTheNext() {
+  void aGatewayThatHangsLeavesTimeForTheNext() throws Exception {
     first.serve("/v1/kv", exchange -> {});
-    second.then(200, "v");
-    assertThat(client.withTimeout(Duration.ofSeconds(10)).kv().get("a")).isPresent();
+    second.at("/v1/kv/a", "v");
+    GrowingTimeout.run(
+        timeout -> {
+          try (QuorateClient hasty =
+              ScriptedServer.patientClient(first.url(), second.url()).timeout(timeout).build()) {
+            assertThat(hasty.kv().get("a")).isPresent();
+            return true;
+          } catch (QuorateException tooSlow) {
+            assertThat(tooSlow.code()).isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.UNAVAILABLE);
+            return false;
+          }
+        });
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +37,10 @@ class LeasesTest {
 
   private Leases leases() {
     return server.client().retries(RetryPolicy.NONE).build().leases();
+  }
+
+  private AsyncLeases asyncLeases() {
+    return server.client().retries(RetryPolicy.NONE).build().async().leases();
   }
 
   private Kv kv() {
@@ -134,14 +139,43 @@ class LeasesTest {
 
   @Test
   void aLeaseThatNobodyConfirmsForItsTimeIsLost() throws Exception {
-    server.then(201, GRANTED);
     for (int i = 0; i < 1_000; i++) {
       server.thenProblem(503, "unavailable");
     }
-    Lease lease = leases().hold(Duration.ofMillis(150));
+    Lease lease = new Lease(asyncLeases(), 7312, Duration.ofMillis(150), System.nanoTime());
     QuorateException why = lease.onLost().toCompletableFuture().get(60, TimeUnit.SECONDS);
     assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     lease.close();
+  }
+
+  private Lease holdAfterASlowGrant() {
+    Duration ttl = Duration.ofHours(1);
+    return Blocking.write(
+        new LeaseGrant(asyncLeases(), ttl)
+            .start(CompletableFuture.completedFuture(7312L), System.nanoTime() - ttl.toNanos()));
+  }
+
+  @Test
+  void aLeaseIsRenewedAfterASlowGrant() {
+    server.then(200, GRANTED).then(204, "");
+    try (Lease lease = holdAfterASlowGrant()) {
+      assertThat(lease.isLost()).isFalse();
+      assertThat(asked()).containsExactly("PUT /v1/leases/7312");
+    }
+  }
+
+  @Test
+  void aLeaseThatExpiredDuringItsGrantIsNotReturned() {
+    server.thenProblem(404, "lease_not_found");
+    assertThat(RetryTest.failure(this::holdAfterASlowGrant).code())
+        .isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+  }
+
+  @Test
+  void aTtlThatNoRenewalCanMeetFailsTheHold() {
+    server.then(201, GRANTED).at("/v1/leases/7312", GRANTED);
+    assertThatThrownBy(() -> leases().hold(Duration.ofNanos(1)))
+        .hasMessageContaining("raise the TTL");
   }
 
   @Test

@@ -170,4 +170,22 @@ final class LiveMapTest {
           .isInstanceOf(RestoreInProgressException.class);
     }
   }
+
+  @Test
+  void leavesAGatewayThatStaysUnavailable() throws Exception {
+    scan("a");
+    server.then(
+        200,
+        progress("current", "x")
+            + progress("unavailable", "x")
+            + put("b")
+            + progress("unavailable", "x"));
+    try (ScriptedServer other =
+            new ScriptedServer().then(200, put("c") + progress("current", "x"));
+        QuorateClient both = ScriptedServer.patientClient(server.url(), other.url()).build();
+        LiveMap map = both.kv().liveMap("p/")) {
+      awaitEndOfScript(map);
+      assertThat(map.snapshot()).containsOnlyKeys("a", "b", "c");
+    }
+  }
 }

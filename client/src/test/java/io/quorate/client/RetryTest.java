@@ -136,8 +136,7 @@ class RetryTest {
       port = socket.getLocalPort();
     }
     Kv kv =
-        QuorateClient.builder(URI.create("http://127.0.0.1:" + port))
-            .tokens(TokenStore.of(Tokens.of("t")))
+        ScriptedServer.patientClient(URI.create("http://127.0.0.1:" + port))
             .retries(new RetryPolicy(2, Duration.ofMillis(1), Duration.ofMillis(1)))
             .build()
             .kv();
@@ -183,6 +182,17 @@ class RetryTest {
   void anUnknownCodeIsReadByItsStatus() {
     server.then(409, "{\"code\":\"something_new\",\"detail\":\"d\"}");
     assertThat(failure(() -> kv().put("k", VALUE)).code()).isEqualTo(ErrorCode.CONFLICT);
+  }
+
+  @Test
+  void aWrongUrlIsNoEmptyStore() {
+    for (String body :
+        List.of("<html>", "{\"code\":\"not_found\",\"detail\":\"there is no such route\"}")) {
+      server.then(404, body).then(404, body).thenDrop().then(404, body);
+      assertThat(failure(() -> kv().get("k"))).hasMessageContaining("check the gateway's URL");
+      assertThat(failure(() -> kv().delete("k")).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+      assertThat(failure(() -> kv().delete("k")).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
   }
 
   private Kv kv() {

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,18 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   QuorateClient.Builder client() {
-    return QuorateClient.builder(url()).tokens(TokenStore.of(Tokens.of("token")));
+    return patientClient(url());
+  }
+
+  /** Builds a client whose timeouts are longer than a test's own waits. */
+  static QuorateClient.Builder patientClient(URI... gateways) {
+    Duration patience = Duration.ofMinutes(2);
+    int patienceMs = (int) patience.toMillis();
+    return QuorateClient.builder(List.of(gateways))
+        .tokens(TokenStore.of(Tokens.of("token")))
+        .timeout(patience)
+        .connectTimeout(patience)
+        .nodeTimeouts(new NodeTimeouts(patienceMs, patienceMs, patience, patience));
   }
 
   private void handle(HttpExchange exchange) throws IOException {

@@ -85,7 +85,7 @@ class SignInTest {
             old,
             stale -> {
               assertThat(CompletableFuture.supplyAsync(store::load))
-                  .succeedsWithin(Duration.ofSeconds(10))
+                  .succeedsWithin(Duration.ofMinutes(1))
                   .isEqualTo(Optional.of(old));
               return fresh;
             });

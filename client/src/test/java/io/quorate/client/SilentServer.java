@@ -40,8 +40,7 @@ final class SilentServer implements AutoCloseable {
   }
 
   QuorateClient.Builder client() {
-    return QuorateClient.builder(URI.create("http://127.0.0.1:" + listening.getLocalPort()))
-        .tokens(TokenStore.of(Tokens.of("token")));
+    return ScriptedServer.patientClient(URI.create("http://127.0.0.1:" + listening.getLocalPort()));
   }
 
   /** The next connection that was taken. */
