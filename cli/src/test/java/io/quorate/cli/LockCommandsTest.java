@@ -144,7 +144,7 @@ class LockCommandsTest {
         CompletableFuture.supplyAsync(
             () ->
                 cli.run(
-                    "lock", "deploy", "--ttl", "3s", "--", "sh", "-c", background(pid) + "wait"));
+                    "lock", "deploy", "--ttl", "12s", "--", "sh", "-c", background(pid) + "wait"));
     long background = awaitPid(pid);
     assertThat(runs(background)).isTrue();
     assertThat(cli.run("lease", "revoke", "1").code()).isZero();

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Legacy: reads from the message of an older server what a newer one sends in a member of its own.
- * No other code of the client and the CLI depends on the text of a server's error.
+ * Apart from the client's check for an unknown route, no other code of the client and the CLI
+ * depends on the text of a server's error.
  */
 public final class LegacyErrors {
   private static final Pattern FIELD =
