@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Deleting by prefix and undoing that, as docs/using/TENANTS.md describes it. */
+/** Deleting by prefix and undoing that, as docs/using/UNDO.md describes it. */
 @Order(16)
 @ExtendWith(SharedCluster.class)
 final class RevertIT {

@@ -11,9 +11,14 @@ import org.junit.jupiter.api.Test;
 /** The commands of the README's tour and of the guides for developers and owners work. */
 @LongTest(seconds = 200)
 final class GuidesIT {
-  /** The README is last, because its tour stops the cluster. */
+  /** UNDO uses the tenant of TENANTS. The README is last, because its tour stops the cluster. */
   private static final List<String> PAGES =
-      List.of("docs/using/GETTING-STARTED.md", "docs/using/TENANTS.md", "README.md");
+      List.of(
+          "docs/using/GETTING-STARTED.md",
+          "docs/using/TENANTS.md",
+          "docs/using/UNDO.md",
+          "docs/using/IMPORT-EXPORT.md",
+          "README.md");
 
   @Test
   void eachPageDoesWhatItSays() throws Exception {

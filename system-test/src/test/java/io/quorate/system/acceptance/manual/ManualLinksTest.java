@@ -63,6 +63,26 @@ final class ManualLinksTest {
     assertThat(dead).isEmpty();
   }
 
+  @Test
+  void eachPageIsAtMostTwoLinksFromTheReadme() throws IOException {
+    Path index = Path.of("docs/README.md");
+    assertThat(linkedFiles(Path.of("README.md"))).contains(index);
+
+    List<Path> pages = files(ROOT.resolve("docs").toFile());
+    pages.removeIf(file -> file.equals(index) || !file.toString().endsWith(".md"));
+    assertThat(pages).isNotEmpty();
+    assertThat(linkedFiles(index))
+        .as("the links of %s", index)
+        .containsAll(pages)
+        .contains(Path.of("SECURITY.md"), Path.of("cli/REFERENCE.md"));
+  }
+
+  private static List<Path> linkedFiles(Path page) throws IOException {
+    return ManualPage.read(page.toString()).links().stream()
+        .map(link -> page.resolveSibling(link.split("#", 2)[0]).normalize())
+        .toList();
+  }
+
   private static List<String> deadLinks(Predicate<Path> isPresent) throws IOException {
     List<String> dead = new ArrayList<>();
     for (Path file : files(ROOT.toFile())) {
