@@ -1,8 +1,8 @@
 package io.quorate.proto.op;
 
 /**
- * The limits of docs/reference/API.md, checked at the edge for a good error message and again when
- * a frame is decoded.
+ * The limits of docs/reference/LIMITS.md, checked at the edge for a good error message and again
+ * when a frame is decoded.
  */
 public final class Limits {
   public static final int MAX_KEY_BYTES = 4 << 10;

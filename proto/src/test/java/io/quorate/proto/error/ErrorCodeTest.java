@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -14,7 +15,9 @@ import org.junit.jupiter.api.Test;
 
 class ErrorCodeTest {
   private static final Pattern ROW =
-      Pattern.compile("\\| `([a-z_]+)` \\| (\\d{3}) \\| ([A-Z_]+) \\| (yes|no)(?:, .+)? \\|");
+      Pattern.compile(
+          "\\| `([a-z_]+)` \\| (\\d{3}) \\| ([A-Z_]+) \\| (yes|no)(?:, [^|]+)? \\|"
+              + "(?<meaning>[^|]*)\\|(?<remedy>[^|]*)\\|");
 
   /** As the gRPC specification numbers them. */
   private static final Map<Integer, String> GRPC =
@@ -34,16 +37,32 @@ class ErrorCodeTest {
           Map.entry(15, "DATA_LOSS"),
           Map.entry(16, "UNAUTHENTICATED"));
 
+  private static List<Matcher> rows() throws IOException {
+    return Files.readAllLines(Path.of("..", "docs", "reference", "ERRORS.md")).stream()
+        .map(ROW::matcher)
+        .filter(Matcher::matches)
+        .toList();
+  }
+
   @Test
-  void theTableOfTheInterfacesIsTheEnum() throws IOException {
+  void everyCodeHasAMeaningAndARemedy() throws IOException {
+    List<Matcher> rows = rows();
+    assertThat(rows).hasSameSizeAs(ErrorCode.values());
+    for (Matcher row : rows) {
+      assertThat(row.group("meaning")).as("meaning of %s", row.group(1)).isNotBlank();
+      assertThat(row.group("remedy")).as("remedy for %s", row.group(1)).isNotBlank();
+    }
+  }
+
+  @Test
+  void theManualListsAllCodesInAlphabeticalOrder() throws IOException {
     List<String> documented =
-        Files.readAllLines(Path.of("..", "docs", "reference/API.md")).stream()
-            .map(ROW::matcher)
-            .filter(Matcher::matches)
+        rows().stream()
             .map(row -> String.join(" ", row.group(1), row.group(2), row.group(3), row.group(4)))
             .toList();
     List<String> ours =
         Arrays.stream(ErrorCode.values())
+            .sorted(Comparator.comparing(ErrorCode::code))
             .map(
                 code ->
                     String.join(
