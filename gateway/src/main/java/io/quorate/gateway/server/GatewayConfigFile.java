@@ -49,7 +49,7 @@ public final class GatewayConfigFile {
             "Address of `/metrics`, `/health`, `/livez` and `/readyz`, for operators"),
         Setting.flag(
             "gateway.direct_access",
-            "Whether Java clients may send requests to storage nodes directly"),
+            "Whether gRPC and Java clients may send requests to storage nodes directly"),
         Setting.text(
             "nodes[]",
             "Addresses of some storage nodes, from which the gateway learns the others,"
@@ -135,7 +135,7 @@ public final class GatewayConfigFile {
                 AUTH.lifetimes().sessionMs(),
                 10_000,
                 AUTH.lifetimes().sessionMs())
-            .means("How long a sign-in by password can be renewed"),
+            .means("How long a session can be renewed, also one of single sign-on"),
         Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
             .means("Threads that verify passwords"),
         Setting.number("auth.login_queue", AUTH.loginQueue(), 0, 10_000)
