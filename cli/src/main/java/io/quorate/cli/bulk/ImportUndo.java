@@ -3,7 +3,7 @@ package io.quorate.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.Shell;
-import io.quorate.cli.kv.UndoState;
+import io.quorate.cli.diff.UndoState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.QuorateException;

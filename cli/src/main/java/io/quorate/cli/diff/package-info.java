@@ -1,2 +1,2 @@
-/** The differences of values, as people read them. */
+/** Shows what a change does to values, and how to undo it. */
 package io.quorate.cli.diff;

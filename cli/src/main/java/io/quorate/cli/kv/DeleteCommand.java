@@ -7,6 +7,7 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.diff.UndoState;
 import io.quorate.client.Admin;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;

@@ -8,6 +8,7 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.cluster.JobWait;
 import io.quorate.cli.cluster.WaitOption;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.diff.UndoState;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.JobInfo;

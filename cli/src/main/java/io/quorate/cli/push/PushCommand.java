@@ -9,7 +9,7 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.diff.DiffOption;
-import io.quorate.cli.kv.UndoState;
+import io.quorate.cli.diff.UndoState;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Kv;

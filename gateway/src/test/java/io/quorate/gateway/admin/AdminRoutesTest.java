@@ -355,7 +355,7 @@ final class AdminRoutesTest {
         .isEqualTo(
             new JsonObject(
                 """
-                {"name":"default","keys":3,"bytes":90,"complete":true,"quota":null,
+                {"name":"default","keys":3,"bytes":90,"kept_bytes":0,"complete":true,"quota":null,
                  "quota_state":"ok","history":{"bytes":700,"since":"1970-01-01T00:00:02Z"},"work":[]}
                 """));
     assertThat(get("/admin/v1/tenants/nobody/usage").statusCode()).isEqualTo(404);

@@ -1,4 +1,4 @@
-package io.quorate.cli.kv;
+package io.quorate.cli.diff;
 
 import io.quorate.cli.Shell;
 import io.quorate.client.Admin;
