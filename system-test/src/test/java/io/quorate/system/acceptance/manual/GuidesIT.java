@@ -27,6 +27,10 @@ final class GuidesIT {
         DevCluster.start("guides", options.forBusyMachine(), data -> {}, List.of("--demo"))) {
       for (String page : PAGES) {
         Runbook reader = new Runbook(cluster, page);
+        if (page.endsWith("UNDO.md")) {
+          // Its reader has signed out as an operator, as TENANTS says.
+          reader.command("quorate logout --context system@127.0.0.1:8080");
+        }
         reader.checkPrints();
         assertThat(reader.run(reader.sections().toArray(String[]::new))).isNotEmpty();
       }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** The storage node of {@code quorate test-server}. */
-public final class EmbeddedNode implements EmbeddedServer {
+public final class EmbeddedNodeWiring implements EmbeddedServer {
   @Override
   public Kind kind() {
     return Kind.NODE;
