@@ -1,5 +1,6 @@
 package io.quorate.cli.dev;
 
+import io.quorate.proto.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,9 @@ public final class ClusterFiles {
     Topology.Service gateway = new Topology.Service(Topology.GATEWAY, gatewayListen, metricsListen);
     Files.createDirectories(layout.directory());
     new Configs(layout)
-        .create(new Topology(groups, nodes, gateway, false), new Secrets(layout).create());
+        .create(
+            new Topology(groups, nodes, gateway, false),
+            Passwords.hash(new Secrets(layout).create()));
   }
 
   /** The configuration of a node, or of the gateways: {@code gateway}. */
