@@ -54,8 +54,8 @@ record RevertTimes(Dispatcher dispatcher, long timeoutNanos) {
   }
 
   /**
-   * The time of the first change of a scope's keys after its target; 0 if there is none, or it is
-   * not known.
+   * Returns the timestamp of the first write to these keys after the revert's target, or 0 if it is
+   * unknown or no key has changed.
    */
   Future<Long> firstChangeMs(RevertScope scope) {
     ShardLayout layout = layout(scope);

@@ -49,7 +49,7 @@ public final class PurgeMarks {
     return new PurgeMarks(next);
   }
 
-  /** The revision of the last purge; 0 if there is none. */
+  /** Returns the highest purge revision, or 0 for an empty set. */
   public long last() {
     return last;
   }

@@ -49,7 +49,7 @@ record ManualPage(String text) {
         .toList();
   }
 
-  /** Returns the code blocks that the reader is told to save, by the names of their files. */
+  /** Returns a map from file name to content for the example files of this page. */
   Map<String, String> files() {
     return SAVED_FILE
         .matcher(text)
