@@ -6,7 +6,7 @@
 # Then sign in as admin at http://localhost:8080/ui/ (not with Safari, which wants TLS for that); Grafana is at http://localhost:3000.
 
 x-server: &server
-  image: quorate:${QUORATE_VERSION:-0.5.0}
+  image: quorate:${QUORATE_VERSION:-0.6.0}
   restart: unless-stopped
   stop_grace_period: 1m
   depends_on:
@@ -28,7 +28,7 @@ x-gateway: &gateway
 services:
   # The first start makes the cluster's keys and its first password.
   setup:
-    image: quorate:${QUORATE_VERSION:-0.5.0}
+    image: quorate:${QUORATE_VERSION:-0.6.0}
     user: "0"
     entrypoint: [sh, -ec]
     command:
