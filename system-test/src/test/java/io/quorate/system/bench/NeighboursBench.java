@@ -2,6 +2,7 @@ package io.quorate.system.bench;
 
 import io.quorate.system.bench.neighbours.NeighbourRuns;
 import io.quorate.system.bench.neighbours.NeighbourRuns.Part;
+import io.quorate.system.harness.OlderBuild;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,7 +45,7 @@ final class NeighboursBench extends BenchmarkCommand {
       names = "--commit",
       paramLabel = "COMMIT",
       description = "The commit to compare with, or a directory of its jars (${DEFAULT-VALUE}).")
-  String commit = "e67593b0";
+  String commit = OlderBuild.LAST_RELEASE;
 
   @Parameters(
       paramLabel = "LOAD",

@@ -4,12 +4,10 @@ import io.quorate.system.fault.inject.FaultContext;
 import io.quorate.system.fault.inject.FaultKind;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.net.NetworkedCluster;
 import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /**
  * Runs a loaded cluster through a schedule of faults, and checks the clients' history.
@@ -108,14 +105,7 @@ public final class FaultRun {
 
   /** A replica repairs itself, so only its log shows that it has failed without a disk fault. */
   private void checkForFailedReplicas(NetworkedCluster cluster) throws IOException {
-    for (ServerProcess process : cluster.processes()) {
-      try (Stream<String> lines = Files.lines(process.log(), StandardCharsets.ISO_8859_1)) {
-        lines
-            .filter(line -> line.contains("this replica stops serving"))
-            .findFirst()
-            .ifPresent(line -> tally.problem(process.id() + ": " + line));
-      }
-    }
+    cluster.replicaFailures().forEach(tally::problem);
   }
 
   private void runOn(NetworkedCluster cluster) throws IOException, InterruptedException {

@@ -9,6 +9,9 @@ import java.util.Map;
 
 /** Builds of other commits, for comparisons and upgrades. */
 public final class OlderBuild {
+  /** The commit of the last release, which is 0.5.0. */
+  public static final String LAST_RELEASE = "e67593b0";
+
   private static final Duration DEADLINE = Duration.ofMinutes(20);
 
   private OlderBuild() {}

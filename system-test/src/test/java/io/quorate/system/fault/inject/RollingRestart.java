@@ -15,22 +15,15 @@ final class RollingRestart implements Fault {
     List<String> nodes = context.takeNodes(context.cluster().nodeIds().size());
     try {
       for (String node : nodes) {
-        restart(node);
+        context.cluster().upgrade(node);
       }
       for (String gateway : context.cluster().gatewayIds()) {
-        restart(gateway);
+        context.cluster().upgrade(gateway);
       }
     } finally {
       nodes.forEach(context::release);
     }
     return String.join(", ", nodes) + ", gateways";
-  }
-
-  private void restart(String id) throws Exception {
-    context.cluster().process(id).terminate();
-    context.cluster().upgrade(id);
-    context.cluster().process(id).restart();
-    context.cluster().health().awaitServing();
   }
 
   @Override

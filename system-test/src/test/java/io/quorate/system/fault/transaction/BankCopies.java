@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * Backups, restores and reverts of the {@link Bank} in tenant {@code default}. Each method fails
  * unless its job succeeds and its result is whole.
  */
-record BankCopies(URI gateway, AdminApi admin, Moves jobs, QuorateClient owner) {
+public record BankCopies(URI gateway, AdminApi admin, Moves jobs, QuorateClient owner) {
   private static final int TIMEOUT_MS = 30_000;
   private static final Pattern NO_CUT = Pattern.compile("has no state between (\\S+) and");
 
   /** A backup of the tenant, or of the cluster. */
-  record Backup(JobInfo job, boolean isOfCluster) {
+  public record Backup(JobInfo job, boolean isOfCluster) {
     String id() {
       return job.target().substring("backup/".length());
     }
@@ -49,11 +49,11 @@ record BankCopies(URI gateway, AdminApi admin, Moves jobs, QuorateClient owner) 
         isOfCluster);
   }
 
-  Backup backUp(boolean isOfCluster) throws InterruptedException {
+  public Backup backUp(boolean isOfCluster) throws InterruptedException {
     return new Backup(jobs.awaitOk(startBackup(isOfCluster).job()), isOfCluster);
   }
 
-  void restore(Backup backup) throws IOException, InterruptedException {
+  public void restore(Backup backup) throws IOException, InterruptedException {
     String copy = "copy-" + UUID.randomUUID();
     jobs.awaitOk(jobs.staff().admin().call(restoreRequest(backup, copy, null)));
     checkAndDelete(copy, "the backup " + backup.id());

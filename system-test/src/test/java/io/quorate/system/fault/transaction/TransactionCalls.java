@@ -9,6 +9,7 @@ import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad.SignedInGateway;
 import io.quorate.system.workload.transaction.IdempotentClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,11 +18,11 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Requests and connections that the tests of this package share. */
-final class TransactionCalls {
+/** Requests and connections that the tests with transactions share. */
+public final class TransactionCalls {
   private TransactionCalls() {}
 
-  static List<SignedInGateway> endpoints(NetworkedCluster cluster) throws IOException {
+  public static List<SignedInGateway> endpoints(NetworkedCluster cluster) throws IOException {
     List<SignedInGateway> endpoints = new ArrayList<>();
     for (String gateway : cluster.gatewayIds()) {
       endpoints.add(new SignedInGateway(cluster.url(gateway), cluster.session(gateway)));
@@ -30,9 +31,15 @@ final class TransactionCalls {
   }
 
   /** A Java client of the first gateway, which retries for two minutes. */
-  static QuorateClient signIn(NetworkedCluster cluster, String tenant) throws IOException {
-    QuorateClient client =
-        QuorateClient.builder(cluster.url("gw1")).timeout(Duration.ofMinutes(2)).build();
+  public static QuorateClient signIn(NetworkedCluster cluster, String tenant) throws IOException {
+    return signIn(cluster, tenant, List.of("gw1"));
+  }
+
+  /** The same for a client that fails over between gateways. */
+  public static QuorateClient signIn(NetworkedCluster cluster, String tenant, List<String> gateways)
+      throws IOException {
+    List<URI> urls = gateways.stream().map(cluster::url).toList();
+    QuorateClient client = QuorateClient.builder(urls).timeout(Duration.ofMinutes(2)).build();
     var unused =
         client.auth().login(tenant, "admin", Files.readString(cluster.passwordFile()).strip());
     return client;
@@ -48,7 +55,7 @@ final class TransactionCalls {
   }
 
   /** Runs a transaction exactly once; fails if that takes more than a minute. */
-  static JsonNode transact(List<SignedInGateway> endpoints, JsonNode request) {
+  public static JsonNode transact(List<SignedInGateway> endpoints, JsonNode request) {
     try (IdempotentClient client = new IdempotentClient(0, endpoints, new Random())) {
       return client.transact(request);
     }

@@ -10,7 +10,6 @@ import io.quorate.system.fault.inject.FaultKind;
 import io.quorate.system.fault.transaction.BankCopies.Backup;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
-import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.system.harness.net.NetworkedCluster;
 import io.quorate.system.move.Moves;
@@ -22,8 +21,6 @@ import io.quorate.system.workload.transaction.TransactionLoad;
 import io.quorate.system.workload.transaction.TransferLoad;
 import io.quorate.testreport.LongTest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +28,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,11 +113,7 @@ final class TransactionFaultIT {
 
     TransactionCalls.deleteUnlocked(endpoints, Bank.PREFIX);
     cluster.health().awaitAgreement();
-    for (ServerProcess process : cluster.processes()) {
-      try (Stream<String> lines = Files.lines(process.log(), StandardCharsets.ISO_8859_1)) {
-        assertThat(lines.filter(line -> line.contains("this replica stops serving"))).isEmpty();
-      }
-    }
+    assertThat(cluster.replicaFailures()).isEmpty();
   }
 
   /** Returns the number of list-append transactions that have committed in several groups. */
@@ -148,7 +140,7 @@ final class TransactionFaultIT {
     AutoCloseable allLoads = () -> assertAll(loads.stream().map(load -> load::close));
     try (allLoads;
         TransferLoad transfers = new TransferLoad(endpoints, seed);
-        BankAudit audit = new BankAudit(endpoints, nodeAddresses(), startMs, seed)) {
+        BankAudit audit = new BankAudit(endpoints, cluster.nodeAddresses(), startMs, seed)) {
       transfers.awaitMore(CALM_TRANSFERS / 2);
       backup = copies.startBackup(copy == Copy.CLUSTER_BACKUP);
       ShardMoves.Started move = shards.start(moveKind);
@@ -216,11 +208,5 @@ final class TransactionFaultIT {
               .nodeIds()
               .get(Math.floorMod(first + (isSpread ? i : 0), cluster.nodeIds().size())));
     }
-  }
-
-  private List<String> nodeAddresses() {
-    return cluster.nodeIds().stream()
-        .map(node -> cluster.network().address(node) + ":" + NetworkedCluster.NODE_PORT)
-        .toList();
   }
 }

@@ -58,11 +58,11 @@ final class TransactionUpgradeIT {
     TransactionLoad ofOneShard = new TransactionLoad(endpoints, TransactionCalls.keys("one"), SEED);
     try (ofOneShard) {
       for (String process : List.of("gw1", "n1", "n2")) {
-        upgrade(process);
+        cluster.upgrade(process);
         assertRejected(upgraded);
         assertRejected(released);
       }
-      upgrade("n3");
+      cluster.upgrade("n3");
       assertRejected(released);
       Await.until(
           "the format level has risen",
@@ -77,7 +77,7 @@ final class TransactionUpgradeIT {
         assertThat(author(kv, "unsigned")).isEmpty();
         assertThat(author(kv, "earlier")).isEmpty();
       }
-      upgrade("gw2");
+      cluster.upgrade("gw2");
     }
     ListJudge.judge(ofOneShard.recorder(), endpoints);
 
@@ -94,13 +94,6 @@ final class TransactionUpgradeIT {
       Bank.requireWhole("the upgraded cluster", kv.scan(Bank.PREFIX));
     }
     cluster.health().awaitAgreement();
-  }
-
-  private void upgrade(String process) throws IOException, InterruptedException {
-    cluster.process(process).terminate();
-    cluster.upgrade(process);
-    cluster.process(process).restart();
-    cluster.health().awaitServing();
   }
 
   private static Optional<String> author(KvApi kv, String key) throws IOException {

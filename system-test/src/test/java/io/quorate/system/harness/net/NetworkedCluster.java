@@ -9,6 +9,7 @@ import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Session;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,7 +123,7 @@ public final class NetworkedCluster implements AutoCloseable {
   private void launch() throws IOException, InterruptedException {
     files.create(
         options.groups(),
-        nodeIds().stream().map(id -> network.address(id) + ":" + NODE_PORT).toList(),
+        nodeAddresses(),
         "0.0.0.0:" + GATEWAY_PORT,
         METRICS);
     if (options.nodeEnvironment().containsKey(LIB)) {
@@ -175,13 +176,30 @@ public final class NetworkedCluster implements AutoCloseable {
     processes.put(id, ServerProcess.planned(id, data, command, environment, log));
   }
 
-  /** Has a process run this build from its next start on, whatever it ran before. */
-  public void upgrade(String id) throws IOException {
+  /** Stops a process cleanly, starts it with this build, and waits until every group serves. */
+  public void upgrade(String id) throws IOException, InterruptedException {
+    process(id).terminate();
     boolean isNode = nodeIds().contains(id);
     Map<String, String> environment =
         new HashMap<>(isNode ? options.nodeEnvironment() : options.gatewayEnvironment());
     environment.remove(LIB);
     plan(id, isNode ? "node" : "gateway", isNode ? id : "gateway", environment);
+    process(id).restart();
+    health().awaitServing();
+  }
+
+  /** Each node's first log line about a failed replica, which may have repaired itself since. */
+  public List<String> replicaFailures() throws IOException {
+    List<String> failures = new ArrayList<>();
+    for (String node : nodeIds()) {
+      try (Stream<String> lines = Files.lines(process(node).log(), StandardCharsets.ISO_8859_1)) {
+        lines
+            .filter(line -> line.contains("this replica stops serving"))
+            .findFirst()
+            .ifPresent(line -> failures.add(node + ": " + line));
+      }
+    }
+    return failures;
   }
 
   private static List<String> nodeIds(Options options) {
@@ -194,6 +212,10 @@ public final class NetworkedCluster implements AutoCloseable {
 
   public List<String> nodeIds() {
     return nodeIds(options);
+  }
+
+  public List<String> nodeAddresses() {
+    return nodeIds().stream().map(id -> network.address(id) + ":" + NODE_PORT).toList();
   }
 
   public List<String> gatewayIds() {
