@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.workload.history.Result;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +27,14 @@ final class SimulationTest {
   private Path home;
 
   @Test
+  void noInvariantBreaksInAFewRuns() {
+    for (long seed = FROM; seed < FROM + 30; seed++) {
+      assertThat(Simulation.run(seed, Mistake.NONE, home, null).history()).isNotEmpty();
+    }
+  }
+
+  @Test
+  @SlowTest(seconds = 40)
   void noInvariantBreaks() {
     runSeeds(FROM, SEEDS);
   }

@@ -23,6 +23,7 @@ final class AutopilotSimulationTest {
   }
 
   @Test
+  @SlowTest(seconds = 15)
   void aHundredNodes() {
     simulate(100, 300, 0);
   }

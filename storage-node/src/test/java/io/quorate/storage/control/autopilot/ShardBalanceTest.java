@@ -13,6 +13,7 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.op.RevisionLimits;
+import io.quorate.testreport.SlowTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -264,6 +265,12 @@ final class ShardBalanceTest {
   }
 
   @RepeatedTest(40)
+  @SlowTest(seconds = 15)
+  void theMovesEndInManyRuns(RepetitionInfo run) {
+    theMovesEndDespiteSkewAndNoise(run);
+  }
+
+  @RepeatedTest(8)
   void theMovesEndDespiteSkewAndNoise(RepetitionInfo run) {
     random.setSeed(run.getCurrentRepetition() * 7_919L);
     for (int count = 1 + random.nextInt(8); count > 0; count--) {
