@@ -38,6 +38,9 @@ build_minutes=30
 # Runs a command that gets SIGTERM when this script ends, even by SIGKILL.
 attached() { setpriv --pdeathsig TERM "$@"; }
 
+# The same in the background, with the pid in $!. "attached COMMAND &" would tie the command to a subshell that outlives this script.
+spawn() { setpriv --pdeathsig TERM "$@" </dev/null & }
+
 # Replaces this script by a supervised run of itself, and returns in that run. Usage: supervise_self DEFAULT_MINUTES "$@"
 supervise_self() {
   [ "${SYSTEM_TEST_SUPERVISED:-}" = "$script" ] || SYSTEM_TEST_SUPERVISED=$script exec "$supervise" "${deadline:-$1}" "$script" "${@:2}"
