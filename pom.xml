@@ -180,6 +180,8 @@
     </test.timeouts>
     <!-- Most test JVMs end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Further options of the test JVMs, such as those that only some machines support. -->
+    <test.options />
     <!--
       processing: annotations without a processor are normal here. classfile: jars compiled against annotations
       they do not ship. path: manifests of jars naming absent ones. serial, this-escape: nothing here is serialized
@@ -763,7 +765,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} ${test.jit} -XX:+UseSerialGC</argLine>
+            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} ${test.jit} -XX:+UseSerialGC ${test.options}</argLine>
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <properties>
@@ -791,7 +793,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire.version}</version>
           <configuration>
-            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${test.options}</argLine>
             <!-- Each JVM has a shared cluster of its own. -->
             <forkCount>${it.forks}</forkCount>
             <properties>

@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Command;
@@ -44,9 +45,16 @@ record Release(String commit) {
     }
   }
 
-  /** Starts this build on the data that the release had when it was "stopped" or "killed". */
+  /**
+   * Starts this build on the data that the release had when it was "stopped" or "killed". {@code
+   * -Dreleased.killed=COMMIT} skips the tests that open the "killed" data of another release.
+   */
   DevCluster open(String state, DevCluster.Options options, String... devOptions)
       throws IOException, InterruptedException {
+    if (state.equals("killed")) {
+      String selected = System.getProperty("released.killed", commit);
+      assumeTrue(selected.equals(commit), "only " + selected + " is opened after a kill");
+    }
     return DevCluster.start(
         "released-" + commit + "-" + state,
         options.forBusyMachine(),
