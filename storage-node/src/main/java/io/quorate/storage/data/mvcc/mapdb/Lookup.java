@@ -15,9 +15,8 @@ import org.mapdb.StoreBinaryGetLong;
  * descent of the tree, if nothing was written since.
  *
  * <p>The layout of a node is that of MapDB 3.1: its packed head, the link to its right neighbour,
- * keys as {@link KeyBlock}, children as packed longs or records as {@link RecordBlock}. Readers
- * could use MapDB's own lookup, but the JIT compiler produces faster code with a single
- * implementation.
+ * keys as {@link KeyBlock}, children as packed longs or records as {@link RecordBlock}. Readers use
+ * this class too, because MapDB's own lookup reaches most nodes through their left neighbours.
  */
 final class Lookup implements StoreBinaryGetLong {
   private static final int FLAGS = 0xF;
@@ -198,9 +197,7 @@ final class Lookup implements StoreBinaryGetLong {
       if (child >= count - 1 + left + right) {
         return neighbour;
       }
-      if (child > 0) {
-        input.unpackLongSkip(child - 1);
-      }
+      input.unpackLongSkip(child);
       return input.unpackLong();
     }
     if (found < -count && neighbour != NO_NODE) {
