@@ -223,7 +223,7 @@ final class CurrentTree {
 
   private byte @Nullable [] remove(byte[] key, @Nullable Lookup last) {
     Lookup leaf = last != null && last.isOf(key) ? last : new Lookup(store, key, true).from(root());
-    byte @Nullable [] removed = tree.remove(key);
+    byte @Nullable [] removed = leaf.remove() ? leaf.record() : tree.remove(key);
     if (leaf.recordCount() <= NodeMerger.MIN_RECORDS) {
       merger.mergeAround(key);
     }

@@ -11,7 +11,7 @@ import org.mapdb.Serializer;
 import org.mapdb.StoreBinaryGetLong;
 
 /**
- * Finds a key's record. The thread that writes can then replace or insert it without a second
+ * Finds a key's record. The thread that writes can then write or remove it without a second
  * descent of the tree, if nothing was written since.
  *
  * <p>The layout of a node is that of MapDB 3.1: its packed head, the link to its right neighbour,
@@ -60,7 +60,7 @@ final class Lookup implements StoreBinaryGetLong {
   private int found;
 
   /**
-   * @param toWrite whether {@link #put} may be called
+   * @param toWrite whether {@link #put} or {@link #remove} may be called
    */
   Lookup(CheckedStore store, byte[] key, boolean toWrite) {
     this.store = store;
@@ -144,17 +144,40 @@ final class Lookup implements StoreBinaryGetLong {
     if (isNew) {
       keys = (KeyBlock) KEYS.valueArrayPut(keys, index, key);
     }
-    DataOutput2 head = head();
     int at = recordIndex(index);
+    writeLeaf(at, isNew ? at : at + 1, next);
+    return true;
+  }
+
+  /**
+   * Removes the key's record. Returns false if the key is absent or the leaf's only key. MapDB
+   * stores a node without keys in its index, and needs a longer array than {@link #WHOLE} passes.
+   */
+  boolean remove() {
+    if (record == null || keys.count == 1) {
+      return false;
+    }
+    if ((flags & TreeNode.LAST_KEY_TWICE) != 0 && found == keys.count - 1) {
+      // The key stays as the leaf's high bound.
+      flags &= ~TreeNode.LAST_KEY_TWICE;
+    } else {
+      keys = (KeyBlock) KEYS.valueArrayDeleteValue(keys, found + 1);
+    }
+    int at = recordIndex(found);
+    writeLeaf(at, at + 1, null);
+    return true;
+  }
+
+  /** Writes the leaf with the records {@code from..to-1} replaced by one, or by none. */
+  private void writeLeaf(int from, int to, byte @Nullable [] next) {
+    DataOutput2 head = head();
     int front = head.pos + keys.raw.length;
-    int to = isNew ? at : at + 1;
     byte[] node =
         RecordBlock.splice(
-            front, CheckedStore.CHECKSUM_BYTES, records, recordsAt, present, at, to, next);
+            front, CheckedStore.CHECKSUM_BYTES, records, recordsAt, present, from, to, next);
     System.arraycopy(head.buf, 0, node, 0, head.pos);
     System.arraycopy(keys.raw, 0, node, head.pos, keys.raw.length);
     store.update(recid, node, WHOLE);
-    return true;
   }
 
   private DataOutput2 head() {

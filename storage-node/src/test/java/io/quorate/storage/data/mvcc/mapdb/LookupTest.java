@@ -11,6 +11,8 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LookupTest {
   @TempDir Path directory;
@@ -38,6 +40,33 @@ final class LookupTest {
       assertThat(store.getBinaryLong(recid, lookup)).as("the node after the leaf").isNegative();
       assertThat(lookup.record()).isEqualTo(tree.tree.get(key));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 400})
+  void aRemovalWritesTheSameBytesAsMapDb(int count) {
+    CurrentTree own = treeOf(shuffledKeys(count, 1));
+    CurrentTree reference = treeOf(shuffledKeys(count, 1));
+    int leftToMapDb = 0;
+    for (byte[] key : shuffledKeys(count, 2)) {
+      Lookup lookup = find(own, key);
+      if (!lookup.remove()) {
+        own.tree.remove(key);
+        leftToMapDb++;
+      }
+      assertThat(lookup.record()).isEqualTo(reference.tree.remove(key));
+      assertThat(find(own, key).remove()).as("a second removal").isFalse();
+      assertThat(leafBytes(own, key)).isEqualTo(leafBytes(reference, key));
+    }
+    assertThat(leftToMapDb).isLessThanOrEqualTo(1);
+  }
+
+  private static Lookup find(CurrentTree tree, byte[] key) {
+    return new Lookup(store(tree), key, true).from(root(tree));
+  }
+
+  private static byte[] leafBytes(CurrentTree tree, byte[] key) {
+    return TreeNode.read(store(tree), find(tree, key).leaf(), new RecordSerializer());
   }
 
   private static List<byte[]> shuffledKeys(int count, int seed) {
