@@ -179,12 +179,10 @@ final class ActiveIndex implements HistoryIndex {
 
   /** The records at some positions, in key order. */
   List<HistoryRecord> sorted(int from, int to) {
-    List<HistoryRecord> records = new ArrayList<>(to - from);
-    for (int i = from; i < to; i++) {
-      records.add(at(i));
-    }
-    records.sort(HistoryRecord.KEY_ORDER);
-    return records;
+    HistoryRecord[] records = new HistoryRecord[to - from];
+    Arrays.setAll(records, i -> at(from + i));
+    HistorySort.byKey(records);
+    return Arrays.asList(records);
   }
 
   @Override

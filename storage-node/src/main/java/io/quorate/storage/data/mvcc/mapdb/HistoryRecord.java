@@ -95,6 +95,16 @@ final class HistoryRecord {
     return Arrays.copyOfRange(head, HistoryLog.HEADER_BYTES, keyEnd);
   }
 
+  /** Up to seven bytes of the key as a big-endian number, with zeros beyond the key's end. */
+  long keyDigit(int from, int length) {
+    int start = HistoryLog.HEADER_BYTES + from;
+    long digit = 0;
+    for (int at = start; at < start + length; at++) {
+      digit = (digit << Byte.SIZE) | (at < keyEnd ? head[at] & 0xFF : 0);
+    }
+    return digit;
+  }
+
   long keyspace() {
     return Keyspaces.of(head, HistoryLog.HEADER_BYTES, keyEnd - HistoryLog.HEADER_BYTES);
   }
