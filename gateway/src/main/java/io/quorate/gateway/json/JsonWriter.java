@@ -2,6 +2,7 @@ package io.quorate.gateway.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
@@ -17,11 +18,25 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes JSON straight into a Vert.x buffer. Not thread-safe. */
 public final class JsonWriter {
   private static final JsonFactory FACTORY = new JsonFactory();
+
+  // The names that nearly every record has are encoded once.
+  private static final SerializedString KEY = new SerializedString("key");
+  private static final SerializedString VALUE = new SerializedString("value");
+  private static final SerializedString MOD_REVISION = new SerializedString("mod_revision");
+  private static final SerializedString CREATE_REVISION = new SerializedString("create_revision");
+  private static final SerializedString VERSION = new SerializedString("version");
+  private static final SerializedString MODIFIED_AT = new SerializedString("modified_at");
+  private static final SerializedString MODIFIED_BY = new SerializedString("modified_by");
+  private static final SerializedString USER = new SerializedString("user");
+
+  /** What names, numbers and punctuation usually add to {@link Entry#bytes}. */
+  private static final int RECORD_OVERHEAD_BYTES = 128;
 
   private final ByteBuf bytes;
   private final JsonGenerator json;
@@ -49,6 +64,15 @@ public final class JsonWriter {
     }
   }
 
+  /** Estimates the size of records as JSON, so that their buffer seldom has to grow. */
+  public static int estimateBytes(List<Entry> records) {
+    int total = 0;
+    for (Entry entry : records) {
+      total += RECORD_OVERHEAD_BYTES + entry.bytes();
+    }
+    return total;
+  }
+
   /** Bytes as a member of a JsonObject, in the form that {@link #bytes} writes. */
   public static Object value(byte[] bytes) {
     return Utf8.isValid(bytes)
@@ -59,7 +83,13 @@ public final class JsonWriter {
   /** A string when the bytes are UTF-8, else an object with base64. */
   public void bytes(String name, byte[] value) throws IOException {
     json.writeFieldName(name);
-    if (!Utf8.isValid(value)) {
+    bytes(value);
+  }
+
+  private void bytes(byte[] value) throws IOException {
+    if (PlainAscii.matches(value)) {
+      json.writeRawUTF8String(value, 0, value.length);
+    } else if (!Utf8.isValid(value)) {
       json.writeStartObject();
       json.writeStringField("base64", Base64.getEncoder().encodeToString(value));
       json.writeEndObject();
@@ -89,9 +119,11 @@ public final class JsonWriter {
 
   /** Writes the members of a record into the open object. */
   public void record(Entry entry, boolean withValue) throws IOException {
-    bytes("key", entry.key());
+    json.writeFieldName(KEY);
+    bytes(entry.key());
     if (withValue) {
-      bytes("value", entry.value());
+      json.writeFieldName(VALUE);
+      bytes(entry.value());
     }
     version(json, entry.modRevision(), entry.createRevision(), entry.version());
     Entry.End end = entry.end();
@@ -109,16 +141,20 @@ public final class JsonWriter {
     if (modified == null) {
       return;
     }
-    json.writeStringField("modified_at", Timestamps.of(modified.timeMs()));
+    byte[] time = Timestamps.ascii(modified.timeMs());
+    json.writeFieldName(MODIFIED_AT);
+    json.writeRawUTF8String(time, 0, time.length);
     Author author = modified.author();
     if (author == null) {
       return;
     }
-    json.writeObjectFieldStart("modified_by");
+    json.writeFieldName(MODIFIED_BY);
+    json.writeStartObject();
     if (author.isExpiry()) {
       json.writeBooleanField("expiry", true);
     } else {
-      json.writeStringField("user", author.user());
+      json.writeFieldName(USER);
+      json.writeString(author.user());
     }
     if (!author.apiKeyId().isEmpty()) {
       json.writeStringField("api_key", author.apiKeyId());
@@ -132,9 +168,12 @@ public final class JsonWriter {
   /** Writes the revisions and version of a key. */
   public static void version(
       JsonGenerator json, long modRevision, long createRevision, long version) throws IOException {
-    json.writeNumberField("mod_revision", modRevision);
-    json.writeNumberField("create_revision", createRevision);
-    json.writeNumberField("version", version);
+    json.writeFieldName(MOD_REVISION);
+    json.writeNumber(modRevision);
+    json.writeFieldName(CREATE_REVISION);
+    json.writeNumber(createRevision);
+    json.writeFieldName(VERSION);
+    json.writeNumber(version);
   }
 
   /** Ends a line of NDJSON. */

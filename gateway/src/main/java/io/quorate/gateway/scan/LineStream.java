@@ -53,7 +53,7 @@ final class LineStream {
 
   private Buffer lines(Scanner.Chunk chunk, boolean last) {
     return JsonWriter.write(
-        256 + 128 * chunk.rows().size(),
+        256 + JsonWriter.estimateBytes(chunk.rows()),
         (out, json) -> {
           for (Entry row : chunk.rows()) {
             out.object(row, !scanner.keysOnly());

@@ -34,7 +34,7 @@ record ScanPage(List<Entry> rows, long matched, long scanned, @Nullable String n
       Scanner scanner, Listing listing, @Nullable PageDetails details, @Nullable String warning) {
     Instant asOf = scanner.asOf().orElse(null);
     return JsonWriter.write(
-        256 + 128 * rows.size(),
+        256 + JsonWriter.estimateBytes(rows),
         (out, json) -> {
           json.writeStartObject();
           writeRows(out, json, listing, details, scanner.keysOnly());

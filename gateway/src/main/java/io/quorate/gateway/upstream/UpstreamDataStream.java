@@ -128,7 +128,7 @@ final class UpstreamDataStream {
       case REPLY -> {
         Call call = calls.remove(id);
         if (call != null) { // Else the call has already failed.
-          call.promise().complete(Buffer.buffer(length).appendBytes(bytes, offset, length));
+          call.promise().complete(CallFrames.message(bytes, offset, length));
         }
       }
       case LAST -> lastTaken(id);

@@ -21,6 +21,11 @@ class TimestampsTest {
         1_700_000_000_123L,
         1_709_164_800_000L,
         -1,
+        // Both ends of the years with four digits.
+        -62_167_219_200_001L,
+        -62_167_219_200_000L,
+        253_402_300_799_999L,
+        253_402_300_800_000L,
         Long.MAX_VALUE
       })
   void aTimestampIsThatOfTheJdk(long ms) {

@@ -52,7 +52,12 @@ public final class CallFrames {
 
   /** The written bytes as a message, without a copy. The writer must not be used again. */
   public static Buffer message(ByteWriter written) {
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(written.array(), 0, written.size()));
+    return message(written.array(), 0, written.size());
+  }
+
+  /** A slice of an array as a message, without a copy. It keeps the whole array on the heap. */
+  public static Buffer message(byte[] bytes, int offset, int length) {
+    return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, offset, length));
   }
 
   /** Reads a message in place. */
