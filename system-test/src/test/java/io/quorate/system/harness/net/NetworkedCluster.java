@@ -121,11 +121,7 @@ public final class NetworkedCluster implements AutoCloseable {
   }
 
   private void launch() throws IOException, InterruptedException {
-    files.create(
-        options.groups(),
-        nodeAddresses(),
-        "0.0.0.0:" + GATEWAY_PORT,
-        METRICS);
+    files.create(options.groups(), nodeAddresses(), "0.0.0.0:" + GATEWAY_PORT, METRICS);
     if (options.nodeEnvironment().containsKey(LIB)) {
       // Which the first release did not know.
       for (String id : nodeIds()) {

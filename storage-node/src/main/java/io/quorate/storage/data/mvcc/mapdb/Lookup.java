@@ -11,8 +11,8 @@ import org.mapdb.Serializer;
 import org.mapdb.StoreBinaryGetLong;
 
 /**
- * Finds a key's record. The thread that writes can then write or remove it without a second
- * descent of the tree, if nothing was written since.
+ * Finds a key's record. The thread that writes can then write or remove it without a second descent
+ * of the tree, if nothing was written since.
  *
  * <p>The layout of a node is that of MapDB 3.1: its packed head, the link to its right neighbour,
  * keys as {@link KeyBlock}, children as packed longs or records as {@link RecordBlock}. Readers use
