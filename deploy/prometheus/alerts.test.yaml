@@ -196,6 +196,18 @@ tests:
               runbook: docs/operating/OPERATIONS.md#a-disk-is-full
   - interval: 1m
     input_series:
+      - {series: 'quorate_store_disk_free_bytes{instance="n1"}', values: '10x20'}
+      - {series: 'quorate_store_disk_total_bytes{instance="n1"}', values: '100x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateDiskFillsUp
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'n1 has less than 15 % of its disk left'
+              runbook: docs/operating/OPERATIONS.md#a-disk-is-full
+  - interval: 1m
+    input_series:
       - {series: 'quorate_gateway_requests_total{status="5xx"}', values: '0+10x40'}
       - {series: 'quorate_gateway_requests_total{status="2xx"}', values: '0+100x40'}
     alert_rule_test:

@@ -85,7 +85,7 @@ groups:
           summary: 'The replica of {{ $labels.group }} on {{ $labels.instance }} is far behind'
           runbook: docs/operating/OPERATIONS.md#what-is-wrong
       - alert: QuorateDiskFillsUp
-        expr: 'quorate_disk_free_bytes / quorate_disk_total_bytes < 0.15'
+        expr: 'quorate_disk_free_bytes / quorate_disk_total_bytes < 0.15 or quorate_store_disk_free_bytes / quorate_store_disk_total_bytes < 0.15'
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -39,7 +39,7 @@ record ErasureWiring(ProcessWiring process, ReplicaWiring local, Archiver archiv
 
   @Override
   public long freeBytes() {
-    return local.isDiskFull() ? 0 : local.disk.freeBytes();
+    return local.isDiskFull() ? 0 : local.disk.data().freeBytes();
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.quorate.storage.platform.identity.ClockFile;
 import io.quorate.storage.platform.identity.CopyOrigin;
 import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.NodeIdentity;
+import io.quorate.storage.platform.identity.StoreLocation;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -36,6 +37,7 @@ final class ProcessWiring {
   final NodeConfig config;
   final String nodeId;
   final DataDirectory directory;
+  final StoreLocation storeLocation;
   final CopyOrigin origin;
   final ClockFile clockFile;
   final ClusterClock clock;
@@ -50,10 +52,11 @@ final class ProcessWiring {
   /** Once set, it cancels long operations, such as writing or loading snapshots. */
   final AtomicBoolean stopping = new AtomicBoolean();
 
-  ProcessWiring(NodeConfig config, DataDirectory directory) {
+  ProcessWiring(NodeConfig config, DataDirectory directory, StoreLocation storeLocation) {
     this.config = config;
     this.nodeId = config.node().id();
     this.directory = directory;
+    this.storeLocation = storeLocation;
     this.feed =
         new CatalogFeed(new CatalogAge(config.cluster().maxCatalogAgeMs(), System::nanoTime));
     this.clockFile = new ClockFile(directory.path());

@@ -12,7 +12,7 @@ import io.quorate.storage.background.scrub.PeerScrubs;
 import io.quorate.storage.background.scrub.Scrubber;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.cluster.client.TxnCalls;
-import io.quorate.storage.cluster.health.DiskSpace;
+import io.quorate.storage.cluster.health.NodeDisks;
 import io.quorate.storage.cluster.health.ReplicaDisks;
 import io.quorate.storage.control.job.membership.ReplicaCopyPace;
 import io.quorate.storage.data.apply.GroupStateMachine;
@@ -82,7 +82,7 @@ final class ReplicaWiring implements ReplicaFactory {
   final SharedLog log;
   final BackgroundThrottle throttle;
   final JRaftEngine raft;
-  final DiskSpace disk;
+  final NodeDisks disk;
   final SnapshotArchives archives;
   final Replicas replicas;
   final Scrubber scrubber;
@@ -142,8 +142,8 @@ final class ReplicaWiring implements ReplicaFactory {
             replicaOptions(process.config),
             process.memory,
             new ReplicaCopyPace(throttle, process.feed::current, process.stopping::get));
-    this.disk = new DiskSpace(directory.path(), process.scheduler);
-    this.historyBudget = new HistoryBudget(disk::totalBytes);
+    this.disk = NodeDisks.of(directory.path(), process.config.node().storeDir(), process.scheduler);
+    this.historyBudget = new HistoryBudget(disk::smallestTotalBytes);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
     NodeConfig.Integrity integrity = process.config.integrity();
     this.replicas = new Replicas(process.nodeId, this, integrity.repairsPerDay(), damage);
@@ -222,7 +222,11 @@ final class ReplicaWiring implements ReplicaFactory {
             throttle,
             () -> closing.get() || process.stopping.get());
     GroupStateMachine machine =
-        GroupStateMachine.open(groupId, home.resolve("state"), stores, snapshots, snapshotThread);
+        GroupStateMachine.open(
+            groupId, process.storeLocation.of(groupId), stores, snapshots, snapshotThread);
+    if (process.storeLocation.isExternal()) {
+      machine.requireLogCheck();
+    }
     List<Member> members =
         voters.stream().map(nodeId -> new Member(nodeId, false, 0, 0, false)).toList();
     RaftReplica replica = openRaft(groupId, members, machine, home);
@@ -232,7 +236,7 @@ final class ReplicaWiring implements ReplicaFactory {
     if (!group.isMeta()) {
       group.limitDeletionsTo(() -> replicaDisks.spaceOf(groupId));
     }
-    machine.saver().failWhile(disk::isExhausted);
+    machine.saver().failWhile(disk.data()::isExhausted);
     group.observeWith(slowWrites);
     TxnCoordinator.attach(group, txnCalls);
     onOpened.accept(group);
@@ -311,6 +315,7 @@ final class ReplicaWiring implements ReplicaFactory {
   @Override
   public void delete(String groupId) {
     log.destroy(groupId);
+    process.storeLocation.deleteExternal(groupId);
     archives.delete(groupId);
     onDeleted.accept(groupId);
     directory.forgetReplica(groupId);

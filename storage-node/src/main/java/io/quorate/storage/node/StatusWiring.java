@@ -59,7 +59,11 @@ final class StatusWiring {
             config.metricsTls() ? process.tls : Optional.empty());
     this.metrics =
         new NodeMetrics(
-            process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
+            process.registry,
+            local.disk.data()::freeBytes,
+            local.disk.data()::totalBytes,
+            replicas::countFailed);
+    local.disk.stores().ifPresent(disk -> metrics.bindStoreDisk(disk::freeBytes, disk::totalBytes));
     process.tls.ifPresent(tls -> ProcessMeters.bindCertificate(process.registry, tls));
     ProcessMeters.bindCatalogAge(process.registry, process.feed.age()::ms);
     metrics.bindMemory(process.memory);

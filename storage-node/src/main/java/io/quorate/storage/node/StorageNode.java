@@ -20,6 +20,7 @@ import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.finding.DamageCounts.FileKind;
 import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.storage.platform.identity.FormatLevelGuard;
+import io.quorate.storage.platform.identity.StoreLocation;
 import io.quorate.storage.service.api.HealthService;
 import io.quorate.storage.service.api.KvService;
 import io.quorate.storage.service.api.ReflectionService;
@@ -60,11 +61,15 @@ public final class StorageNode {
   private final StatusWiring status;
   private final RpcServer server;
 
-  /** Takes ownership of the directory, and closes it on stop. */
+  /** Takes ownership of the directories, and closes them on stop. */
   private StorageNode(
-      NodeConfig config, DataDirectory directory, SharedLog log, FormatLevelGuard levels) {
+      NodeConfig config,
+      DataDirectory directory,
+      StoreLocation stores,
+      SharedLog log,
+      FormatLevelGuard levels) {
     this.levels = levels;
-    this.process = new ProcessWiring(config, directory);
+    this.process = new ProcessWiring(config, directory, stores);
     this.network = new NetworkWiring(process);
     this.local = new ReplicaWiring(process, network, log, this::opened);
     this.controller = new ControllerWiring(process, network, local);
@@ -102,15 +107,17 @@ public final class StorageNode {
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name());
     SharedLog log;
     FormatLevelGuard levels;
+    StoreLocation stores;
     try {
       levels = new FormatLevelGuard(directory.path());
       config.requireSignIn(directory.identity().clusterId());
       log = RocksDbImport.open(directory.path().resolve("log"));
+      stores = openStores(config, directory, log);
     } catch (RuntimeException e) {
       directory.close();
       throw e;
     }
-    StorageNode node = new StorageNode(config, directory, log, levels);
+    StorageNode node = new StorageNode(config, directory, stores, log, levels);
     node.bind(config);
     node.network.links.start();
     node.controller.start();
@@ -124,6 +131,17 @@ public final class StorageNode {
         node.process.vertx.isNativeTransportEnabled(),
         config.node().metricsListen());
     return node;
+  }
+
+  /** Comes last, so that a node with an unusable data directory deletes no store. */
+  private static StoreLocation openStores(
+      NodeConfig config, DataDirectory directory, SharedLog log) {
+    try {
+      return StoreLocation.open(directory, config.node().storeDir());
+    } catch (RuntimeException e) {
+      log.close();
+      throw e;
+    }
   }
 
   /**
@@ -250,6 +268,7 @@ public final class StorageNode {
     awaitQuietly(status.metricsServer.stop(), "the metrics port");
     status.metrics.close();
     awaitQuietly(process.vertx.close(), "Vert.x");
+    process.storeLocation.close();
     process.directory.close();
     LOG.info("stopped");
   }

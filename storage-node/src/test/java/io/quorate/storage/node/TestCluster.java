@@ -103,7 +103,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** Overrides a setting in the nodes that are started from now on. */
   TestCluster with(String variable, long value) {
-    environment.put(variable, Long.toString(value));
+    return with(variable, Long.toString(value));
+  }
+
+  TestCluster with(String variable, String value) {
+    environment.put(variable, value);
     return this;
   }
 

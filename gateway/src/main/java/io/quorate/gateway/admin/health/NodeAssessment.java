@@ -8,6 +8,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.health.LowDisk;
 import io.quorate.proto.time.Timestamps;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +18,6 @@ import java.util.Optional;
 
 /** Health checks of one node, from its status, or from the catalog if it is unreachable. Pure. */
 final class NodeAssessment {
-  private static final double DISK_LOW = 0.10;
-  private static final double DISK_VERY_LOW = 0.05;
-
   private NodeAssessment() {}
 
   /** Whether the finding means that peers reject the node, so that it can't host replicas. */
@@ -73,14 +71,14 @@ final class NodeAssessment {
   }
 
   static boolean isDiskLow(NodeStatus status) {
-    return status.getDiskFreeBytes() < DISK_LOW * status.getDiskTotalBytes();
+    return status.getDiskFreeBytes() < LowDisk.WARNING * status.getDiskTotalBytes();
   }
 
   private static void disk(String nodeId, NodeStatus status, List<Finding> findings) {
     boolean told = findings.stream().anyMatch(finding -> finding.code().startsWith("disk_"));
     if (!told && isDiskLow(status)) {
       double free = (double) status.getDiskFreeBytes() / status.getDiskTotalBytes();
-      String severity = free < DISK_VERY_LOW ? FindingCollector.ERROR : FindingCollector.WARNING;
+      String severity = free < LowDisk.ERROR ? FindingCollector.ERROR : FindingCollector.WARNING;
       findings.add(
           new Finding(
               severity,

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors free space on the data directory's file system. A mapped file on a full disk crashes the
+ * Monitors free space on a directory's file system. A mapped file on a full disk crashes the
  * process, so writes are rejected while a reserve remains for those in flight. They are accepted
  * again when free space exceeds the reserve by a quarter.
  *
@@ -50,18 +50,25 @@ public final class DiskSpace implements BooleanSupplier {
         disk = Files.getFileStore(directory);
         store = disk;
       }
-      totalBytes = disk.getTotalSpace();
-      freeBytes = disk.getUsableSpace();
+      update(disk.getUsableSpace(), disk.getTotalSpace());
     } catch (IOException e) {
       LOG.warn("free disk space can't be read", e);
-      return;
     }
+  }
+
+  synchronized void update(long free, long total) {
+    totalBytes = total;
+    freeBytes = free;
     if (!full && freeBytes < reserveBytes()) {
       full = true;
-      LOG.error("{} bytes are free on disk: writes that add data are rejected", freeBytes);
+      LOG.error(
+          "{} bytes are free on disk: writes that add data are rejected path={}",
+          freeBytes,
+          directory);
     } else if (full && freeBytes > resumeBytes()) {
       full = false;
-      LOG.info("{} bytes are free on disk: writes are accepted again", freeBytes);
+      LOG.info(
+          "{} bytes are free on disk: writes are accepted again path={}", freeBytes, directory);
     }
   }
 
@@ -84,6 +91,11 @@ public final class DiskSpace implements BooleanSupplier {
   public boolean isExhausted() {
     refresh();
     return freeBytes < reserveBytes() / 4;
+  }
+
+  /** The free space without half of the reserve; can be negative. */
+  long spareBytes() {
+    return freeBytes - reserveBytes() / 2;
   }
 
   private long reserveBytes() {

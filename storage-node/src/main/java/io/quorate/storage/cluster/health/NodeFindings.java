@@ -17,30 +17,23 @@ import java.util.function.Supplier;
 public record NodeFindings(
     Supplier<NodeIdentity> identity,
     CatalogFeed feed,
-    DiskSpace disk,
+    NodeDisks disk,
     Optional<LiveCredentials> tls) {
 
   /** Adds the findings, and the facts that they are based on, to the node's status. */
   public void addTo(NodeStatus.Builder status) {
+    DiskSpace tightest = disk.tightest();
     status
         .setClusterId(identity.get().clusterId())
-        .setDiskFreeBytes(disk.freeBytes())
-        .setDiskTotalBytes(disk.totalBytes())
+        .setDiskFreeBytes(tightest.freeBytes())
+        .setDiskTotalBytes(tightest.totalBytes())
         .setCertificateExpiresAtMs(
             tls.map(own -> own.state().expiresAt().toEpochMilli()).orElse(0L))
         .addAllFindings(current());
   }
 
   List<Finding> current() {
-    List<Finding> findings = new ArrayList<>();
-    if (disk.getAsBoolean()) {
-      findings.add(
-          Findings.error(
-              "disk_full",
-              disk.freeBytes() + " bytes are free: writes that add data are rejected.",
-              "Free or add disk space. Deletes are still accepted, but may discard the history; other writes resume above %s free bytes."
-                  .formatted(disk.resumeBytes())));
-    }
+    List<Finding> findings = new ArrayList<>(disk.findings());
     tls.ifPresent(credentials -> checkCertificate(credentials.state(), findings));
     replacedDirectory().ifPresent(findings::add);
     staleCatalog().ifPresent(findings::add);

@@ -35,7 +35,7 @@ public final class ReplicaDisks {
   private static final int MAX_REPORT_AGE_TICKS = 30;
 
   private final String selfId;
-  private final DiskSpace disk;
+  private final NodeDisks disk;
   private final Supplier<Optional<CatalogView>> catalog;
   private final Function<String, CompletionStage<NodeStatus>> request;
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ public final class ReplicaDisks {
    */
   public ReplicaDisks(
       String selfId,
-      DiskSpace disk,
+      NodeDisks disk,
       Supplier<Optional<CatalogView>> catalog,
       Function<String, CompletionStage<NodeStatus>> request) {
     this.selfId = selfId;

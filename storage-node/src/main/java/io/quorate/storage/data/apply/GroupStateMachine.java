@@ -119,6 +119,14 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
   }
 
+  /**
+   * Makes {@link #recover} discard even a cleanly closed store if the log lacks its last entry. A
+   * log in another directory can have been restored without the store.
+   */
+  public void requireLogCheck() {
+    published.handle().requireLogCheck();
+  }
+
   /** Sets the only listener; notifies it at once if the replica has already failed. */
   public void listen(StateListener newListener) {
     synchronized (leadershipLock) {

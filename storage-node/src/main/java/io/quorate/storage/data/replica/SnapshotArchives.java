@@ -9,6 +9,7 @@ import io.quorate.storage.data.snapshot.SnapshotArchive;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.UncheckedIo;
+import io.quorate.storage.platform.identity.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
@@ -33,7 +34,7 @@ public final class SnapshotArchives {
   private final Map<String, SnapshotArchive> archives = new ConcurrentSkipListMap<>();
 
   public SnapshotArchives(Path dataDir, String nodeId) {
-    this.groups = dataDir.resolve("groups");
+    this.groups = dataDir.resolve(DataDirectory.GROUPS);
     this.nodeId = nodeId;
   }
 

@@ -59,6 +59,7 @@ public record NodeConfig(
   /**
    * This node.
    *
+   * @param storeDir holds the replicas' stores; empty: the data directory does
    * @param listen the bind address of the gRPC port
    * @param advertise the address at which others reach it; default: its entry in {@code peers}
    * @param eventLoops network I/O threads; default: the number of cores
@@ -70,6 +71,7 @@ public record NodeConfig(
   public record Node(
       String id,
       Path dataDir,
+      Optional<Path> storeDir,
       HostPort listen,
       HostPort advertise,
       HostPort metricsListen,

@@ -31,6 +31,10 @@ public final class NodeConfigFile {
       List.of(
           Setting.text("node.id", "The node's name in the cluster; it can't be changed"),
           Setting.text("node.data_dir", "Directory of all the node's data"),
+          Setting.text(
+              "node.store_dir",
+              "Existing directory for the replicas' stores, on a second disk or a memory file"
+                  + " system; default: they are in `node.data_dir`"),
           Setting.text("node.listen", "Address for gateways, other nodes and direct clients"),
           Setting.text(
               "node.advertise",
@@ -184,6 +188,7 @@ public final class NodeConfigFile {
         new NodeConfig.Node(
             id,
             settings.path("node.data_dir"),
+            optionalPath(settings, "node.store_dir"),
             listen,
             advertised(settings),
             settings.address("node.metrics_listen"),
@@ -227,13 +232,14 @@ public final class NodeConfigFile {
         settings.inForce());
   }
 
+  /** The environment can't remove a key of the file, but can set it to empty. */
+  private static Optional<Path> optionalPath(Settings settings, String key) {
+    return settings.text(key).filter(text -> !text.isBlank()).map(unused -> settings.path(key));
+  }
+
   private static BackupConfig backup(Settings settings, MasterKeySource masterKeys) {
     return new BackupConfig(
-        settings
-            .text("backup.directory")
-            // The environment can't remove a key of the file, but can set it to empty.
-            .filter(text -> !text.isBlank())
-            .map(unused -> settings.path("backup.directory")),
+        optionalPath(settings, "backup.directory"),
         settings.text("backup.s3.bucket").map(name -> bucket(name, settings)),
         backupKeys(settings, masterKeys),
         settings.number("backup.archive_interval_ms"),

@@ -24,6 +24,9 @@ public final class DataDirectory implements AutoCloseable {
 
   static final String LOCK = "lock";
 
+  /** The subdirectory that has a directory for each replica. */
+  public static final String GROUPS = "groups";
+
   private final Path path;
   private final FileChannel lock;
   private final IdentityFile file;
@@ -177,7 +180,7 @@ public final class DataDirectory implements AutoCloseable {
         new IOException("the lock file is locked"));
   }
 
-  private static boolean isLocked(FileChannel channel) throws IOException {
+  static boolean isLocked(FileChannel channel) throws IOException {
     try {
       return channel.tryLock() != null;
     } catch (OverlappingFileLockException e) {

@@ -62,6 +62,11 @@ public final class NodeMetrics implements AutoCloseable {
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
   }
 
+  public void bindStoreDisk(Supplier<Number> free, Supplier<Number> total) {
+    gauge("quorate_store_disk_free_bytes", "Free on the file system of node.store_dir", free);
+    gauge("quorate_store_disk_total_bytes", "Size of the file system of node.store_dir", total);
+  }
+
   public void bindErasures(Eraser eraser) {
     gauge(
         "quorate_erasure_pending_seconds",

@@ -8,6 +8,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.erase.Eraser;
+import io.quorate.storage.cluster.health.DiskSpace;
 import io.quorate.storage.cluster.health.NodeFindings;
 import io.quorate.storage.cluster.health.ReadProbes;
 import io.quorate.storage.cluster.rpc.InboundCall;
@@ -49,10 +50,11 @@ public record StatusService(
   }
 
   private NodeStatus disk() {
+    DiskSpace tightest = findings.disk().tightest();
     NodeStatus.Builder status =
         NodeStatus.newBuilder()
-            .setDiskFreeBytes(findings.disk().freeBytes())
-            .setDiskTotalBytes(findings.disk().totalBytes());
+            .setDiskFreeBytes(tightest.freeBytes())
+            .setDiskTotalBytes(tightest.totalBytes());
     replicas.serving().forEach(group -> status.addReplicasBuilder().setGroupId(group.groupId()));
     return status.build();
   }

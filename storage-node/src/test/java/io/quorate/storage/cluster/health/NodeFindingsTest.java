@@ -29,7 +29,7 @@ class NodeFindingsTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void aFullDiskNamesTheFreeSpaceAtWhichWritesResume() {
-    DiskSpace disk = new DiskSpace(Path.of("/proc"), Runnable::run);
+    NodeDisks disk = NodeDisks.of(Path.of("/proc"), Optional.empty(), Runnable::run);
     disk.refresh();
     NodeFindings findings =
         new NodeFindings(() -> identity, new CatalogFeed(), disk, Optional.empty());

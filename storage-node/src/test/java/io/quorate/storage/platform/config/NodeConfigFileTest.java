@@ -75,6 +75,15 @@ class NodeConfigFileTest {
   }
 
   @Test
+  void theStoreDirectoryIsOptionalAndTheEnvironmentCanUnsetIt() throws IOException {
+    String set = GOOD.replace("data_dir: data", "data_dir: data, store_dir: stores");
+
+    assertThat(read(GOOD, Map.of()).node().storeDir()).isEmpty();
+    assertThat(read(set, Map.of()).node().storeDir()).contains(directory.resolve("stores"));
+    assertThat(read(set, Map.of("QUORATE_NODE_STORE_DIR", "")).node().storeDir()).isEmpty();
+  }
+
+  @Test
   void sharedSettingsHaveFingerprintsOfKeysAndNoPaths() throws IOException {
     String key = MasterKeys.newKey();
     Files.writeString(directory.resolve("a.key"), key);

@@ -35,9 +35,13 @@ public final class StoreHandle {
     return handle;
   }
 
-  /** Whether a killed process left the store, and it was not yet compared with the log. */
+  /** Whether the store must still be compared with the log, as after a kill. */
   public boolean mayBeAheadOfLog() {
     return mayBeAheadOfLog;
+  }
+
+  public void requireLogCheck() {
+    mayBeAheadOfLog = true;
   }
 
   public void confirmByLog() {

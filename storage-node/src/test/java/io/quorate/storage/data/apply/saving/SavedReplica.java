@@ -44,6 +44,7 @@ public final class SavedReplica implements AutoCloseable {
   @Nullable Path snapshot;
 
   boolean mayBeIncremental = true;
+  boolean hasExternalStore;
   Executor background = Runnable::run;
 
   /** The first entry that Raft still has. */
@@ -78,6 +79,9 @@ public final class SavedReplica implements AutoCloseable {
     machine =
         GroupStateMachine.open(
             "g1", home.resolve("state"), stores, files, task -> background.execute(task));
+    if (hasExternalStore) {
+      machine.requireLogCheck();
+    }
     machine.recover((index, term) -> index >= firstIndex && index <= lastIndex);
     if (snapshot != null && !(machine.canStartFrom(snapshot) && machine.loadSnapshot(snapshot))) {
       throw new AssertionError("the snapshot is damaged");
