@@ -116,12 +116,7 @@ final class LauncherTest {
   @ParameterizedTest
   @CsvSource({"node, storage-node", "run, cli"})
   void theCallersVariablesKeepTheirValues(String process, String module) throws Exception {
-    Files.createFile(lib.resolve("quorate-" + module + "-1.jar"));
-    Files.writeString(lib.resolve("release"), "JAVA_VERSION=\"17\"\n");
-    Path java = Files.createDirectory(lib.resolve("bin")).resolve("java");
-    Files.writeString(
-        java, "#!/bin/sh\nprintf '%s|' \"$root\" \"$log\" \"$server\" \"${newer-unset}\"\n");
-    assertThat(java.toFile().setExecutable(true)).isTrue();
+    installFakeJava(module, 17, "printf '%s|' \"$root\" \"$log\" \"$server\" \"${newer-unset}\"");
     String text = "it's \"$HOME\" *\nexport newer=1\n";
     Map<String, String> environment =
         Map.of(
@@ -138,6 +133,37 @@ final class LauncherTest {
     List<String> command = Distribution.find().command(process, "--config", "unused.yaml");
     assertThat(Command.run(command, environment, Await.PATIENCE).orFail().out())
         .isEqualTo(text + "||db1|unset|");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"21, '', false", "25, '', true", "25, -XX:-UseCompactObjectHeaders, false"})
+  void serversHaveCompactHeadersFromJava25On(int version, String options, boolean isCompact)
+      throws Exception {
+    installFakeJava("storage-node", version, "echo \"$@\"");
+    Map<String, String> environment =
+        Map.of(
+            "JAVA_HOME",
+            lib.toString(),
+            "QUORATE_LIB",
+            lib.toString(),
+            "JAVA_TOOL_OPTIONS",
+            options);
+    List<String> command = Distribution.find().command("node", "--config", "unused.yaml");
+
+    String arguments = Command.run(command, environment, Await.PATIENCE).orFail().out();
+
+    assertThat(arguments.contains("-XX:+UseCompactObjectHeaders"))
+        .as(arguments)
+        .isEqualTo(isCompact);
+  }
+
+  /** Makes the directory of jars a Java home too, whose JVM is a line of shell. */
+  private void installFakeJava(String module, int version, String script) throws Exception {
+    Files.createFile(lib.resolve("quorate-" + module + "-1.jar"));
+    Files.writeString(lib.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    Path java = Files.createDirectory(lib.resolve("bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\n" + script + "\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
   }
 
   /** The JVM exits before it loads a class, so the jars can be empty. */
