@@ -1,0 +1,68 @@
+package io.quorate.system.acceptance.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.Distribution;
+import io.quorate.testreport.SlowTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From Java 25 on, the launcher uses other flags and another kind of class archive. */
+@SlowTest(seconds = 60)
+final class Java25IT {
+  private static final Path INSTALLED = Path.of("/usr/lib/jvm");
+
+  @Test
+  void theServersAndTheCliStartFromTheirRecordedClasses(@TempDir Path home) throws Exception {
+    Optional<Path> java = findJava25();
+    assumeTrue(java.isPresent(), "there is no Java 25 in " + INSTALLED);
+    Distribution build = Distribution.find();
+    Map<String, String> environment = new HashMap<>(build.environment());
+    String lib = home.resolve("lib").toString();
+    Command.run(List.of("cp", "-R", environment.get("QUORATE_LIB"), lib), Map.of(), Await.PATIENCE)
+        .orFail();
+    environment.put("QUORATE_LIB", lib);
+    environment.put("JAVA_HOME", java.orElseThrow().toString());
+
+    String recorder = build.root().resolve("deploy/record-classes").toString();
+    Command.run(List.of(recorder, home.toString()), environment, Duration.ofMinutes(8)).orFail();
+
+    try (Stream<Path> archives = Files.list(home.resolve("classes"))) {
+      assertThat(archives).hasSize(3).allMatch(file -> file.toString().endsWith(".aot"));
+    }
+    // In this mode, a JVM that can't use its archive does not start.
+    for (String process : List.of("NODE", "GATEWAY", "CLI")) {
+      environment.put("QUORATE_" + process + "_OPTS", "-XX:AOTMode=on");
+    }
+    try (DevCluster cluster =
+        DevCluster.start("java-25", new DevCluster.Options(1, 1, environment, false))) {
+      assertThat(cluster.admin().dataGroups()).hasSize(1);
+    }
+  }
+
+  private static Optional<Path> findJava25() throws IOException {
+    if (!Files.isDirectory(INSTALLED)) {
+      return Optional.empty();
+    }
+    try (Stream<Path> homes = Files.list(INSTALLED)) {
+      return homes
+          .filter(home -> home.getFileName().toString().contains("-25-"))
+          .filter(home -> Files.isExecutable(home.resolve("bin/java")))
+          .sorted()
+          .findFirst();
+    }
+  }
+}
