@@ -39,6 +39,11 @@ record ExternalStores(Path path, String incarnation, FileChannel lock) implement
     return Optional.empty();
   }
 
+  /** Whether a directory can be read, and has the stores of any node. */
+  static boolean hasVisibleStores(Path path) throws IOException {
+    return Files.isDirectory(path) && Files.isReadable(path) && !storesIn(path).isEmpty();
+  }
+
   /** Checks the configured directory, and locks it. */
   static ExternalStores open(Path configured, DataDirectory data) throws IOException {
     if (!Files.isDirectory(configured)) {
@@ -69,7 +74,7 @@ record ExternalStores(Path path, String incarnation, FileChannel lock) implement
 
   /** Such stores are not this node's to delete, and would keep their data and space unnoticed. */
   void requireNoForeignStores() throws IOException {
-    for (Path stores : all()) {
+    for (Path stores : storesIn(path)) {
       if (!isOwn(stores)) {
         throw new IdentityException(
             stores
@@ -85,7 +90,7 @@ record ExternalStores(Path path, String incarnation, FileChannel lock) implement
   }
 
   void deleteOwnExcept(Optional<Path> kept) throws IOException {
-    for (Path stores : all()) {
+    for (Path stores : storesIn(path)) {
       if (isOwn(stores) && !kept.equals(Optional.of(stores))) {
         LOG.info("deleting outdated stores path={}", stores);
         DurableFiles.deleteTree(stores);
@@ -99,7 +104,7 @@ record ExternalStores(Path path, String incarnation, FileChannel lock) implement
         && stores.getFileName().toString().startsWith(PREFIX + incarnation + ".");
   }
 
-  private List<Path> all() throws IOException {
+  private static List<Path> storesIn(Path path) throws IOException {
     return DurableFiles.list(path).stream()
         .filter(entry -> NAME.matcher(entry.getFileName().toString()).matches())
         .toList();

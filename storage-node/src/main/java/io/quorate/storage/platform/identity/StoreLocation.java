@@ -116,15 +116,16 @@ public final class StoreLocation implements AutoCloseable {
   }
 
   private static void clearFormer(Path former, DataDirectory data) throws IOException {
-    // An empty directory may be the mount point of a disk that still has the stores.
+    // It may be a mount point that only root can use, while its disk still has the stores.
     Optional<ExternalStores> locked =
-        Files.isDirectory(former) && !DurableFiles.list(former).isEmpty()
+        ExternalStores.hasVisibleStores(former)
             ? ExternalStores.tryLock(former, data.identity().incarnation())
             : Optional.empty();
     if (locked.isEmpty()) {
       LOG.warn(
-          "the former node.store_dir is missing, empty or in use by another node; if its disk still"
-              + " has this node's stores, delete them, because no erasure reaches them path={}",
+          "the former node.store_dir is missing, unreadable, empty or in use by another node; if"
+              + " its disk still has this node's stores, delete them, because no erasure reaches"
+              + " them path={}",
           former);
       return;
     }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,7 +44,22 @@ record StoreLocationFile(Path dataDirectory) {
   }
 
   void write(Path root) throws IOException {
-    DurableFiles.replace(file(), ByteBuffer.wrap((HEADER + root + "\n").getBytes(UTF_8)));
+    byte[] content = (HEADER + root + "\n").getBytes(UTF_8);
+    try {
+      DurableFiles.replace(file(), ByteBuffer.wrap(content));
+    } catch (IOException e) {
+      if (!Files.exists(file()) || Files.size(file()) != content.length) {
+        throw e;
+      }
+      LOG.warn("{} can't be replaced, overwriting it error={}", file(), e.toString());
+      overwrite(content);
+    }
+  }
+
+  /** Needs no free space, so a full disk allows a restart. A torn write only causes a rebuild. */
+  private void overwrite(byte[] content) throws IOException {
+    Files.write(file(), content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    DurableFiles.syncDirectory(dataDirectory);
   }
 
   void delete() throws IOException {

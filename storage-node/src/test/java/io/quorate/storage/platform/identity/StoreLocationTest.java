@@ -202,4 +202,27 @@ class StoreLocationTest {
       assertThatThrownBy(() -> open(path)).hasMessageContaining("neither may contain the other");
     }
   }
+
+  @Test
+  void aRestartNeedsNoNewFileInTheDataDirectory() throws IOException {
+    run(first);
+    String before = Files.readString(locationFile());
+    // As on a full disk, the record's replacement can't be written.
+    Files.createDirectory(data.path().resolve("store-location.tmp"));
+
+    assertThat(run(first)).isTrue();
+    assertThat(run(first)).isTrue();
+    assertThat(Files.readString(locationFile())).isNotEqualTo(before);
+  }
+
+  @Test
+  void aFormerMountPointIsNotWrittenTo() throws IOException {
+    run(first);
+    DurableFiles.deleteTree(first);
+    Path placeholder = Files.createFile(Files.createDirectory(first).resolve("not-mounted"));
+
+    run(null);
+
+    assertThat(DurableFiles.list(first)).containsExactly(placeholder);
+  }
 }
