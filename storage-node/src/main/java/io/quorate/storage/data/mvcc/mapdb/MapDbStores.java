@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.mapdb.DBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,9 +167,8 @@ public final class MapDbStores implements MvccStores {
     try {
       clear(directory);
       CurrentTree tree = TreeFiles.create(directory.resolve(FIRST_TREE));
-      return new MapDbStore(
-          directory, Position.EMPTY, tree, History.create(directory, sealing), rebuilds, merges);
-    } catch (IOException e) {
+      return store(directory, Position.EMPTY, tree, History.create(directory, sealing));
+    } catch (IOException | DBException.VolumeIOError | InternalError e) {
       throw new StoreFailedException("can't create " + directory.getFileName(), e);
     }
   }
@@ -181,14 +181,21 @@ public final class MapDbStores implements MvccStores {
       try {
         HistoryLoader past = new HistoryLoader(history, position);
         CurrentTree tree = TreeFiles.load(directory.resolve(FIRST_TREE), rows, past::add);
-        past.finish();
-        history.seal();
-        return new MapDbStore(directory, position, tree, history, rebuilds, merges);
+        try {
+          past.finish();
+          history.seal();
+        } catch (Throwable e) {
+          // A mapped file would keep its disk space after its deletion.
+          tree.release();
+          throw e;
+        }
+        return store(directory, position, tree, history);
       } catch (Throwable e) {
         history.discard();
         throw e;
       }
-    } catch (UncheckedIOException | IOException e) {
+    } catch (UncheckedIOException | IOException | DBException.VolumeIOError | InternalError e) {
+      // InternalError: a full disk cannot back a page of a mapped file.
       throw new StoreFailedException("can't load " + directory.getFileName(), e);
     }
   }
