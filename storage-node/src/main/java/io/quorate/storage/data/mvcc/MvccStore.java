@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,15 @@ public interface MvccStore extends AutoCloseable {
 
   /** The live keys of a range without their values, which together may be larger than the heap. */
   List<KeyVersion> latestWithoutValues(byte[] start, byte[] end, int limit);
+
+  /**
+   * Visits all live keys in ascending order, and checks that lookups lead to them. Nothing may
+   * write to the store meanwhile.
+   *
+   * @param visitor must not use the store
+   * @throws StoreFailedException if the store is damaged
+   */
+  void forEachLatest(Consumer<RowView> visitor);
 
   /** The keys of {@link #latestWithoutValues}. */
   default List<byte[]> latestKeys(byte[] start, byte[] end, int limit) {

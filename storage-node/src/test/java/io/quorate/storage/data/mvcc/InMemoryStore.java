@@ -87,6 +87,13 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
+  public void forEachLatest(Consumer<RowView> visitor) {
+    RowView view = new RowView();
+    latest(new byte[0], new byte[0], Integer.MAX_VALUE)
+        .forEach(row -> visitor.accept(view.set(row.key(), row.version())));
+  }
+
+  @Override
   public synchronized void put(byte[] key, @Nullable Version previous, Version next) {
     open();
     if (previous == null && next.isDeleted()) {

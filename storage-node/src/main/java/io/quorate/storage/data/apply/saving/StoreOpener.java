@@ -1,12 +1,12 @@
 package io.quorate.storage.data.apply.saving;
 
-import io.quorate.storage.data.apply.state.CurrentRows;
+import io.quorate.storage.data.apply.state.RowTotals;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
+import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
-import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,14 +45,17 @@ public record StoreOpener(MvccStores stores, StoreDirectories directories, Usage
   /** Reads all keys, since a disk that failed in between may have lost some writes. */
   private static Optional<StoreHandle> verified(MvccStore store, Path directory) {
     try {
-      VerifyingRows rows = new VerifyingRows(store.position(), new CurrentRows(store).iterator());
-      rows.forEachRemaining(row -> {});
+      RowTotals totals = RowTotals.of(store);
+      Optional<String> mismatch = totals.mismatch(store.position());
+      if (mismatch.isPresent()) {
+        throw new StoreDamagedException("the store has " + mismatch.get());
+      }
       LOG.info(
           "{}: rolled back to index {}, and verified all keys",
           directory,
           store.position().appliedIndex());
-      return Optional.of(StoreHandle.rolledBack(store, directory, rows.usage()));
-    } catch (SnapshotDamagedException | StoreFailedException e) {
+      return Optional.of(StoreHandle.rolledBack(store, directory, totals.usage()));
+    } catch (StoreDamagedException | StoreFailedException e) {
       LOG.warn("{}: was rolled back, but is damaged", directory, e);
       store.abandon();
       return Optional.empty();
@@ -70,7 +73,7 @@ public record StoreOpener(MvccStores stores, StoreDirectories directories, Usage
           usageFile
               .read(store.position())
               .map(UsageCounts::of)
-              .orElseGet(() -> UsageCounts.of(store));
+              .orElseGet(() -> RowTotals.of(store).usage());
       return new StoreHandle(store, directory, usage);
     } catch (StoreFailedException e) {
       store.abandon();

@@ -1,14 +1,15 @@
 package io.quorate.storage.data.apply.saving;
 
-import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.RowTotals;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Counts and hashes the rows of a snapshot while they are loaded: the totals must match the
@@ -18,9 +19,8 @@ import java.util.Locale;
 final class VerifyingRows implements Iterator<Row> {
   private final Position position;
   private final Iterator<Row> rows;
-  private final UsageCounts usage = new UsageCounts();
-  private final RowSum sum = new RowSum();
-  private long keys;
+  private final RowTotals totals = new RowTotals();
+  private final RowView view = new RowView();
 
   private byte[] lastKey = new byte[0];
 
@@ -31,7 +31,7 @@ final class VerifyingRows implements Iterator<Row> {
 
   /** The tenants' usage; complete once all rows were read. */
   UsageCounts usage() {
-    return usage;
+    return totals.usage();
   }
 
   @Override
@@ -39,15 +39,9 @@ final class VerifyingRows implements Iterator<Row> {
     if (rows.hasNext()) {
       return true;
     }
-    if (keys != position.keys() || sum.checksum() != position.checksum()) {
-      throw new SnapshotDamagedException(
-          String.format(
-              Locale.ROOT,
-              "the snapshot has %d keys with checksum %016x, its position says %d and %016x",
-              keys,
-              sum.checksum(),
-              position.keys(),
-              position.checksum()));
+    Optional<String> mismatch = totals.mismatch(position);
+    if (mismatch.isPresent()) {
+      throw new SnapshotDamagedException("the snapshot has " + mismatch.get());
     }
     return false;
   }
@@ -60,11 +54,7 @@ final class VerifyingRows implements Iterator<Row> {
     boolean isCounted = Arrays.equals(lastKey, row.key());
     lastKey = row.key();
     if (!isCounted && !newest.isDeleted()) {
-      if (!StoreKeys.isOwn(row.key())) {
-        keys += StoreKeys.isUserKey(row.key()) ? 1 : 0;
-        usage.changed(row.key(), null, newest);
-      }
-      sum.add(row.key(), newest);
+      totals.accept(view.set(row.key(), newest));
     }
     return row;
   }

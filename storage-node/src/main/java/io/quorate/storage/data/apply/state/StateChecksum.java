@@ -3,6 +3,7 @@ package io.quorate.storage.data.apply.state;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Version;
 
 /**
@@ -22,17 +23,41 @@ public final class StateChecksum {
   private final ByteWriter buffer = new ByteWriter(256);
 
   public long ofKey(byte[] storeKey, Version version) {
+    begin(
+        version.modRevision(),
+        version.createRevision(),
+        version.version(),
+        version.expiresAtMs(),
+        version.leaseId());
+    addOptional(version.originRevision(), version.stamp().timeMs(), version.stamp().authorId());
+    return finish(XxHash64.hash(version.value()), storeKey, storeKey.length);
+  }
+
+  long ofKey(RowView row) {
+    begin(row.modRevision, row.createRevision, row.version, row.expiresAtMs, row.leaseId);
+    addOptional(row.originRevision, row.timeMs, row.authorId);
+    return finish(
+        XxHash64.hash(row.value, row.valueOffset, row.valueLength), row.key, row.keyLength);
+  }
+
+  private void begin(
+      long modRevision, long createRevision, long version, long expiresAtMs, long leaseId) {
     buffer.clear();
-    buffer.i64(version.modRevision()).i64(version.createRevision()).i64(version.version());
-    buffer.i64(version.expiresAtMs()).i64(version.leaseId());
-    if (version.originRevision() != 0) {
-      buffer.i64(version.originRevision());
+    buffer.i64(modRevision).i64(createRevision).i64(version).i64(expiresAtMs).i64(leaseId);
+  }
+
+  private void addOptional(long originRevision, long timeMs, int authorId) {
+    if (originRevision != 0) {
+      buffer.i64(originRevision);
     }
-    if (version.stamp().isKnown()) {
-      buffer.i64(version.stamp().timeMs()).i32(version.stamp().authorId());
+    if (timeMs != 0) {
+      buffer.i64(timeMs).i32(authorId);
     }
-    // Hash the value in place: it may be 1 MiB, and copying costs as much as hashing.
-    buffer.i64(XxHash64.hash(version.value())).raw(storeKey);
+  }
+
+  /** The value is hashed in place: it may be 1 MiB, and copying costs as much as hashing. */
+  private long finish(long valueHash, byte[] storeKey, int keyLength) {
+    buffer.i64(valueHash).raw(storeKey, 0, keyLength);
     return XxHash64.hash(buffer.array(), 0, buffer.size());
   }
 

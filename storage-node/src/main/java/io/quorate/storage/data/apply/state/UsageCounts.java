@@ -1,7 +1,6 @@
 package io.quorate.storage.data.apply.state;
 
 import io.quorate.storage.data.apply.saving.UsageFile;
-import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Version;
 import java.util.Collections;
 import java.util.Map;
@@ -42,20 +41,6 @@ public final class UsageCounts {
     }
   }
 
-  /** Counts usage with a full scan of the store. */
-  public static UsageCounts of(MvccStore store) {
-    UsageCounts counts = new UsageCounts();
-    new CurrentRows(store)
-        .iterator()
-        .forEachRemaining(
-            row -> {
-              if (!StoreKeys.isOwn(row.key())) {
-                counts.changed(row.key(), null, row.versions().get(0));
-              }
-            });
-    return counts;
-  }
-
   public static UsageCounts of(Map<Integer, Usage> usages) {
     UsageCounts counts = new UsageCounts();
     usages.forEach(
@@ -72,13 +57,23 @@ public final class UsageCounts {
     }
   }
 
+  /** Records new rows of one shard of a tenant, given the prefix of their store keys. */
+  void added(byte[] prefix, long rows, long bytes) {
+    boolean isKept = StoreKeys.isKept(prefix);
+    add(StoreKeys.tenantOf(prefix), isKept ? 0 : rows, bytes, isKept ? bytes : 0);
+  }
+
   /** A kept version counts with its bytes, but not as a key. */
   static int keys(byte[] storeKey, @Nullable Version version) {
     return version != null && StoreKeys.isUserKey(storeKey) ? 1 : 0;
   }
 
   static long bytes(byte[] storeKey, @Nullable Version version) {
-    return version == null ? 0 : storeKey.length - StoreKeys.PREFIX_BYTES + version.value().length;
+    return version == null ? 0 : bytes(storeKey.length, version.value().length);
+  }
+
+  static long bytes(int storeKeyLength, int valueLength) {
+    return (long) storeKeyLength - StoreKeys.PREFIX_BYTES + valueLength;
   }
 
   private void add(int tenantId, long keys, long bytes, long keptBytes) {

@@ -4,6 +4,7 @@ import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.Version;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -138,7 +140,7 @@ final class CurrentTree {
     }
   }
 
-  private static StoreDamagedException lostValue() {
+  static StoreDamagedException lostValue() {
     return new StoreDamagedException("a leaf of the tree refers to a value that is not there");
   }
 
@@ -290,6 +292,11 @@ final class CurrentTree {
   /** A key in the range that is about {@code rows} keys before {@code end}. */
   byte[] someWayBefore(byte[] end, byte[] start, int rows) {
     return bounds.before(end, start, rows / (NODE_SIZE / 2) + 1);
+  }
+
+  /** See {@link TreeWalk}. */
+  void forEach(Consumer<RowView> visitor) {
+    TreeWalk.run(store, root(), visitor);
   }
 
   /** See {@link DirectoryWalk}. */

@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.mapdb.DataIO;
 
 /**
  * The sorted, prefix-compressed keys of one tree node. The layout is the same in memory and on
@@ -138,5 +139,45 @@ final class KeyBlock extends BlockSerializer.Block {
 
   private static int prefix(ByteBuffer in, int base) {
     return in.getShort(base) & 0xFFFF;
+  }
+
+  /** Assembles one key at a time of a serialized block, in a reused array. Not thread-safe. */
+  static final class Cursor {
+    /** The current key is the first {@link #length} bytes. */
+    byte[] key = new byte[256];
+
+    int length;
+
+    private byte[] node = new byte[0];
+    private int prefix;
+    private int ends;
+    private int suffixes;
+
+    /**
+     * Opens the block of {@code count > 0} keys that begins at {@code base}, and returns its end.
+     */
+    int open(byte[] bytes, int base, int count) {
+      node = bytes;
+      prefix = DataIO.getInt(bytes, base) >>> Short.SIZE;
+      ends = base + HEADER + prefix;
+      suffixes = ends + 4 * count;
+      int suffixBytes = DataIO.getInt(bytes, base + 2);
+      if (key.length < prefix + suffixBytes) {
+        key = new byte[2 * (prefix + suffixBytes)];
+      }
+      System.arraycopy(bytes, base + HEADER, key, 0, prefix);
+      return suffixes + suffixBytes;
+    }
+
+    void moveTo(int index) {
+      int from = index == 0 ? 0 : DataIO.getInt(node, ends + 4 * (index - 1));
+      int suffix = DataIO.getInt(node, ends + 4 * index) - from;
+      System.arraycopy(node, suffixes + from, key, prefix, suffix);
+      length = prefix + suffix;
+    }
+
+    boolean hasKeyOf(Cursor other) {
+      return Arrays.equals(key, 0, length, other.key, 0, other.length);
+    }
   }
 }

@@ -15,6 +15,7 @@ import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RevisionException;
+import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
@@ -31,10 +32,12 @@ import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.mapdb.DBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -152,6 +155,16 @@ final class MapDbStore implements MvccStore {
             limit > 0 && RevisionReader.isBefore(start, end)
                 ? tree.ascending(start, end, limit, Long.MAX_VALUE, values).rows()
                 : List.of());
+  }
+
+  @Override
+  public void forEachLatest(Consumer<RowView> visitor) {
+    var unused =
+        read(
+            tree -> {
+              tree.forEach(visitor);
+              return true;
+            });
   }
 
   @Override
@@ -427,7 +440,7 @@ final class MapDbStore implements MvccStore {
       return current.rebuildNow();
     } catch (StoreDamagedException e) {
       throw guard.poison(e);
-    } catch (CancellationException | InternalError e) {
+    } catch (CancellationException | DBException.VolumeIOError | InternalError e) {
       throw new IOException("the store was not rebuilt: " + e.getMessage(), e);
     } finally {
       savepoints.resume();
