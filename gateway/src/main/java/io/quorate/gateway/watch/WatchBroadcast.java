@@ -223,6 +223,9 @@ final class WatchBroadcast {
     } else if (WatchErrors.isStale(result)) {
       dispatcher.routing().suspectStale();
       retryLater(part);
+    } else if (result instanceof ReadResult.Compacted) {
+      // Watchers that joined ahead of the broadcast may have missed nothing.
+      dissolve();
     } else {
       endAll(WatchErrors.of(at.group(part.index), result));
     }
@@ -303,7 +306,7 @@ final class WatchBroadcast {
     notifyNext();
   }
 
-  /** Ends the broadcast, but not its watches, because shards of the tenant have moved. */
+  /** Ends the broadcast, but not its watches, which continue from their own positions. */
   void dissolve() {
     closed = true;
     whenUnused.run();

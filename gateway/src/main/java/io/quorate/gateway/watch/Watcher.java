@@ -103,8 +103,8 @@ final class Watcher implements OpenWatch {
     resume();
   }
 
-  /** Leaves a broadcast whose shards have moved. */
-  void rerouted() {
+  /** Leaves a broadcast whose shards have moved, or whose position was compacted. */
+  void continueAlone() {
     guard(
         () -> {
           leaveBatch();

@@ -94,12 +94,12 @@ final class WatcherBatch {
     at = page.after();
   }
 
-  /** Delivers what is pending, and lets each watcher follow a move by itself. */
+  /** Delivers what is pending, and lets each watcher continue by itself. */
   void dissolve() {
     if (hasPending()) {
       deliver();
     }
-    List.copyOf(watchers).forEach(Watcher::rerouted);
+    List.copyOf(watchers).forEach(Watcher::continueAlone);
   }
 
   void endAll(QuorateException why) {

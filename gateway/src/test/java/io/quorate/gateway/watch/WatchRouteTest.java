@@ -260,6 +260,30 @@ final class WatchRouteTest {
   }
 
   @Test
+  void aWatchThatIsAheadOfACompactedBroadcastContinues() {
+    put("%7Bt%7Da", "0");
+    // Each of the two event loops gets a broadcast, which stays at this revision.
+    try (EventStream behind = open("?key=%7Bt%7Da");
+        EventStream alsoBehind = open("?key=%7Bt%7Da")) {
+      put("%7Bt%7Db", "elsewhere");
+      try (EventStream ahead = open("?key=%7Bt%7Da")) {
+        var group = edge.cluster().group(ahead.lastId().substring(0, ahead.lastId().indexOf(':')));
+        group.compact(group.revision());
+        put("%7Bt%7Da", "1");
+
+        assertThat(ahead.changes(1)).containsExactly("{t}a=1");
+        for (EventStream stream : List.of(behind, alsoBehind)) {
+          Event last = stream.next();
+          while (last.name().equals("progress")) {
+            last = stream.next();
+          }
+          assertThat(last.data().getString("code")).isEqualTo("revision_compacted");
+        }
+      }
+    }
+  }
+
+  @Test
   void whatIsGoneIsRefusedWithWhatIsLeft() {
     for (int i = 0; i < 5; i++) {
       put("a", "" + i);
