@@ -24,7 +24,7 @@ public final class Confirmation {
     if (console == null) {
       throw new CliException(
           ExitCode.CONFIRMATION_NEEDED,
-          warning + " There is no terminal to confirm at; confirm with --yes");
+          "there is no terminal to confirm at; confirm with --yes\n" + warning);
     }
     shell.say(warning);
     String answer = console.readLine("Type \"%s\" to continue: ", word);

@@ -187,13 +187,17 @@ class ClusterCommandsTest {
             + "\"subject\":\"admin\",\"started_at\":\"2026-01-01T00:00:00Z\"%s}";
     gateway.staff("GET /admin/v1/jobs", "{\"items\":[]}");
     gateway.staff(
-        "POST /admin/v1/rolling-restarts", job.formatted("running", ",\"restart\":\"n2\""));
+        "POST /admin/v1/rolling-restarts",
+        job.formatted("running", ",\"restart\":\"n2\",\"progress\":\"restart n2 now\""));
     gateway.staff(
         "GET /admin/v1/jobs/7", job.formatted("ok", ",\"ended_at\":\"2026-01-01T00:00:01Z\""));
     Path restarted = directory.resolve("restarted");
     String command = "echo $QUORATE_NODE >> " + restarted;
     assertThat(cli.run("cluster", "roll", "--restart", command).out()).contains("cluster  ok");
     assertThat(restarted).hasContent("n2");
+    assertThat(cli.run("cluster", "roll", "--restart", "true").err())
+        .contains("waiting until n2 is back")
+        .doesNotContain("restart n2 now");
     Cli.Result failed = cli.run("cluster", "roll", "--restart", "exit 3");
     assertThat(failed.code()).isEqualTo(1);
     assertThat(failed.err()).contains("restart of n2 failed with exit code 3");
@@ -516,7 +520,9 @@ class ClusterCommandsTest {
   void aDamagedBackupIsDeleted() {
     gateway.refuseStaff("GET /admin/v1/backups/b", ErrorCode.BACKUP_DAMAGED);
     gateway.staff("DELETE /admin/v1/backups/b", "{\"backup_id\":\"b\",\"created_at\":\"now\"}");
-    assertThat(cli.run("backup", "delete", "b").err()).contains("This deletes a damaged backup.");
+    assertThat(cli.run("backup", "delete", "b").err())
+        .contains("This deletes a damaged backup.")
+        .contains("error: there is no terminal to confirm at; confirm with --yes\n");
     assertThat(cli.run("backup", "delete", "b", "--yes").code()).isZero();
   }
 
@@ -658,6 +664,23 @@ class ClusterCommandsTest {
         "GET /admin/v1/groups",
         "{\"items\":[{\"group_id\":\"g1\",\"state\":\"unreachable\",\"term\":0}]}");
     assertThat(cli.run("cluster", "groups").out()).contains("unreachable").doesNotContain("0");
+  }
+
+  @Test
+  void rateLimitsAreShownAndTheirRemovalIsConfirmed() {
+    String tenant = "{\"name\":\"acme\",\"tenant_id\":3,\"shards\":16%s}";
+    gateway.staff(
+        "GET /admin/v1/tenants/acme", tenant.formatted(",\"rates\":{\"requests_per_second\":10}"));
+    gateway.staff("PATCH /admin/v1/tenants/acme", tenant.formatted(""));
+    gateway.staff(
+        "GET /admin/v1/tenants/acme/usage",
+        "{\"name\":\"acme\",\"keys\":3,\"bytes\":90,\"complete\":true,\"quota_state\":\"ok\"}");
+    assertThat(cli.run("quota", "show", "acme").out()).endsWith("\nrequests per second: 10\n");
+    assertThat(cli.run("quota", "show", "acme", "--json").out())
+        .startsWith(cli.run("tenant", "usage", "acme", "--json").out().replaceAll("\\s*}\\s*$", ""))
+        .contains("requests_per_second");
+    assertThat(cli.run("quota", "set", "acme", "--requests-per-second", "none").out())
+        .endsWith("\nrequests per second: none (the default applies)\n");
   }
 
   @Test

@@ -16,14 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls a job until it ends, and retries after retryable errors. Progress is a status line on a
  * terminal, and otherwise one line per phase, repeated while data is being copied.
  *
- * @param restart called once for each node that the job needs restarted
+ * @param restart called once for each node that the job needs restarted; if null, the progress asks
+ *     for the restart
  */
-public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
+public record JobWait(Shell shell, Admin admin, @Nullable Consumer<String> restart) {
   private static final long INTERVAL_MS = 300;
 
   private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -32,7 +34,7 @@ public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   private static final Pattern COUNTS = Pattern.compile("\\b\\d+\\b");
 
   public JobWait(Shell shell, Admin admin) {
-    this(shell, admin, node -> {});
+    this(shell, admin, null);
   }
 
   /** Prints a job, after its end if {@code waits}, and returns the command's exit code. */
@@ -68,7 +70,7 @@ public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
     long saidNanos = System.nanoTime();
     while (!now.hasEnded()) {
       String node = now.restart();
-      if (node != null && !node.equals(restarting)) {
+      if (restart != null && node != null && !node.equals(restarting)) {
         restarting = node;
         line.clear();
         restart.accept(node);
@@ -80,6 +82,9 @@ public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
                   now.jobId(),
                   now.target(),
                   Objects.requireNonNullElse(JobProgressText.of(now), ""));
+      if (restart != null && node != null) {
+        text = text.replace("restart " + node + " now", "waiting until " + node + " is back");
+      }
       String next = COUNTS.matcher(progress).replaceAll("");
       if (line.isSeen()) {
         line.show(text);

@@ -274,7 +274,7 @@ public final class RestoreCommand extends CommandGroup {
                 target,
                 prefix == null ? "" : " that begin with " + prefix,
                 run.time == null ? found.createdAt() : run.time.absolute(),
-                consequences.isEmpty() ? "" : consequences + "\n"),
+                consequences),
         target);
     JobInfo begun =
         admin.call(new RestoreInPlace(backup, target, run.at(), prefix, run.priority.name));

@@ -1,11 +1,15 @@
 package io.quorate.cli.tenant;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.StorageQuota;
+import io.quorate.client.admin.TenantRates;
 import io.quorate.client.admin.TenantRequests.UpdateTenant;
+import io.quorate.client.admin.TenantUsage;
+import io.quorate.proto.admin.ApiJson;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,12 +28,19 @@ import picocli.CommandLine.Parameters;
 public final class QuotaCommand extends CommandGroup {
   @Command(
       name = "show",
-      header = "Show the quota and the usage of a tenant.",
+      header = "Show the usage, the quota and the rate limits of a tenant.",
       footer = "  quorate quota show acme")
   void show(
       @Mixin ResultOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant) {
-    options.print(options.admin().tenantUsage(tenant), Quantities::text);
+    Admin admin = options.admin();
+    TenantUsage usage = admin.tenantUsage(tenant);
+    TenantRates rates = admin.tenant(tenant).rates();
+    ObjectNode json = ApiJson.MAPPER.valueToTree(usage);
+    if (rates != null) {
+      json.set("rates", ApiJson.MAPPER.valueToTree(rates));
+    }
+    options.print(json, unused -> Quantities.text(usage) + RateOptions.text(rates));
   }
 
   @Command(
@@ -78,6 +89,7 @@ public final class QuotaCommand extends CommandGroup {
                 + (info.quota() == null
                     ? " has no storage quota"
                     : " may store: " + Quantities.text(info.quota()))
-                + RateOptions.text(info.rates()));
+                + RateOptions.text(info.rates())
+                + rates.removedText());
   }
 }

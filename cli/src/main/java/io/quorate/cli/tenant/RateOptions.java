@@ -65,4 +65,12 @@ final class RateOptions {
         .map(limit -> "\n" + limit.getKey().replace('_', ' ') + ": " + limit.getValue())
         .collect(Collectors.joining());
   }
+
+  /** One line for each limit that was given as "none", each after a line break. */
+  String removedText() {
+    return ApiJson.MAPPER.<JsonNode>valueToTree(changes()).properties().stream()
+        .filter(limit -> limit.getValue().asLong() == 0)
+        .map(limit -> "\n" + limit.getKey().replace('_', ' ') + ": none (the default applies)")
+        .collect(Collectors.joining());
+  }
 }
