@@ -61,6 +61,10 @@ public final class GatewayMetrics {
 
   public GatewayMetrics(MeterRegistry registry) {
     this.registry = registry;
+    Gauge.builder("quorate.gateway.build.info", () -> 1)
+        .description("Always 1, with the gateway's version as a label")
+        .tag("version", GatewayVersion.current())
+        .register(registry);
     routes = forEach(RouteClass.class, this::routeMeters);
     batchOperations =
         forEach(

@@ -1,5 +1,6 @@
 package io.quorate.gateway.server;
 
+import io.quorate.gateway.metrics.GatewayVersion;
 import io.quorate.proto.config.ConfigException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -41,7 +42,7 @@ public final class GatewayMain {
       System.exit(exitCode(e));
       return;
     }
-    log.info("configuration: {}", config.settings());
+    log.info("version {}, configuration: {}", GatewayVersion.current(), config.settings());
     try {
       run(config);
     } catch (ConfigException e) {

@@ -60,4 +60,13 @@ final class GatewayMetricsTest {
 
     assertThat(least / 10_000).as("bytes per request").isZero();
   }
+
+  @Test
+  void theVersionIsExported() {
+    assertThat(registry.scrape())
+        .contains(
+            "# HELP quorate_gateway_build_info Always 1, with the gateway's version as a label\n",
+            "# TYPE quorate_gateway_build_info gauge\n",
+            "quorate_gateway_build_info{version=\"" + GatewayVersion.current() + "\"} 1");
+  }
 }

@@ -53,7 +53,7 @@ public final class MetricsTable {
   }
 
   private static String values(String label, Set<String> values) {
-    return label.equals("group") || label.equals("tenant_id")
+    return Set.of("group", "tenant_id", "version").contains(label)
         ? ""
         : ": " + String.join(", ", values);
   }
