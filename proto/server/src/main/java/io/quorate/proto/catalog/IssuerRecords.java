@@ -2,11 +2,11 @@ package io.quorate.proto.catalog;
 
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.IssuerRecord.Grant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Queries on the grants of issuers. Pure. */
 public final class IssuerRecords {
@@ -25,15 +25,25 @@ public final class IssuerRecords {
 
   /** The roles that the first issuer grants and the second does not, with one grant for each. */
   public static List<Grant> missing(IssuerRecord from, IssuerRecord in) {
-    Set<Grant> kept = singleRoles(in).collect(Collectors.toSet());
-    return singleRoles(from).filter(grant -> !kept.contains(grant)).distinct().toList();
+    Set<GrantedRole> seen = new HashSet<>();
+    for (Grant grant : in.getGrantsList()) {
+      grant.getRolesList().forEach(role -> seen.add(new GrantedRole(grant, role)));
+    }
+    List<Grant> missing = new ArrayList<>();
+    for (Grant grant : from.getGrantsList()) {
+      for (String role : grant.getRolesList()) {
+        if (seen.add(new GrantedRole(grant, role))) {
+          missing.add(grant.toBuilder().clearRoles().addRoles(role).build());
+        }
+      }
+    }
+    return List.copyOf(missing);
   }
 
-  private static Stream<Grant> singleRoles(IssuerRecord issuer) {
-    return issuer.getGrantsList().stream()
-        .flatMap(
-            grant ->
-                grant.getRolesList().stream()
-                    .map(role -> grant.toBuilder().clearRoles().addRoles(role).build()));
+  /** A key that is cheaper to build and to hash than a protobuf message. */
+  private record GrantedRole(String claim, String value, String tenant, int tenantId, String role) {
+    GrantedRole(Grant grant, String role) {
+      this(grant.getClaim(), grant.getValue(), grant.getTenant(), grant.getTenantId(), role);
+    }
   }
 }

@@ -52,7 +52,7 @@ public final class IssuerGrants {
   static List<Grant> changed(
       IssuerRecord issuer, UpdateIssuerRequest request, CatalogTransaction catalog) {
     Set<Integer> tenantIds = tenantIds(catalog);
-    Map<Grant, Grant> grants = new LinkedHashMap<>();
+    Map<Holder, Grant> grants = new LinkedHashMap<>();
     issuer.getGrantsList().stream()
         .filter(grant -> tenantIds.contains(grant.getTenantId()))
         .forEach(grant -> grants.merge(holder(grant), grant, IssuerGrants::united));
@@ -85,8 +85,10 @@ public final class IssuerGrants {
   }
 
   /** A grant's claim, value and tenant name, which identify it. */
-  private static Grant holder(Grant grant) {
-    return grant.toBuilder().clearTenantId().clearRoles().build();
+  private record Holder(String claim, String value, String tenant) {}
+
+  private static Holder holder(Grant grant) {
+    return new Holder(grant.getClaim(), grant.getValue(), grant.getTenant());
   }
 
   private static Grant united(Grant one, Grant other) {
