@@ -40,6 +40,16 @@ public final class Settings {
   private static final long MIN_CATALOG_AGE_MS = 5_000;
   private static final int MIN_SECRET_CHARACTERS = 16;
 
+  /** A server inherits these if the CLI starts it, as in a rolling restart. */
+  private static final Set<String> CLI_VARIABLES =
+      Set.of(
+          "QUORATE_CA",
+          "QUORATE_CONTEXT",
+          "QUORATE_NODE",
+          "QUORATE_TENANT",
+          "QUORATE_TOKEN",
+          "QUORATE_URL");
+
   /** The settings common to all processes of a cluster. */
   public static final List<Setting> OF_ALL =
       List.of(
@@ -138,7 +148,7 @@ public final class Settings {
               String key = keyByVariable.get(name);
               if (key != null) {
                 override(key, text);
-              } else if (name.startsWith(ENVIRONMENT_PREFIX)) {
+              } else if (name.startsWith(ENVIRONMENT_PREFIX) && !CLI_VARIABLES.contains(name)) {
                 LOG.warn("the environment variable {} stands for no key", name);
               }
             });

@@ -96,8 +96,11 @@ public final class MetricsService implements Service {
     var unused =
         scheduler.schedule(
             () -> {
-              task.run();
-              inEachStep(offsetMs, task);
+              // A scheduler that is shut down still runs its delayed tasks.
+              if (!scheduler.isShutdown()) {
+                task.run();
+                inEachStep(offsetMs, task);
+              }
             },
             delayMs,
             TimeUnit.MILLISECONDS);

@@ -394,4 +394,21 @@ class NodeConfigFileTest {
     Files.writeString(file, yaml);
     return NodeConfigFile.read(file, environment);
   }
+
+  @Test
+  void warnsOfUnknownVariablesExceptThoseOfTheCli() throws IOException {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(Settings.class);
+    logger.addAppender(lines);
+    try {
+      read(GOOD, Map.of("QUORATE_NODE", "n1", "QUORATE_NODE_IDD", "n1"));
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list.stream().map(ILoggingEvent::getFormattedMessage))
+        .contains("the environment variable QUORATE_NODE_IDD stands for no key")
+        .noneMatch(line -> line.contains("QUORATE_NODE "));
+  }
 }
