@@ -161,14 +161,17 @@ class ClusterCountersTest {
 
   @Test
   void aRestoredClusterContinuesAboveTheLostOneAndItsRecoveries() throws IOException {
-    TestCluster old = create("old", 1);
+    TestCluster old = create("old", 3).patient();
     start(old);
     var unused = operator.put("backed up");
     JobRecord backup =
         operator.run(
             CatalogChange.newBuilder()
                 .setCreateBackup(CreateBackupRequest.newBuilder().setTenant("system")));
-    var unusedJob = operator.recover("g1", "n1");
+    // Only a group without a quorum is recovered.
+    var unusedJob = operator.setVoters("g1", List.of("n1", "n2"));
+    cluster.stop("n2");
+    unusedJob = operator.recover("g1", "n1");
     TestCluster.eventually(
         20_000, "raise", () -> assertThat(operator.put("lost")).isGreaterThan(1L << 32));
     Counters lost = issue(3);
