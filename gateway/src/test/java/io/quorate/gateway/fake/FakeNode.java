@@ -59,6 +59,7 @@ public final class FakeNode {
   private final Vertx vertx;
   private final List<GrpcServerResponse<WatchCatalogRequest, CatalogView>> watchers =
       new CopyOnWriteArrayList<>();
+  private volatile Context watchContext;
   private HttpServer server;
   private int port;
 
@@ -145,9 +146,11 @@ public final class FakeNode {
     start(port);
   }
 
+  /** Writes on the streams' event loop, where no stream is opened or cancelled meanwhile. */
   void publish(CatalogView view) {
-    for (var watcher : watchers) {
-      watcher.write(view);
+    Context context = watchContext;
+    if (context != null) {
+      context.runOnContext(now -> watchers.forEach(watcher -> watcher.write(view)));
     }
   }
 
@@ -326,6 +329,7 @@ public final class FakeNode {
   }
 
   private void watch(GrpcServerRequest<WatchCatalogRequest, CatalogView> request) {
+    watchContext = vertx.getOrCreateContext();
     request.errorHandler(ignored -> watchers.remove(request.response()));
     request.exceptionHandler(ignored -> watchers.remove(request.response()));
     request.handler(
