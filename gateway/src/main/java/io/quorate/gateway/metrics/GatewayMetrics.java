@@ -13,6 +13,7 @@ import io.quorate.proto.metrics.Metric;
 import io.quorate.proto.metrics.MetricSource;
 import io.quorate.proto.metrics.MetricsSampler;
 import io.quorate.proto.metrics.ProcessMeters;
+import io.quorate.proto.settings.SoftwareVersion;
 import io.quorate.proto.tls.LiveCredentials;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -63,7 +64,7 @@ public final class GatewayMetrics {
     this.registry = registry;
     Gauge.builder("quorate.gateway.build.info", () -> 1)
         .description("Always 1, with the gateway's version as a label")
-        .tag("version", GatewayVersion.current())
+        .tag("version", SoftwareVersion.current())
         .register(registry);
     routes = forEach(RouteClass.class, this::routeMeters);
     batchOperations =

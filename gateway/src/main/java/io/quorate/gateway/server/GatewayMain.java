@@ -1,7 +1,7 @@
 package io.quorate.gateway.server;
 
-import io.quorate.gateway.metrics.GatewayVersion;
 import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.settings.SoftwareVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -42,7 +42,7 @@ public final class GatewayMain {
       System.exit(exitCode(e));
       return;
     }
-    log.info("version {}, configuration: {}", GatewayVersion.current(), config.settings());
+    log.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
     try {
       run(config);
     } catch (ConfigException e) {

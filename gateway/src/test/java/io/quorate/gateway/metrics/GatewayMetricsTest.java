@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.proto.access.TokenVerifier;
+import io.quorate.proto.settings.SoftwareVersion;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,6 @@ final class GatewayMetricsTest {
         .contains(
             "# HELP quorate_gateway_build_info Always 1, with the gateway's version as a label\n",
             "# TYPE quorate_gateway_build_info gauge\n",
-            "quorate_gateway_build_info{version=\"" + GatewayVersion.current() + "\"} 1");
+            "quorate_gateway_build_info{version=\"" + SoftwareVersion.current() + "\"} 1");
   }
 }

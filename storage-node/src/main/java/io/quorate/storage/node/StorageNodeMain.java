@@ -2,13 +2,13 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.settings.SoftwareVersion;
 import io.quorate.storage.background.backup.BackupStore;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.NewFile;
 import io.quorate.storage.platform.identity.IdentityException;
-import io.quorate.storage.platform.identity.SoftwareVersion;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.settings.SoftwareVersion;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.UncheckedIo;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.quorate.storage.platform.identity;
+package io.quorate.proto.settings;
 
 import java.util.Objects;
 
