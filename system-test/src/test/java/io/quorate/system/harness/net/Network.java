@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -22,7 +23,13 @@ import java.util.stream.Collectors;
  * thread.
  */
 public final class Network implements AutoCloseable {
-  private static final AtomicInteger SEQUENCE = new AtomicInteger();
+  /**
+   * Starts at random, because runs in different pid namespaces can have the same pid. A device's
+   * name has room for four digits.
+   */
+  private static final AtomicInteger SEQUENCE =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(9_000));
+
   private static final int FIRST_HOST = 11;
 
   private final String name;
@@ -57,7 +64,7 @@ public final class Network implements AutoCloseable {
   }
 
   private static String freeSubnet() throws IOException, InterruptedException {
-    int start = (int) (ProcessHandle.current().pid() % 250);
+    int start = ThreadLocalRandom.current().nextInt(250);
     for (int i = 0; i < 250; i++) {
       String subnet = "10.213." + (start + i) % 250 + ".";
       if (Tools.run("ip", "-4", "route", "show", "root", subnet + "0/24").isBlank()) {
