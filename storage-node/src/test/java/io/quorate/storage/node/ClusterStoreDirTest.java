@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose stores are outside their data directories. */
-@SlowTest(seconds = 25)
+@SlowTest(seconds = 45)
 class ClusterStoreDirTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
   private static final long PATIENCE_MS = 30_000;
@@ -68,10 +68,43 @@ class ClusterStoreDirTest {
     }
   }
 
+  @Test
+  void aQuorumIsRecoveredFromASurvivorThatLostItsStores() throws IOException {
+    try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1).patient()) {
+      startWithStoreDirs(cluster);
+      ClusterOperator operator = new ClusterOperator(cluster);
+      long revision = operator.put("kept");
+      String survivor = cluster.leaderOf("g1");
+      long catalogRevision = cluster.replica(cluster.leaderOf("meta"), "meta").getRevision();
+      TestCluster.eventually(
+          PATIENCE_MS,
+          "catalog on the survivor",
+          () ->
+              assertThat(cluster.replica(survivor, "meta").getRevision())
+                  .isGreaterThanOrEqualTo(catalogRevision));
+      cluster.stopAll();
+
+      DurableFiles.deleteTree(directory.resolve("stores"));
+      useStoreDirOf(cluster, survivor);
+      operator.recoverMeta(survivor);
+      var unused = operator.recover("g1", survivor);
+
+      assertThat(operator.value()).isEqualTo("kept");
+      assertThat(operator.put("new")).isGreaterThan(revision + (1L << 32));
+      assertThat(trees()).isNotEmpty();
+      assertThat(cluster.directoryOf(survivor).resolve("groups/g1/state")).doesNotExist();
+    }
+  }
+
+  private void useStoreDirOf(TestCluster cluster, String nodeId) throws IOException {
+    Path stores = Files.createDirectories(directory.resolve("stores").resolve(nodeId));
+    var unused = cluster.with("QUORATE_NODE_STORE_DIR", stores.toString());
+  }
+
   private void startWithStoreDirs(TestCluster cluster) throws IOException {
     for (String nodeId : NODES) {
-      Path stores = Files.createDirectories(directory.resolve("stores").resolve(nodeId));
-      cluster.with("QUORATE_NODE_STORE_DIR", stores.toString()).start(nodeId);
+      useStoreDirOf(cluster, nodeId);
+      cluster.start(nodeId);
     }
     cluster.awaitReady();
   }
