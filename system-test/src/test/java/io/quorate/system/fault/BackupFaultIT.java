@@ -99,8 +99,10 @@ final class BackupFaultIT {
     assertThat(interrupted).as("jobs that ran when something was killed").isGreaterThan(KILLS / 2);
     List<BackupInfo> backups = staff.admin().call(new ListBackups());
     assertThat(backups).hasSizeGreaterThan(KILLS / 4);
+    // A verification reads the whole backup before it responds.
+    QuorateClient patient = staff.withTimeout(Await.PATIENCE);
     for (BackupInfo backup : backups) {
-      assertThat(staff.admin().call(new VerifyBackup(backup.backupId())).keys()).isEqualTo(KEYS);
+      assertThat(patient.admin().call(new VerifyBackup(backup.backupId())).keys()).isEqualTo(KEYS);
     }
   }
 
