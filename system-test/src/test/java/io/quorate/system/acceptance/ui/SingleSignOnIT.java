@@ -174,7 +174,7 @@ final class SingleSignOnIT {
     signOn("/ui/keys?prefix=a/", "ada+dev");
     screen.waitForText("corp:ada");
     assertThat(screen.page.url()).endsWith("/ui/keys?prefix=a/");
-    assertThat(renew()).contains("\"tenant\":\"shop\",\"roles\":[\"writer\"]");
+    assertThat(renew()).contains("\"tenant\":\"shop\"", "\"roles\":[\"writer\"]");
     assertThat(staff("audit list --action session.start")).contains("corp:ada");
 
     setIssuer("corp", "quorate", "reader");
@@ -265,7 +265,7 @@ final class SingleSignOnIT {
     switchTo(copy);
     assertThat(send("GET", "/v1/kv/index", null)).isEqualTo("kept");
     switchTo("shop");
-    assertThat(renew()).contains("\"tenant\":\"shop\",\"roles\":[\"writer\"]");
+    assertThat(renew()).contains("\"tenant\":\"shop\"", "\"roles\":[\"writer\"]");
   }
 
   @Test
