@@ -196,7 +196,9 @@ public enum Plant {
 
   /** Fault: reverts and restores stop between deciding on a batch of writes and sending it. */
   STALLED_BATCH(
-      Server.NODE, new Graft("background.backup.WriteBatch", "send", 0, Faults.StalledBatch.class)),
+      Server.NODE,
+      new Graft("background.backup.WriteBatch", "send", 0, Faults.StalledBatch.class),
+      new Graft("control.job.revert.RevertTransaction", "commit", 1, Faults.StalledBatch.class)),
   /** Fault: each sync of the write-ahead log takes half a second longer. */
   SLOW_SYNC(
       Server.NODE, new Graft("data.raft.log.WriteAheadLog", "force", 0, Faults.SlowSync.class)),
