@@ -61,7 +61,7 @@ class ClusterCountersTest {
   void twoRecoveriesFromStaleSurvivorsEachContinueAboveAllBefore() throws IOException {
     start(create("three", 3).patient());
     long kept = operator.put("kept");
-    awaitCopies("g1");
+    operator.awaitCaughtUp("g1", "n1");
     cluster.stop("n1");
     Counters lost = issue(5);
     cluster.stopAll();
@@ -100,7 +100,7 @@ class ClusterCountersTest {
     start(create("four", 4).patient());
     var unused = operator.setVoters("g1", List.of("n2"));
     long written = operator.put("only on n4");
-    awaitCopies("meta");
+    operator.awaitCaughtUp("meta", "n1");
     cluster.stop("n1");
     // n4 deletes a replica and gets another, at epochs that n1 never sees.
     for (String nodeId : List.of("n4", "n2", "n4")) {
@@ -238,16 +238,6 @@ class ClusterCountersTest {
     }
     CatalogView catalog = operator.catalog();
     return new Counters(revision, jobId, tenantId, catalog.getEpoch(), catalog.getRevision());
-  }
-
-  private void awaitCopies(String groupId) {
-    long revision = cluster.replica(cluster.leaderOf(groupId), groupId).getRevision();
-    TestCluster.eventually(
-        20_000,
-        "copy on n1",
-        () ->
-            assertThat(cluster.replica("n1", groupId).getRevision())
-                .isGreaterThanOrEqualTo(revision));
   }
 
   private void assertCompacted(long revision) {

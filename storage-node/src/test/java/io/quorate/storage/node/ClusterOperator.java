@@ -69,6 +69,17 @@ public record ClusterOperator(TestCluster cluster) {
     return changeMembers(WantedMembers.newBuilder().setGroupId(groupId).addAllVoters(voters));
   }
 
+  /** Waits until a replica has the revision that its leader has now. */
+  void awaitCaughtUp(String groupId, String nodeId) {
+    long revision = cluster.replica(cluster.leaderOf(groupId), groupId).getRevision();
+    TestCluster.eventually(
+        20_000,
+        "copy on " + nodeId,
+        () ->
+            assertThat(cluster.replica(nodeId, groupId).getRevision())
+                .isGreaterThanOrEqualTo(revision));
+  }
+
   JobRecord recover(String groupId, String survivor) {
     return changeMembers(
         WantedMembers.newBuilder().setGroupId(groupId).addVoters(survivor).setSurvivor(survivor));

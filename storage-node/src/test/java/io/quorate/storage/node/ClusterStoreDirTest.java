@@ -75,13 +75,7 @@ class ClusterStoreDirTest {
       ClusterOperator operator = new ClusterOperator(cluster);
       long revision = operator.put("kept");
       String survivor = cluster.leaderOf("g1");
-      long catalogRevision = cluster.replica(cluster.leaderOf("meta"), "meta").getRevision();
-      TestCluster.eventually(
-          PATIENCE_MS,
-          "catalog on the survivor",
-          () ->
-              assertThat(cluster.replica(survivor, "meta").getRevision())
-                  .isGreaterThanOrEqualTo(catalogRevision));
+      operator.awaitCaughtUp("meta", survivor);
       cluster.stopAll();
 
       DurableFiles.deleteTree(directory.resolve("stores"));

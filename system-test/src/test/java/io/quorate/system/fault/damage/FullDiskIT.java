@@ -105,13 +105,14 @@ final class FullDiskIT {
           assertThat(kv.send("PUT", "/v1/kv/old/" + i, value).status()).isEqualTo(201);
         }
         cluster.awaitAgreement();
-        Cli staff = new Cli(cluster, cluster.signIn("system"));
         // A snapshot that is still being written would fail, and free its space again.
         for (String node : List.of("n1", "n2")) {
-          Await.until(
+          Await.untilTrue(
               "a snapshot on " + node,
-              () -> staff.runInProcess("snapshot", "create", "g1", "--node", node),
-              ended -> ended.exitCode() == 0);
+              () -> {
+                cluster.admin().snapshot("g1", node);
+                return true;
+              });
         }
         leaveFree(mounts.get(0), leaderFreeMib);
         leaveFree(mounts.get(1), 14);
@@ -127,6 +128,7 @@ final class FullDiskIT {
 
         cluster.awaitAgreement();
         assertThat(kv.scan("")).isEqualTo(Map.of("other", "1"));
+        Cli staff = new Cli(cluster, cluster.signIn("system"));
         staff.runInProcess("compact", "g1", "--yes").orFail();
         staff.runInProcess("snapshot", "create", "g1", "--node", "n2").orFail();
         staff.runInProcess("snapshot", "delete", "g1", "--keep", "1", "--yes").orFail();
