@@ -2,6 +2,7 @@ package io.quorate.system.fault.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.proto.op.Limits;
 import io.quorate.system.fault.planted.ArmedAgent;
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.fault.planted.agent.Switch;
@@ -24,8 +25,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A revert and a restore in place that stall before their first writes. Meanwhile clients write and
- * delete keys, the history window passes, and a leader may be killed. Both jobs must then succeed,
+ * Reverts and a restore in place that stall before their first writes. Meanwhile clients write and
+ * delete keys, the history window passes, and a leader may be killed. Each job must then succeed,
  * and give the state of the model. There is one key for each combination of its earlier state, the
  * mistake, and what a client does during the job. For one thread.
  */
@@ -85,8 +86,10 @@ final class StalledUndo {
     for (ServerProcess node : nodes) {
       restart(node);
     }
-    undo(Success.REVERT);
-    undo(Success.RESTORE_IN_PLACE);
+    // A small revert is one transaction, and a larger one writes batches.
+    undo(Success.REVERT, "small-revert/", 0);
+    undo(Success.REVERT, "large-revert/", Limits.MAX_TXN_OPERATIONS);
+    undo(Success.RESTORE_IN_PLACE, "restore-in-place/", 0);
   }
 
   private void restart(ServerProcess node) throws IOException, InterruptedException {
@@ -94,12 +97,16 @@ final class StalledUndo {
     node.restart(settings);
   }
 
-  private void undo(Success kind) throws IOException, InterruptedException {
-    RecoverySequence.say("stalled " + kind);
+  private void undo(Success kind, String prefix, int extraMistakes)
+      throws IOException, InterruptedException {
+    RecoverySequence.say("stalled " + kind + " of " + prefix);
     ArmedAgent.arm(agent, nodeIds, Optional.of(Plant.STALLED_BATCH));
     sequence.cluster().awaitReplicated();
-    String prefix = kind + "/";
     List<KeyStory> stories = stories(prefix);
+    for (int i = 0; i < extraMistakes; i++) {
+      stories.add(
+          new KeyStory(prefix + "extra-" + i, List.of(), List.of(KeyAction.PUT), List.of()));
+    }
     Map<String, String> current = new HashMap<>();
     write(stories, KeyStory::earlier, current);
     Map<String, String> expected = new TreeMap<>(current);

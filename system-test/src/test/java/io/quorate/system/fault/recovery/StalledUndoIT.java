@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The last step of the sequences of {@link RecoveryIT}, which is short enough for CI. */
-@LongTest(seconds = 110)
+/** The last step of the sequences of {@link RecoveryIT}, on its own. */
+@LongTest(seconds = 140)
 final class StalledUndoIT {
   @Test
   void stalledRevertsAndRestoresKeepLaterChanges() throws Exception {
