@@ -24,6 +24,9 @@ final class RetryingClient implements AutoCloseable {
   /** Of 1,000 requests. */
   private static final int MAY_FAIL = 1;
 
+  /** The sign-in precedes the fault, and its password hash competes with the load for the CPU. */
+  private static final Duration SIGN_IN_TIMEOUT = Duration.ofMinutes(1);
+
   private final QuorateClient client;
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -40,7 +43,10 @@ final class RetryingClient implements AutoCloseable {
             .timeout(timeout)
             .build();
     var unused =
-        client.auth().login("default", "admin", Files.readString(cluster.passwordFile()).strip());
+        client
+            .withTimeout(SIGN_IN_TIMEOUT)
+            .auth()
+            .login("default", "admin", Files.readString(cluster.passwordFile()).strip());
     for (int i = 0; i < THREADS; i++) {
       threads.add(new Thread(this::run, "retrying client " + i));
     }
