@@ -102,7 +102,8 @@ final class PlantedMistakesTest {
         found(Mistake.SWITCH_BEFORE_DRAIN, 100, Invariant.MOVES_KEEP_EVERYTHING),
         found(Mistake.MOVE_LOSES_LEASES, 100, Invariant.MOVES_KEEP_EVERYTHING),
         found(Mistake.MOVE_LOSES_REQUESTS, 100, Invariant.MOVES_KEEP_EVERYTHING),
-        foundFrom(2, Mistake.WATCH_SKIPS_THE_SOURCE, 200, Invariant.WATCHES_TELL_THE_LOG),
+        // Scans use the handover's revision too, and find this mistake first in seed 6.
+        foundFrom(7, Mistake.WATCH_SKIPS_THE_SOURCE, 200, Invariant.WATCHES_TELL_THE_LOG),
         found(Mistake.LOST_TIMER, 20, Invariant.EVERY_CALL_ENDS),
         found(Mistake.UNBOUNDED_QUEUE, 400, Invariant.QUEUES_ARE_BOUNDED),
         found(Mistake.GET_IGNORES_INTENTS, 50, Invariant.STRICTLY_SERIALIZABLE),
