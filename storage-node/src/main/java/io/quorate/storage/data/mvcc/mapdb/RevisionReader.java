@@ -82,9 +82,11 @@ final class RevisionReader {
   private void ascend(
       CurrentTree tree, byte[] start, byte[] end, long revision, ScanResult result) {
     byte[] from = start;
+    long growth = 1;
     while (isBefore(from, end)) {
-      int rows = Math.min(CHUNK_ROWS, result.rowsLeft());
-      long bytes = Math.min(CHUNK_BYTES, result.bytesLeft());
+      int wanted = result.rowsLeft();
+      int rows = (int) Math.min(CHUNK_ROWS, growth * wanted);
+      long bytes = Math.min(CHUNK_BYTES, growth * result.bytesLeft());
       Chunk chunk =
           tree.ascending(from, end, rows, bytes, result.keysOnly() ? Values.NONE : Values.ALL);
       byte[] to = chunk.last() == null ? end : Keys.successor(chunk.last());
@@ -108,15 +110,17 @@ final class RevisionReader {
         return;
       }
       from = to;
+      growth = nextGrowth(growth, result.rowsLeft() < wanted);
     }
   }
 
   private void descend(
       CurrentTree tree, byte[] start, byte[] end, long revision, ScanResult result) {
     byte[] to = end;
+    long growth = 1;
     while (isBefore(start, to)) {
       int wanted = result.rowsLeft();
-      byte[] from = tree.someWayBefore(to, start, Math.min(wanted, 128));
+      byte[] from = tree.someWayBefore(to, start, (int) Math.min(growth * wanted, 128));
       Values values = result.keysOnly() ? Values.NONE : Values.SMALL;
       Chunk chunk = tree.ascending(from, to, Integer.MAX_VALUE, Long.MAX_VALUE, values);
       LastRows last = new LastRows(wanted, result.keysOnly());
@@ -131,7 +135,16 @@ final class RevisionReader {
         return;
       }
       to = from;
+      growth = nextGrowth(growth, result.rowsLeft() < wanted);
     }
+  }
+
+  /**
+   * The factor by which the next chunk may exceed the rest of the budget. Each chunk searches the
+   * tree and the history, so chunks grow while their keys did not exist at the revision.
+   */
+  private static long nextGrowth(long growth, boolean hasFoundRows) {
+    return hasFoundRows ? 1 : Math.min(2 * growth, CHUNK_BYTES);
   }
 
   /** Loads a deferred value; null when the revision was compacted meanwhile. */
