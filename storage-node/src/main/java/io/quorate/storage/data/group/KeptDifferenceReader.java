@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.proto.fair.Work;
 import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
@@ -16,13 +17,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Previews a revert from kept versions, in the key order of several shards. Valid while the view is
  * open.
  */
 record KeptDifferenceReader(
-    StateView view, ReadOperation.KeptDifferences read, long revision, GroupClock clock) {
+    StateView view,
+    ReadOperation.KeptDifferences read,
+    long revision,
+    GroupClock clock,
+    LongConsumer unreturned) {
   private record NextKey(byte[] key, KeptState shard) {}
 
   /** Compares at least one key, if there is any. */
@@ -53,6 +59,8 @@ record KeptDifferenceReader(
       if (!effect.equals(RevertEffect.NONE.text())) {
         found.add(entry(next.key(), effect));
         bytes += next.key().length + effect.length();
+      } else {
+        unreturned.accept(Work.VISITED_ROW);
       }
       offer(next.shard(), queue);
       if (found.size() + 1 >= keys.limit()

@@ -34,7 +34,7 @@ import java.util.function.LongConsumer;
  */
 final class ReadExecutor {
   private static final int ATTEMPTS = 3;
-  private static final ScanBudget COUNT_STEP = new ScanBudget(1_024, 1 << 20, true, false);
+  private static final int COUNT_STEP_ROWS = 1_024;
 
   private final GroupStateMachine machine;
   private final GroupLimits limits;
@@ -65,12 +65,12 @@ final class ReadExecutor {
   /**
    * Returns results in the order of the operations. When the reply is full, the rest are rejected
    * as overloaded and can be retried; the first operation always runs. The reported work is only
-   * that of values which were read but not returned.
+   * that of rows and values which were read but not returned.
    */
   Reply<ReadResult> read(List<ReadOperation> operations, boolean isStale) {
     List<ReadResult> results = new ArrayList<>(operations.size());
     long[] work = new long[operations.size()];
-    LongConsumer unreturned = valueBytes -> work[results.size()] += valueBytes;
+    LongConsumer unreturned = units -> work[results.size()] += units;
     long bytes = 0;
     for (ReadOperation operation : operations) {
       long left = limits.replyBytes() - bytes;
@@ -215,9 +215,10 @@ final class ReadExecutor {
     } else if (operation instanceof ReadOperation.FindChanges find) {
       return new ChangeFinder(view, find, oldestReadable(view, find.tenantId())).step();
     } else if (operation instanceof ReadOperation.Count count) {
-      return count(view, count, revision);
+      return count(view, count, revision, unreturned);
     } else if (operation instanceof ReadOperation.KeptDifferences kept) {
-      return new KeptDifferenceReader(view, kept, revision, clock).page(limits.scanTimeMs());
+      return new KeptDifferenceReader(view, kept, revision, clock, unreturned)
+          .page(limits.scanTimeMs());
     } else if (operation instanceof ReadOperation.TenantState state) {
       return state(view, state);
     } else if (operation instanceof ReadOperation.Changes
@@ -226,7 +227,7 @@ final class ReadExecutor {
     } else if (operation instanceof ReadOperation.OfLeases leases) {
       return new LeaseReader(view, clock.nowMs(position), maxBytes, isContinued).read(leases);
     }
-    return scan(view, (ReadOperation.Scan) operation, revision, maxBytes);
+    return scan(view, (ReadOperation.Scan) operation, revision, maxBytes, unreturned);
   }
 
   /** The highest of the limits that the group, the tenant's window and its own compaction set. */
@@ -272,7 +273,12 @@ final class ReadExecutor {
         view.entry(get.tenantId(), get.key(), shown, clock.nowMs(view.position())));
   }
 
-  private ReadResult scan(StateView view, ReadOperation.Scan scan, long revision, int maxBytes) {
+  private ReadResult scan(
+      StateView view,
+      ReadOperation.Scan scan,
+      long revision,
+      int maxBytes,
+      LongConsumer unreturned) {
     Set<Integer> shards = new HashSet<>();
     for (int shard : scan.shards()) {
       shards.add(shard);
@@ -281,17 +287,26 @@ final class ReadExecutor {
       return refused(ErrorCode.INVALID_ARGUMENT, "limit, bytes or shards of the scan");
     }
     long nowMs = clock.nowMs(view.position());
-    return new ScanMerge(view, scan, revision, nowMs, maxBytes, limits.scanTimeMs(), clock).page();
+    return new ScanMerge(
+            view, scan, revision, nowMs, maxBytes, limits.scanTimeMs(), clock, unreturned)
+        .page();
   }
 
-  private ReadResult count(StateView view, ReadOperation.Count count, long revision) {
+  private ReadResult count(
+      StateView view, ReadOperation.Count count, long revision, LongConsumer unreturned) {
     long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.scanTimeMs());
     byte[] start = StoreKeys.of(count.tenantId(), count.shard(), count.start());
     byte[] end = StoreKeys.endOf(count.tenantId(), count.shard(), count.end());
-    ShardCursor rows = new ShardCursor(view, revision, start, end, COUNT_STEP);
+    ShardCursor rows =
+        new ShardCursor(
+            view,
+            revision,
+            start,
+            end,
+            new ScanBudget(COUNT_STEP_ROWS, 1 << 20, true, false, unreturned));
     long keys = 0;
     for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
-      if (keys > 0 && keys % COUNT_STEP.rows() == 0 && clock.nanoTime() - endNanos > 0) {
+      if (keys > 0 && keys % COUNT_STEP_ROWS == 0 && clock.nanoTime() - endNanos > 0) {
         return new ReadResult.Counted(revision, keys, StoreKeys.keyOf(row.key()));
       }
       keys++;

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Merges the ranges of several shards in key order, within budgets of rows, bytes and time.
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  * @param revision a readable revision
  * @param nowMs the group's time
  * @param maxBytes the reply's byte budget; the scan's own limit applies too, if it has one
+ * @param unreturned receives the work that the page does not show
  */
 record ScanMerge(
     StateView view,
@@ -32,7 +34,8 @@ record ScanMerge(
     long nowMs,
     int maxBytes,
     long timeBudgetMs,
-    GroupClock clock) {
+    GroupClock clock,
+    LongConsumer unreturned) {
   /** Above this many shards, values are read per returned row instead of buffered per shard. */
   static final int MAX_SHARDS_WITH_VALUES = 64;
 
@@ -105,7 +108,8 @@ record ScanMerge(
     int rows =
         shards == 1 ? scan.limit() : Math.min(scan.limit(), scan.limit() * 5 / (shards * 4) + 4);
     int bytes = shards == 1 ? maxBytes : Math.max(MIN_CHUNK_BYTES, maxBytes / shards * 5 / 4);
-    return new ScanBudget(rows, bytes, scan.keysOnly() || hasLateValues(), scan.reverse());
+    return new ScanBudget(
+        rows, bytes, scan.keysOnly() || hasLateValues(), scan.reverse(), unreturned);
   }
 
   private Entry entryOf(KeyVersion row) {

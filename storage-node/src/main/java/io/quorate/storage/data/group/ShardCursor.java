@@ -49,7 +49,8 @@ public final class ShardCursor {
               Math.min(chunk.rows(), rowsLeft),
               Math.min(chunk.bytes(), bytesLeft),
               chunk.keysOnly(),
-              chunk.reverse());
+              chunk.reverse(),
+              chunk.skipped());
     }
   }
 
@@ -58,7 +59,10 @@ public final class ShardCursor {
     return next < rows.size()
         || (!isExhausted
             && !view.scan(
-                    start, end, revision, new ScanBudget(1, chunk.bytes(), true, chunk.reverse()))
+                    start,
+                    end,
+                    revision,
+                    new ScanBudget(1, chunk.bytes(), true, chunk.reverse(), chunk.skipped()))
                 .isEmpty());
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.data.mvcc;
 
+import io.quorate.proto.fair.Work;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,8 +218,19 @@ public interface MvccStore extends AutoCloseable {
    * returned keys and values reach {@code bytes}.
    *
    * @param keysOnly leaves values out, as empty arrays
+   * @param skipped receives the work of passing over versions that are newer than the revision. The
+   *     limits don't bound it, and it may differ between replicas.
    */
-  record ScanBudget(int rows, int bytes, boolean keysOnly, boolean reverse) {}
+  record ScanBudget(int rows, int bytes, boolean keysOnly, boolean reverse, LongConsumer skipped) {
+    public ScanBudget(int rows, int bytes, boolean keysOnly, boolean reverse) {
+      this(rows, bytes, keysOnly, reverse, work -> {});
+    }
+
+    /** Reports a version that the scan has read, but that is newer than its revision. */
+    public void skip(Version newer) {
+      skipped.accept((long) Work.VISITED_ROW + newer.value().length);
+    }
+  }
 
   /** Keys from {@code start} (inclusive) to {@code end} (exclusive; empty: no end). */
   record KeyRange(byte[] start, byte[] end) {}

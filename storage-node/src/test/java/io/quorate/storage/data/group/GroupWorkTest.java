@@ -13,13 +13,16 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WorkReport;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +94,52 @@ final class GroupWorkTest {
     var head = new ReadOperation.Get(TENANT, 0, EPOCH, 0, true, utf8("large"));
     long[] work = report(fixture.read(false, head, GroupFixture.get(0, "large"))).work();
     assertThat(work[0]).isGreaterThan(LARGE).isEqualTo(work[1]);
+  }
+
+  @Test
+  void aReadOfThePastCostsTheLaterKeysThatItSkips() {
+    long past = fixture.machine.position().revision();
+    fixture.write(
+        IntStream.range(0, 500).mapToObj(i -> put(0, "k" + i, "")).toArray(Operation[]::new));
+    var count = new ReadOperation.Count(TENANT, 0, EPOCH, past, utf8("k"), utf8("l"));
+
+    assertThat(
+            Arrays.stream(
+                report(fixture.read(false, scan(past, 1, false), scan(past, 1, true), count))
+                    .work()))
+        .allSatisfy(work -> assertThat(work).isGreaterThan(500L * Work.VISITED_ROW));
+    assertThat(report(fixture.read(false, scan(0, 1, false))).work()[0])
+        .isLessThan(4L * Work.OPERATION);
+  }
+
+  @Test
+  void aPreviewCostsTheKeysThatDoNotDiffer() {
+    fixture.write(
+        IntStream.range(0, 500).mapToObj(i -> put(0, "k" + i, "")).toArray(Operation[]::new));
+    var preview =
+        new ReadOperation.KeptDifferences(
+            scan(0, 10, false),
+            Long.MAX_VALUE,
+            VersionRules.NONE,
+            new LostVersions(List.of()),
+            false);
+
+    assertThat(report(fixture.read(false, preview)).work()[0])
+        .isGreaterThan(500L * Work.VISITED_ROW);
+  }
+
+  private static ReadOperation.Scan scan(long revision, int limit, boolean reverse) {
+    return new ReadOperation.Scan(
+        TENANT,
+        new int[] {0},
+        EPOCH,
+        revision,
+        utf8("k"),
+        utf8("l"),
+        limit,
+        1 << 20,
+        true,
+        reverse);
   }
 
   @Test

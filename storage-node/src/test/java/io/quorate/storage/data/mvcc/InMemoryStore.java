@@ -149,6 +149,10 @@ final class InMemoryStore implements MvccStore {
       if (found.size() >= budget.rows()) {
         break;
       }
+      @Nullable Version newest = visible(row.getValue(), Long.MAX_VALUE);
+      if (newest != null && newest.modRevision() > revision) {
+        budget.skip(budget.keysOnly() ? newest.withoutValue() : newest);
+      }
       @Nullable Version version = visible(row.getValue(), revision);
       if (version == null) {
         continue;

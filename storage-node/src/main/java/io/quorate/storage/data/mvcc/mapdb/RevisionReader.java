@@ -95,6 +95,7 @@ final class RevisionReader {
           from,
           to,
           revision,
+          result.budget,
           new MergeSink() {
             @Override
             public boolean present(KeyVersion row) {
@@ -124,7 +125,7 @@ final class RevisionReader {
       Values values = result.keysOnly() ? Values.NONE : Values.SMALL;
       Chunk chunk = tree.ascending(from, to, Integer.MAX_VALUE, Long.MAX_VALUE, values);
       LastRows last = new LastRows(wanted, result.keysOnly());
-      merge(chunk.rows(), from, to, revision, last);
+      merge(chunk.rows(), from, to, revision, result.budget, last);
       while (!last.rows.isEmpty()) {
         @Nullable KeyVersion row = complete(tree, last.rows.removeLast(), revision);
         if (row != null && !result.add(row)) {
@@ -157,7 +158,13 @@ final class RevisionReader {
   }
 
   /** Emits the rows as of a revision, ascending, until the sink returns false. */
-  private void merge(List<KeyVersion> rows, byte[] from, byte[] to, long revision, MergeSink sink) {
+  private void merge(
+      List<KeyVersion> rows,
+      byte[] from,
+      byte[] to,
+      long revision,
+      ScanBudget budget,
+      MergeSink sink) {
     if (lastDeletion <= revision && !anyAbove(rows, revision)) {
       for (KeyVersion row : rows) {
         if (!sink.present(row)) {
@@ -183,6 +190,8 @@ final class RevisionReader {
           if (old != null && old.compareKey(row.key()) == 0) {
             old = cursor.next();
           }
+        } else {
+          budget.skip(row.version());
         }
       }
       while (old != null && sink.superseded(old)) {

@@ -3,11 +3,13 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.quorate.proto.fair.Work;
 import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +38,11 @@ final class PastScanCostTest {
 
       assertThat(allocatedBy(store, past, new ScanBudget(rows, bytes, false, reverse)))
           .isLessThan(2 * usual);
+
+      LongAdder skipped = new LongAdder();
+      var counted = new ScanBudget(rows, bytes, false, reverse, skipped::add);
+      assertThat(store.scan(new byte[0], new byte[0], past, counted)).hasSize(1);
+      assertThat(skipped.sum()).isEqualTo(10_000L * (Work.VISITED_ROW + "new".length()));
     } finally {
       store.abandon();
     }
