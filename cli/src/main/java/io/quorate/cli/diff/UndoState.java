@@ -4,6 +4,7 @@ import io.quorate.cli.Shell;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.RevertRequests.PreviewRevert;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,9 +37,13 @@ public final class UndoState {
       Shell shell, Admin admin, byte @Nullable [] prefix, byte @Nullable [] key, String position) {
     try {
       return Objects.requireNonNullElse(
-          admin.call(new PreviewRevert(prefix, key, position, false, null, 1)).changedAt(),
+          admin.call(new PreviewRevert(prefix, key, position, false, null, 0)).changedAt(),
           position);
     } catch (QuorateException e) {
+      if (e.code() == ErrorCode.INVALID_ARGUMENT) {
+        // A gateway before 0.6.0 rejects the limit, and has no such times.
+        return position;
+      }
       // The change is made, so its command must not fail.
       shell.say(
           "note: the time of the change is not known (%s), so its undo works only within the history window"

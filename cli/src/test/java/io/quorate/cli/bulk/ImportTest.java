@@ -60,7 +60,7 @@ class ImportTest {
     gateway.firstChangeAt("2030-01-02T03:04:05.678Z");
     assertThat(cli.run("kv", "import", numbered(2).toString()).err())
         .endsWith("--before 2030-01-02T03:04:05.678Z\n");
-    assertThat(gateway.lastBody()).contains("g1:7");
+    assertThat(gateway.lastBody()).contains("g1:7", "\"limit\":0");
   }
 
   @Test

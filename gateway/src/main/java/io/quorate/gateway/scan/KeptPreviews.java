@@ -141,15 +141,18 @@ record KeptPreviews(Dispatcher dispatcher, TenantMeters meters, long timeoutNano
                 return fill(scope, next, limit, endNanos, items);
               }
 
-              return Future.succeededFuture(
-                  new RevertPreview(
-                      Timestamps.orNull(scope.getAsOfMs()),
-                      Timestamps.of(scope.getKept().getBeforeMs()),
-                      items,
-                      next,
-                      null,
-                      warning(scope)));
+              return Future.succeededFuture(pageOf(scope, items, next));
             });
+  }
+
+  static RevertPreview pageOf(RevertScope scope, List<RevertedKey> items, byte @Nullable [] next) {
+    return new RevertPreview(
+        Timestamps.orNull(scope.getAsOfMs()),
+        Timestamps.of(scope.getKept().getBeforeMs()),
+        items,
+        next,
+        null,
+        warning(scope));
   }
 
   /** A purge of only some of the keys does not hold up the revert of the others. */

@@ -150,8 +150,8 @@ public final class RevertScans {
               Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
               // In this order, no revision of the earlier state is above that of the current one.
               return earlier
-                  .next(budget(1))
-                  .compose(first -> current.next(budget(1)))
+                  .probe(budget(1))
+                  .compose(probed -> current.next(budget(1)))
                   .map(
                       first ->
                           scope.toBuilder()
@@ -172,6 +172,12 @@ public final class RevertScans {
    * @param start a key within the scope
    */
   public Future<RevertPreview> preview(RevertScope scope, byte[] start, int limit) {
+    if (limit == 0) {
+      return Future.succeededFuture(
+          scope.hasKept()
+              ? KeptPreviews.pageOf(scope, List.of(), start)
+              : pageOf(scope, List.of(), start));
+    }
     ScanRange range =
         new ScanRange(
             start,
@@ -191,6 +197,15 @@ public final class RevertScans {
                     ? kept.page(scope, start, limit, nanoTime() + PAGE_NANOS)
                     : new PreviewPage(scope, range, limit).fill())
         .andThen(ended -> share.release(PREVIEW_BYTES));
+  }
+
+  private static RevertPreview pageOf(
+      RevertScope scope, List<RevertPreview.RevertedKey> items, byte @Nullable [] next) {
+    return new RevertPreview(
+        Timestamps.orNull(scope.getAsOfMs()),
+        Positions.of(scope.getTargetMap()).text(),
+        items,
+        next);
   }
 
   private long nanoTime() {
@@ -270,12 +285,7 @@ public final class RevertScans {
                 .min(Arrays::compareUnsigned)
                 .orElse(null);
         if (key == null || isLate || items.size() == limit || keyBytes >= CHUNK_BYTES) {
-          return Future.succeededFuture(
-              new RevertPreview(
-                  Timestamps.orNull(scope.getAsOfMs()),
-                  Positions.of(scope.getTargetMap()).text(),
-                  items,
-                  key));
+          return Future.succeededFuture(pageOf(scope, items, key));
         }
         RevertEffect effect =
             RevertEffect.of(earlier.take(key), current.take(key), scope.getOnlyDeleted());

@@ -55,6 +55,7 @@ public final class Scanner {
   private ShardLayout layout;
   private MergedScan merge;
   private boolean hasBegun;
+  private boolean isProbe;
 
   private byte @Nullable [] lastKey;
   private int emptyFetches;
@@ -148,9 +149,8 @@ public final class Scanner {
     } else if (point != null) {
       layout = point.layout(layout);
     }
-    merge =
-        new MergedScan(
-            tenantId, layout, token == null ? range : range.after(token.lastKey()), folders);
+    ScanRange rest = token == null ? range : range.after(token.lastKey());
+    merge = new MergedScan(tenantId, layout, isProbe ? rest.onlyStart() : rest, folders);
   }
 
   /** Fixes the revisions that a token or a read point asks for. */
@@ -251,6 +251,17 @@ public final class Scanner {
       return fetchChunk(budget);
     }
     return firstChunk(budget, dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos(), 1);
+  }
+
+  /**
+   * Instead of {@link #next}, only chooses the revisions of a read point, and checks that each
+   * group still has its own. A search for the first row would pass over all keys that were created
+   * since.
+   */
+  Future<Void> probe(Budget budget) {
+    isProbe = true;
+    route();
+    return next(budget).mapEmpty();
   }
 
   private Future<Chunk> firstChunk(Budget budget, long deadlineNanos, int starts) {

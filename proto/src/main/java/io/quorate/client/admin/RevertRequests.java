@@ -34,7 +34,9 @@ public interface RevertRequests {
       @Schema(value = BEFORE, maxLength = MAX_BEFORE, example = "1s") String before,
       @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted,
       @Schema("The `next_start` of the previous page") byte @Nullable [] start,
-      @Schema(value = "The most keys to list; absent: 1,000", minimum = 1, maximum = 10_000)
+      @Schema(
+              value = "The most keys to list; absent: 1,000. With 0, no keys are compared",
+              maximum = 10_000)
           @Nullable Integer limit)
       implements AdminRequest<RevertPreview> {
     @Override

@@ -41,6 +41,13 @@ public record ScanRange(
         : new ScanRange(Keys.successor(key), end, keysOnly, false, listsPurged);
   }
 
+  /** Returns the part of the range that can hold no key but its start. */
+  public ScanRange onlyStart() {
+    byte[] next =
+        start.length < Limits.MAX_KEY_BYTES ? Keys.successor(start) : KeyPrefix.end(start);
+    return empty() ? this : new ScanRange(start, next, keysOnly, reverse, listsPurged);
+  }
+
   public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(key, start) >= 0
         && (end.length == 0 || Arrays.compareUnsigned(key, end) < 0);

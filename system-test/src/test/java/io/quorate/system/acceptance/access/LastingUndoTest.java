@@ -127,6 +127,31 @@ final class LastingUndoTest {
   }
 
   @Test
+  void aPreviewWithoutKeysHasTheTimeAndChecksTheHistory() throws IOException {
+    run("kv version-rule set timed/ 3");
+    push("timed/", 12, "good");
+    String position = http("GET", "/v1/kv?prefix=timed/", "").getString("position");
+    String time = push("timed/", 12, "bad");
+    String path = "/admin/v1/reverts:preview";
+    String request = JsonObject.of("prefix", "timed/", "before", position, "limit", 0).encode();
+
+    JsonObject page = http("POST", path, request);
+    assertThat(page.getJsonArray("items")).isEmpty();
+    assertThat(page.getString("next_start")).isEqualTo("timed/");
+    assertThat(page.getString("changed_at")).isEqualTo(time);
+
+    endWindow();
+    assertThat(
+            cluster
+                .calls()
+                .http("POST", path, owner(), request, "Content-Type", "application/json")
+                .body())
+        .contains("revision_compacted");
+    assertThat(http("POST", path, request.replace(position, time)).getString("position"))
+        .isEqualTo(time);
+  }
+
+  @Test
   void undoCommandsOutlastTheWindowAndAMove() throws IOException {
     run("kv put app/unchanged same");
     run("kv version-rule set app/ 3");
