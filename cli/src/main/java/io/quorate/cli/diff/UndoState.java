@@ -9,6 +9,7 @@ import io.quorate.proto.error.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the argument of {@code --before} in a printed undo command. */
@@ -40,7 +41,7 @@ public final class UndoState {
           admin.call(new PreviewRevert(prefix, key, position, false, null, 0)).changedAt(),
           position);
     } catch (QuorateException e) {
-      if (e.code() == ErrorCode.INVALID_ARGUMENT) {
+      if (e.code() == ErrorCode.INVALID_ARGUMENT && e.field().equals(Optional.of("limit"))) {
         // A gateway before 0.6.0 rejects the limit, and has no such times.
         return position;
       }
