@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Compare.Relation;
 import io.quorate.proto.op.Keys;
@@ -73,17 +72,13 @@ final class ReadSet {
                 .formatted(Limits.MAX_TXN_RANGE_KEYS, Limits.MAX_ENTRY_READ_BYTES >> 20));
       }
     }
-    byte[] end = rows.size() < limit ? keys.end().clone() : after(rows.get(rows.size() - 1).key());
+    byte[] end =
+        rows.size() < limit ? keys.end().clone() : Keys.endAfter(rows.get(rows.size() - 1).key());
     Range range = new Range(new KeyRange(keys.start().clone(), end), rows);
     ranges.add(range);
     rangeKeys += rows.size();
     rangeBytes = bytes;
     return range;
-  }
-
-  /** The successor of the longest key would be too long for a bound. */
-  private static byte[] after(byte[] key) {
-    return key.length < Limits.MAX_KEY_BYTES ? Keys.successor(key) : KeyPrefix.end(key);
   }
 
   private void requireRoom() {

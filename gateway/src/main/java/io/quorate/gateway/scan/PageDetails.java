@@ -2,10 +2,8 @@ package io.quorate.gateway.scan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.json.JsonWriter;
-import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
-import io.quorate.proto.op.Limits;
 import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -86,9 +84,7 @@ final class PageDetails {
       if (listing.isSearch()
           || i + 1 == rows.size()
           || listing.folders().of(rows.get(i + 1).key()) != null) {
-        // The successor of a key of the greatest length is too long to be a bound.
-        byte[] end = key.length < Limits.MAX_KEY_BYTES ? Keys.successor(key) : KeyPrefix.end(key);
-        valueRanges.add(new ScanRange(first, end, false, false));
+        valueRanges.add(new ScanRange(first, Keys.endAfter(key), false, false));
         first = null;
       }
     }

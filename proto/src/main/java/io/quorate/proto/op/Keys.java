@@ -2,6 +2,7 @@ package io.quorate.proto.op;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeyPrefix;
 import java.util.Arrays;
 
 /** The order of keys, and the checks of the sizes of user-supplied keys and values. */
@@ -11,6 +12,14 @@ public final class Keys {
   /** The lowest key above a key. */
   public static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /**
+   * The end of a range whose last key is this one. The successor of the longest key would be too
+   * long for a bound.
+   */
+  public static byte[] endAfter(byte[] key) {
+    return key.length < Limits.MAX_KEY_BYTES ? successor(key) : KeyPrefix.end(key);
   }
 
   /** Validates and returns a key. */

@@ -32,7 +32,7 @@ public final class RevertWorks {
   /** The exclusive end of the reverted keys; empty: no end. */
   public static byte[] end(RevertScopeOrBuilder scope) {
     byte[] start = start(scope);
-    return scope.getOneKey() ? Keys.successor(start) : KeyPrefix.end(start);
+    return scope.getOneKey() ? Keys.endAfter(start) : KeyPrefix.end(start);
   }
 
   public static boolean contains(RevertScopeOrBuilder scope, ByteString key) {

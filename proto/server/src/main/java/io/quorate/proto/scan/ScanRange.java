@@ -43,9 +43,9 @@ public record ScanRange(
 
   /** Returns the part of the range that can hold no key but its start. */
   public ScanRange onlyStart() {
-    byte[] next =
-        start.length < Limits.MAX_KEY_BYTES ? Keys.successor(start) : KeyPrefix.end(start);
-    return empty() ? this : new ScanRange(start, next, keysOnly, reverse, listsPurged);
+    return empty()
+        ? this
+        : new ScanRange(start, Keys.endAfter(start), keysOnly, reverse, listsPurged);
   }
 
   public boolean contains(byte[] key) {

@@ -7,6 +7,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.main.QuorateCli;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Limits;
 import io.quorate.testreport.SlowTest;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -149,6 +150,20 @@ final class LastingUndoTest {
         .contains("revision_compacted");
     assertThat(http("POST", path, request.replace(position, time)).getString("position"))
         .isEqualTo(time);
+  }
+
+  @Test
+  void theLongestKeyIsReverted() throws IOException {
+    String prefix = "long/" + "k".repeat(Limits.MAX_KEY_BYTES - "long/0".length());
+    run("kv version-rule set long/ 3");
+    push(prefix, 2, "good");
+    String reverted =
+        run("kv revert --yes --key " + prefix + "0 --before " + push(prefix, 2, "bad"));
+    assertThat(scan("long/", "value")).isEqualTo(Map.of(prefix + 0, "good", prefix + 1, "bad"));
+
+    endWindow();
+    undo(reverted);
+    assertThat(scan("long/", "value").values()).containsExactly("bad", "bad");
   }
 
   @Test
