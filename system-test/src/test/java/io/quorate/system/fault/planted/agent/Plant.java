@@ -45,7 +45,7 @@ public enum Plant {
   /** The last operation of an entry with several is acknowledged and not done. */
   DROPPED_TAIL(
       Server.NODE,
-      new Graft("data.apply.Applier", "apply", 3, ApplyBugs.TailOfEntry.class),
+      new Graft("data.apply.Applier", "apply", 4, ApplyBugs.TailOfEntry.class),
       new Graft("data.apply.Applier", "apply", 1, "Command", ApplyBugs.TailCommand.class),
       new Graft("data.mvcc.mapdb.MapDbStore", "put", 3, ApplyBugs.TailPut.class)),
   /** A transaction that changes several keys leaves the last one as it was. */
@@ -58,7 +58,7 @@ public enum Plant {
       new Graft(
           "data.apply.write.DeduplicationTable", "find", 2, ApplyBugs.ForgottenRequest.class)),
   /** A replica stamps its state with its own clock instead of the log's. */
-  LOCAL_CLOCK(Server.NODE, new Graft("data.apply.Applier", "apply", 3, ApplyBugs.LocalClock.class)),
+  LOCAL_CLOCK(Server.NODE, new Graft("data.apply.Applier", "apply", 4, ApplyBugs.LocalClock.class)),
   /** Each third row is missing in a snapshot. */
   SNAPSHOT_DROPS_ROWS(
       Server.NODE, new Graft("data.snapshot.SnapshotWriter", "add", 2, StoreBugs.DroppedRow.class)),
