@@ -41,6 +41,7 @@ final class TransportRpcClient implements RpcClient {
   private final ConcurrentMap<String, MemoryAccount> accounts = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, ReplyOrder> orders = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, CommitBatching> commits = new ConcurrentHashMap<>();
+  private final HeartbeatReplies heartbeats = new HeartbeatReplies();
   private volatile @Nullable ReplicatorGroup group;
   private final AtomicBoolean listening = new AtomicBoolean();
 
@@ -147,7 +148,11 @@ final class TransportRpcClient implements RpcClient {
     Message message = (Message) request;
     InvokeCallback observed = callback;
     if (request instanceof AppendEntriesRequest append) {
-      observed = new Observed(nodeId, append, callback);
+      observed =
+          new Observed(
+              nodeId,
+              append,
+              RaftMessage.isHeartbeat(append) ? heartbeats.serialized(callback) : callback);
       CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
       message = batching.of(append, System.nanoTime());
     }
