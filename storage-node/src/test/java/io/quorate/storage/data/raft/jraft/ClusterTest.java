@@ -484,10 +484,17 @@ class ClusterTest {
       for (String group : groups) {
         cluster.write(group, "again in " + group);
       }
+      TestNode survivor = cluster.leader(groups.get(0));
       TestNode again = cluster.start(follower);
       for (String group : groups) {
-        Await.until(() -> again.machines.get(group).count() == 2);
-        assertThat(again.machines.get(group).entries())
+        // A write is retried after a change of leader, so the log can have it twice.
+        ToyMachine restarted = again.machines.get(group);
+        ToyMachine other = survivor.machines.get(group);
+        Await.until(
+            () ->
+                restarted.entries().contains("again in " + group)
+                    && restarted.entries().equals(other.entries()));
+        assertThat(restarted.entries().stream().distinct())
             .containsExactly("in " + group, "again in " + group);
       }
     }
