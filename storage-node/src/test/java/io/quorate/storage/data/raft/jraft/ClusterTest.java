@@ -484,17 +484,10 @@ class ClusterTest {
       for (String group : groups) {
         cluster.write(group, "again in " + group);
       }
-      TestNode survivor = cluster.leader(groups.get(0));
       TestNode again = cluster.start(follower);
       for (String group : groups) {
-        // A write is retried after a change of leader, so the log can have it twice.
-        ToyMachine restarted = again.machines.get(group);
-        ToyMachine other = survivor.machines.get(group);
-        Await.until(
-            () ->
-                restarted.entries().contains("again in " + group)
-                    && restarted.entries().equals(other.entries()));
-        assertThat(restarted.entries().stream().distinct())
+        Await.until(() -> again.machines.get(group).count() == 2);
+        assertThat(again.machines.get(group).entries())
             .containsExactly("in " + group, "again in " + group);
       }
     }
