@@ -5,12 +5,12 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertScope;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.job.RevertJob;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Change;
-import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Modification;
 import io.quorate.proto.watch.WatchedKeys;
 import java.util.Arrays;
@@ -69,9 +69,8 @@ final class RestoreDetector {
   private boolean isWriting(JobRecord job, TenantDirectory catalog) {
     if (RevertJob.reverts(job, keys.tenantId())) {
       RevertScope scope = job.getRevert().getScope();
-      byte[] start = scope.getKeys().toByteArray();
       return job.getRevert().getWriting()
-          && overlaps(start, scope.getOneKey() ? Keys.successor(start) : KeyPrefix.end(start));
+          && overlaps(RevertWorks.start(scope), RevertWorks.end(scope));
     }
     BackupWork work = BackupWorks.current(job);
     byte[] prefix = work.getPrefix().toByteArray();
