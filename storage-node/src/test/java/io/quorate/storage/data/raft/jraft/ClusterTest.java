@@ -154,6 +154,39 @@ class ClusterTest {
     }
   }
 
+  /** The other tests count entries, and a busy machine can cause an election during any write. */
+  @Test
+  void aWriteThatADeposedLeaderCommittedIsNotRepeated() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3, ONE, TestOptions.STABLE_LEADER)) {
+      cluster.write(G, "a");
+      TestNode old = cluster.leader(G);
+      TestNode next = cluster.follower(G);
+      CompletableFuture<Void> stalled = new CompletableFuture<>();
+      CompletableFuture<Void> resumed = new CompletableFuture<>();
+      old.machines
+          .get(G)
+          .beforeEntry(
+              entry -> {
+                stalled.complete(null);
+                resumed.join();
+              });
+      CompletableFuture<Long> write;
+      try {
+        var unused = TestCluster.propose(old.replicas.get(G), "stall");
+        stalled.get(5, TimeUnit.SECONDS);
+        write = CompletableFuture.supplyAsync(() -> cluster.write(G, "b"));
+        Await.until(() -> next.machines.get(G).entries().contains("b"));
+        var unusedTransfer = old.replicas.get(G).transferLeadership(next.id);
+        Await.until(write::isDone);
+      } finally {
+        resumed.complete(null);
+      }
+      long index = write.get();
+      Await.until(() -> next.machines.get(G).appliedIndex() >= index);
+      assertThat(next.machines.get(G).entries()).containsExactly("a", "stall", "b");
+    }
+  }
+
   @Test
   void leadershipIsTransferred() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, ONE, FAST)) {

@@ -44,6 +44,7 @@ final class TestCluster implements AutoCloseable {
   private final Map<String, SocketAddress> addresses = new ConcurrentHashMap<>();
   private final Map<String, SocketAddress> proxies = new ConcurrentHashMap<>();
   private final Map<String, TestNode> nodes = new LinkedHashMap<>();
+  private final Map<String, Long> lastWrites = new ConcurrentHashMap<>();
   private final List<Member> members = new ArrayList<>();
 
   TestCluster(Path directory, int size, List<String> groups, ReplicaOptions options) {
@@ -178,12 +179,26 @@ final class TestCluster implements AutoCloseable {
     return nodes.values().stream().filter(n -> n != leader).findFirst().orElseThrow();
   }
 
-  /** Proposes at the leader, whoever that is by then, until it is applied. */
+  /**
+   * Proposes at the current leader until the entry is applied. A deposed leader's proposal may have
+   * been committed, so a retry first looks for it. That needs kept entries, and no other writer.
+   */
   long write(String group, String entry) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-    while (true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       try {
-        return propose(leader(group).replicas.get(group), entry).get(5, TimeUnit.SECONDS);
+        TestNode leader = leader(group);
+        RaftReplica replica = leader.replicas.get(group);
+        long index = 0;
+        if (isRetry) {
+          read(replica).get(5, TimeUnit.SECONDS);
+          index = leader.machines.get(group).indexIfLast(entry);
+        }
+        if (index <= lastWrites.getOrDefault(group, 0L)) {
+          index = propose(replica, entry).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+        lastWrites.put(group, index);
+        return index;
       } catch (Exception e) {
         if (System.nanoTime() > deadline) {
           throw new AssertionError("not written: " + entry, e);

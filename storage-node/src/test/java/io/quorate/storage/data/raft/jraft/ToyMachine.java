@@ -160,6 +160,11 @@ final class ToyMachine implements StateMachine {
     return List.copyOf(entries);
   }
 
+  /** The applied index if this is the last entry, or else 0. */
+  synchronized long indexIfLast(String entry) {
+    return !entries.isEmpty() && entries.get(entries.size() - 1).equals(entry) ? appliedIndex : 0;
+  }
+
   synchronized long count() {
     return count;
   }
