@@ -1,6 +1,7 @@
 package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.settings.CompilerPriority;
 import io.quorate.proto.settings.SoftwareVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -43,6 +44,7 @@ public final class GatewayMain {
       return;
     }
     log.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
+    CompilerPriority.lower();
     try {
       run(config);
     } catch (ConfigException e) {

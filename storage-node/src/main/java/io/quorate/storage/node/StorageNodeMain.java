@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.settings.CompilerPriority;
 import io.quorate.proto.settings.SoftwareVersion;
 import io.quorate.storage.background.backup.BackupStore;
 import io.quorate.storage.platform.config.NodeConfig;
@@ -89,6 +90,7 @@ public final class StorageNodeMain {
 
   private static void run(NodeConfig config) {
     LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
+    CompilerPriority.lower();
     StorageNode node = StorageNode.start(config);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));
     var unused =

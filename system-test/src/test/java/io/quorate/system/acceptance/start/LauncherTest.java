@@ -100,6 +100,19 @@ final class LauncherTest {
         .containsEntry("InlineSmallCode", inlinedBytes);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', 0, false",
+    "-XX:CompilerThreadPriority=5, 1, true",
+    "-XX:ThreadPriorityPolicy=0, 0, true"
+  })
+  void theUsersThreadPrioritiesReplaceTheDefault(String options, String policy, String isDynamic)
+      throws Exception {
+    assertThat(flags("node", "", Map.of("JAVA_TOOL_OPTIONS", options)))
+        .containsEntry("ThreadPriorityPolicy", policy)
+        .containsEntry("UseDynamicNumberOfCompilerThreads", isDynamic);
+  }
+
   @Test
   void compilerFlagsInTheVariablesOfTheJvmOverrideTheDefaults() throws Exception {
     Map<String, String> variables =
