@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class GatewayFailoverTest {
@@ -79,7 +81,8 @@ final class GatewayFailoverTest {
   }
 
   @Test
-  @SlowTest(seconds = 11)
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void aRefreshIsRetriedWhileItsTokenIsStillAccepted() {
     first.serve("/v1/auth", exchange -> {});
     second.then(200, "{\"access_token\":\"new\"}");

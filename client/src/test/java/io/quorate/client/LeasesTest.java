@@ -10,6 +10,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases and keys that end: what is sent, and what is made of the answers. */
@@ -78,7 +80,8 @@ class LeasesTest {
   }
 
   @Test
-  @SlowTest(seconds = 11)
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void aHeldLeaseIsKeptAliveUntilItIsClosed() throws Exception {
     server.then(201, GRANTED);
     for (int i = 0; i < 1_000; i++) {

@@ -8,6 +8,7 @@ import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,7 +233,8 @@ class ForeignImportTest {
   }
 
   @Test
-  @SlowTest(seconds = 10)
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void theKeysOfASnapshotNeedNotFitInTheHeap() throws Exception {
     String prefix = "/registry/pods/" + "x".repeat(60);
     Path file = BoltFile.write(home.resolve("db"), "key", 250_000, i -> prefix + i);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Cli;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,11 +16,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports as processes of their own, which are ended in the middle. */
-@SlowTest(seconds = 10)
+@SlowTest
+@Tag(Suite.CLIENTS)
 class InterruptedImportTest {
   private static final int RECORDS = 30_000;
   private static final int BATCHES = RECORDS / 1_000;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.CliException;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -256,7 +258,8 @@ class PullerTest {
   }
 
   @Test
-  @SlowTest(seconds = 15)
+  @SlowTest
+  @Tag(Suite.CLIENTS)
   void allocationsGrowNoFasterThanTheFiles() throws Exception {
     pull("warm-up", "1");
     long few = allocatedBytes(1_000);

@@ -7,10 +7,12 @@ import io.quorate.cli.Cli;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.cli.output.Units;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Counts the requests of a push and the allocations of its thread. It prints the CPU time, but does
  * not judge it.
  */
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.CLIENTS)
 class PushGrowthTest {
   @TempDir Path home;
 

@@ -10,6 +10,7 @@ import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.server.GatewayConfig;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The 10,000 long polls that an event loop accepts of a tenant fit into its part of the default
  * heap.
  */
-@SlowTest(seconds = 40)
+@SlowTest
+@Tag(Suite.CLIENTS)
 final class KeyPollHeapTest {
 
   private static final int ACCEPTED = KeyPolls.MAX_TENANT_POLLS;

@@ -9,6 +9,7 @@ import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,9 +20,11 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class ExpiredCatalogTest {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

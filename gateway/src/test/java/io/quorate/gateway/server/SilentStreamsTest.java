@@ -10,6 +10,7 @@ import io.quorate.gateway.quota.RateLimits;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.vertx.core.Future;
@@ -32,10 +33,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams on which neither side has anything to say, for longer than the idle timeout. */
-@SlowTest(seconds = 45)
+@SlowTest
+@Tag(Suite.CLIENTS)
 final class SilentStreamsTest {
   private static final int IDLE_TIMEOUT_MS = 4_000;
   private static final Vertx VERTX = Vertx.vertx();

@@ -12,6 +12,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.secret.Passwords;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -19,11 +20,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reset of an administrator with a node's configuration. */
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.ACCESS)
 class AdminResetTest {
   @TempDir Path directory;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -22,16 +22,19 @@ import io.quorate.storage.background.backup.BackupStore;
 import io.quorate.storage.background.backup.PointInTime;
 import io.quorate.storage.data.group.OwnKeys;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that is restored to a time has the tenants, users and grants of that time. */
-@SlowTest(seconds = 40)
+@SlowTest
+@Tag(Suite.BACKUP)
 class CatalogArchiveTest extends BackupCalls {
   @TempDir Path directory;
 

@@ -46,6 +46,7 @@ import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,11 +68,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tenants are backed up and restored while a cluster serves. */
-@SlowTest(seconds = 50)
+@SlowTest
+@Tag(Suite.BACKUP)
 class ClusterBackupTest extends BackupCalls {
   @TempDir static Path directory;
 

@@ -11,15 +11,18 @@ import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which backups a schedule that keeps one deletes, after its nodes have started elsewhere. */
-@SlowTest(seconds = 40)
+@SlowTest
+@Tag(Suite.BACKUP)
 class ClusterCloneTest extends BackupCalls {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 

@@ -16,6 +16,7 @@ import io.quorate.storage.control.controller.RecoveryMarker;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.GetRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,11 +25,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No counter goes back when a cluster loses the end of its history. */
-@SlowTest(seconds = 80)
+@SlowTest
+@Tag(Suite.BACKUP)
 class ClusterCountersTest {
 
   @TempDir Path directory;

@@ -16,15 +16,18 @@ import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.cluster.client.PeerClient;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cuts and calls between real nodes. */
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.BACKUP)
 class ClusterCutTest {
   private static final List<String> GROUPS = List.of("g1", "g2", "g3");
   private static final TakeCutRequest ALL =

@@ -14,6 +14,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,11 +27,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of groups move between four nodes, by jobs of the catalog. */
-@SlowTest(seconds = 90)
+@SlowTest
+@Tag(Suite.RAFT)
 class ClusterMembersTest {
 
   @TempDir Path directory;

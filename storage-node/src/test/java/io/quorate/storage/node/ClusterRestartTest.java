@@ -24,6 +24,7 @@ import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.identity.IdentityException;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
@@ -37,11 +38,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that stop and restart, with their data directory or without it. */
-@SlowTest(seconds = 55)
+@SlowTest
+@Tag(Suite.RAFT)
 class ClusterRestartTest {
   @TempDir Path directory;
 

@@ -25,6 +25,7 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,11 +38,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What backups and restores report is true after restarts, rollbacks and lost mounts. */
-@SlowTest(seconds = 35)
+@SlowTest
+@Tag(Suite.BACKUP)
 class ClusterRestoreTest extends BackupCalls {
   @TempDir static Path directory;
 

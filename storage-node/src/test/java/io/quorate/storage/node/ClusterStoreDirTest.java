@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import java.io.IOException;
@@ -16,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose stores are outside their data directories. */
-@SlowTest(seconds = 45)
+@SlowTest
+@Tag(Suite.RAFT)
 class ClusterStoreDirTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
   private static final long PATIENCE_MS = 30_000;

@@ -8,10 +8,12 @@ import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes that speak mutual TLS, and who gets how far with which certificate. All know the
  * cluster's secret but the gateway, who does not need it.
  */
-@SlowTest(seconds = 12)
+@SlowTest
+@Tag(Suite.ACCESS)
 class ClusterTlsTest {
   @TempDir Path directory;
 

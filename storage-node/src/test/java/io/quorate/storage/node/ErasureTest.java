@@ -23,6 +23,7 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,7 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Searches all files of all nodes for purged values. The values are random, so LZ4 stores them
  * unchanged; the searches before the erasure show that for each kind of file.
  */
-@SlowTest(seconds = 110)
+@SlowTest
+@Tag(Suite.BACKUP)
 class ErasureTest {
   private static final String DEADLINE = "QUORATE_ERASURE_DEADLINE_MS";
   private static final long DEADLINE_MS = 40_000;

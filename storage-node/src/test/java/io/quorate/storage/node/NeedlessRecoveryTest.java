@@ -8,15 +8,18 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recoveries of g1 from n3, although its other voters are not lost. */
-@SlowTest(seconds = 30)
+@SlowTest
+@Tag(Suite.RAFT)
 class NeedlessRecoveryTest {
   @TempDir Path directory;
   private TestCluster cluster;

@@ -10,14 +10,17 @@ import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.storage.background.backup.PointInTime;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that has never archived starts no job for a restore to a time. */
-@SlowTest(seconds = 10)
+@SlowTest
+@Tag(Suite.BACKUP)
 class RestoreWithoutArchiveTest extends BackupCalls {
   private static String backupId;
 

@@ -10,14 +10,17 @@ import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restored cluster has its tenants in as many groups as before, and with their reservations. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.BACKUP)
 class RestoredPlacementTest extends BackupCalls {
   @TempDir Path directory;
 

@@ -19,6 +19,7 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -29,11 +30,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged files of one node of three are repaired without an operator. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.RAFT)
 class SelfRepairTest {
   private static final long PATIENCE_MS = 60_000;
 

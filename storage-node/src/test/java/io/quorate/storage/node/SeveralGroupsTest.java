@@ -9,6 +9,7 @@ import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.HistoryRequest;
 import io.quorate.v1.LeaseListRequest;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * A caller that follows the nodes' redirects gets a result or a final error, wherever it starts.
  */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.RAFT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SeveralGroupsTest {
   private static final String OK = "ok";

@@ -11,16 +11,19 @@ import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.GetRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The group meta loses its quorum, while g1 continues on n3 alone. */
-@SlowTest(seconds = 30)
+@SlowTest
+@Tag(Suite.RAFT)
 class StaleCatalogTest {
   @Test
   void aNodeWithALimitRejectsClientsUntilMetaIsBack(@TempDir Path directory) {

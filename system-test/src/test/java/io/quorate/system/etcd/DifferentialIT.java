@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends the same seeded requests to etcd 3.7 and to a tenant, and compares responses, errors and
  * events. {@code -Detcd.seed} repeats a run, and {@code -Detcd.requests} sets its length.
  */
-@LongTest(seconds = 420)
+@LongTest
 class DifferentialIT {
   private static final int MAX_WATCHES = 4;
 

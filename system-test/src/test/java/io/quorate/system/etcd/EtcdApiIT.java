@@ -37,6 +37,7 @@ import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,13 +49,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a tenant's neighbours, limits and backups mean for etcd's clients. {@link DifferentialIT}
  * has the rest of the API.
  */
-@SlowTest(seconds = 35)
+@SlowTest
+@Tag(Suite.ETCD)
 class EtcdApiIT {
 
   private static EtcdCluster etcd;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * Injects one fault after the other while clients of etcd's API read, write and watch through two
  * gateways. {@code -Dfault.seed=N} replays the choices.
  */
-@LongTest(seconds = 240)
+@LongTest
 final class EtcdFaultIT {
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());
   private static final int PORT = 2379;

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Clients of etcd's API don't notice that their tenant moves. */
-@LongTest(seconds = 50)
+@LongTest
 final class EtcdMoveIT {
   @Test
   void revisionsComparisonsAndWatchesContinue() throws Exception {

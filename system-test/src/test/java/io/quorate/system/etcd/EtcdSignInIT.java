@@ -17,6 +17,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,12 +25,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tokens of the etcd port, with lifetimes of seconds. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.ETCD)
 final class EtcdSignInIT {
   private static final String INVALID = "UNAUTHENTICATED: etcdserver: invalid auth token";
   private static EtcdCluster etcd;

@@ -17,6 +17,7 @@ import io.quorate.internal.v1.health.HealthCheckResponse;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What unusual clients and load balancers send to the etcd port, with a body timeout of one second.
  */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.ETCD)
 final class EtcdTransportIT {
   private static final String GRPC = "application/grpc";
   private static EtcdCluster etcd;

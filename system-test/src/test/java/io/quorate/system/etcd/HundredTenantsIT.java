@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * is restored and one is moved. Their clients never retry a request or resume a watch, so any
  * failure fails the test.
  */
-@LongTest(seconds = 120)
+@LongTest
 final class HundredTenantsIT {
   private static final int TENANTS = 100;
   private static final int KINDS = 8;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * the PATH. {@code -Detcd.replayed=N} sets the number of further control planes whose load is
  * replayed.
  */
-@LongTest(seconds = 420)
+@LongTest
 final class KubernetesIT {
   private static final int REPLAYED = Integer.getInteger("etcd.replayed", 10);
   private static final int FLOODERS = 32;

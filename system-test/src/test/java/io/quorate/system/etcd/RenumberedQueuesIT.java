@@ -17,15 +17,18 @@ import io.quorate.etcd.v3.ResignRequest;
 import io.quorate.etcd.v3.UnlockRequest;
 import io.quorate.system.harness.Await;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks and elections whose keys get new create revisions while their clients use them. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.ETCD)
 final class RenumberedQueuesIT {
   private static final String ELECTION = "v3electionpb.Election/";
 

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -24,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Floods of unfinished requests, against a gateway with the smallest default heap: that of the Helm
  * chart.
  */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.ETCD)
 final class UnfinishedRequestsIT {
   private static final int CONNECTIONS = 1_000;
   private static final String GRPC = "application/grpc";

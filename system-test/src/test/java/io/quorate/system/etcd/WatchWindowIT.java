@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A tenant's history window and compaction limit its watches in every API, also after a move. */
-@LongTest(seconds = 70)
+@LongTest
 final class WatchWindowIT {
   @AutoClose private EtcdCluster etcd;
   @AutoClose private Moves moves;

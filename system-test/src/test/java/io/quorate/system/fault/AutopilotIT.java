@@ -32,7 +32,7 @@ import org.junit.jupiter.api.function.Executable;
  * A cluster under checked load grows from three nodes to six, and then loses the node that runs its
  * controller. No admin command is sent until it has been quiet for {@code -Dquiet.seconds} (600).
  */
-@LongTest(seconds = 900)
+@LongTest
 final class AutopilotIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Duration QUIET = Duration.ofSeconds(Long.getLong("quiet.seconds", 600));

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server is killed: a job is continued or fails, nothing half-written is listed, and a restored
  * tenant has everything or does not exist. {@code -Dfault.seed=N} replays the choices.
  */
-@LongTest(seconds = 240)
+@LongTest
 final class BackupFaultIT {
   private static final int KILLS = Integer.getInteger("backup.kills", 20);
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * ahead, every periodic task is due: purges, pruning, backups with their retention, compaction and
  * the rotation of signing keys.
  */
-@LongTest(seconds = 240)
+@LongTest
 final class ClockFaultIT {
   private static final Duration YEAR = Duration.ofDays(400);
   private static final List<Duration> STEPS =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dfault.seed=N} replays the choices, {@code -Dlimits=true} judges times.
  */
-@LongTest(seconds = 120)
+@LongTest
 @Order(80)
 final class FaultIT {
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Moves replicas between five nodes under load, also while the node that runs the job is killed.
  * The clients' history must pass all checkers. {@code -Dfault.seed=N} replays the choices.
  */
-@LongTest(seconds = 240)
+@LongTest
 @Order(81)
 final class MembershipFaultIT {
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());

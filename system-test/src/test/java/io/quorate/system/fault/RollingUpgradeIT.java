@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
  * -Dupgrade.from} names a directory with that release's jars, which saves their build. {@code
  * -Dfault.seed=N} replays the clients' choices.
  */
-@LongTest(seconds = 400)
+@LongTest
 final class RollingUpgradeIT {
   private static final String RELEASE = System.getProperty("upgrade.from", OlderBuild.LAST_RELEASE);
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A group's backup follows its shards. */
-@LongTest(seconds = 150)
+@LongTest
 final class GroupBackupIT {
   @AutoClose private static DevCluster cluster;
   @AutoClose private static Moves moves;

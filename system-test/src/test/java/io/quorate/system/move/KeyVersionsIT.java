@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Times, authors and kept versions, across the history window, moves, restarts, backups and purges.
  */
-@LongTest(seconds = 150)
+@LongTest
 final class KeyVersionsIT {
   private static final String TENANT = "default";
 

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What follows a tenant when its shards move, on a cluster without faults. */
-@LongTest(seconds = 150)
+@LongTest
 final class MoveIT {
   private static final String PASSWORD = "a long enough password";
 

@@ -14,6 +14,7 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,10 +30,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code quorate kv pull} and {@code quorate run} as real processes, in the C locale. */
-@SlowTest(seconds = 90)
+@SlowTest
+@Tag(Suite.CLIENTS)
 final class PullAndRunIT {
   private static final int ACCOUNTS = 8;
   private static final String OUTAGE = "can't read the keys";

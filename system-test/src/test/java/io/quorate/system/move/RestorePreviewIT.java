@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The preview of a restore in place says what the job then does, over groups on several nodes. */
-@LongTest(seconds = 100)
+@LongTest
 final class RestorePreviewIT {
   private static final String TENANT = "default";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Reverts of a tenant whose shards have moved, or are moving, between groups on other nodes. */
-@LongTest(seconds = 100)
+@LongTest
 final class RevertMoveIT {
   private static final String TENANT = "default";
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Without an admin command, a large tenant is spread over new groups, and a hot one gets its own.
  */
-@LongTest(seconds = 150)
+@LongTest
 final class ShardAutopilotIT {
   private static final Map<String, String> SETTINGS =
       Map.of(

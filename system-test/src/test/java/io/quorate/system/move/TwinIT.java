@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dtwin.seconds=600} runs longer, {@code -Dtwin.kinds=write,retry} chooses the kinds of
  * request, and {@code -Dtwin.nodes=1} needs less CPU.
  */
-@LongTest(seconds = 120)
+@LongTest
 final class TwinIT {
   private static final int MIN_MOVES = 20;
   private static final int STEPS_PER_MOVE = 6;

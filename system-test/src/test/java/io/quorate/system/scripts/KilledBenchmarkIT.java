@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.system.harness.Distribution;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real benchmark is killed while its cluster serves. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.START)
 final class KilledBenchmarkIT {
   private static final String STARTING = "starting a cluster in ";
 

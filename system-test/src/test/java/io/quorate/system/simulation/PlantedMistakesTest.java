@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The expected invariant finds each planted bug within a bounded number of seeds. */
-@LongTest(seconds = 150)
+@LongTest
 final class PlantedMistakesTest {
   @TempDir(factory = MemoryDirectory.class)
   private Path home;

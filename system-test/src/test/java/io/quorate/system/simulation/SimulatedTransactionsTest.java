@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,13 +29,14 @@ final class SimulatedTransactionsTest {
   private Path home;
 
   @Test
-  @SlowTest(seconds = 100)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void noInvariantBreaks() {
     runSeeds(FROM, SEEDS);
   }
 
   @Test
-  @LongTest(seconds = 1_800)
+  @LongTest
   void noInvariantBreaksInManyMoreRuns() {
     runSeeds(FROM + SEEDS, 2_000);
   }

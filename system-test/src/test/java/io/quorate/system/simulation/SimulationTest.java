@@ -6,9 +6,11 @@ import io.quorate.system.workload.history.Result;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.MemoryDirectory;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,13 +36,14 @@ final class SimulationTest {
   }
 
   @Test
-  @SlowTest(seconds = 40)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void noInvariantBreaks() {
     runSeeds(FROM, SEEDS);
   }
 
   @Test
-  @LongTest(seconds = 600)
+  @LongTest
   void noInvariantBreaksInManyMoreRuns() {
     runSeeds(FROM + SEEDS, 30L * SEEDS);
   }

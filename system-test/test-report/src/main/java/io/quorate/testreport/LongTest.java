@@ -13,7 +13,4 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-public @interface LongTest {
-  /** About how long it takes on two cores with nothing beside it. */
-  int seconds();
-}
+public @interface LongTest {}

@@ -7,13 +7,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A class or a method of the second tier, which {@code mvn verify} runs only with {@code -Pfull}.
- * {@code system-test/long --slow} reads this annotation in the sources.
+ * A class or a method that {@code mvn verify} runs only with {@code -Pfull}. The next line must be
+ * the tag of its {@link Suite}.
  */
 @Tag("slow")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-public @interface SlowTest {
-  /** About how long it takes on two cores with nothing beside it. */
-  int seconds();
-}
+public @interface SlowTest {}

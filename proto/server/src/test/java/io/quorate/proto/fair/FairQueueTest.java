@@ -3,6 +3,7 @@ package io.quorate.proto.fair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Turns between tenants, against a plain model and for whatever order things come in. */
@@ -66,7 +68,8 @@ final class FairQueueTest {
   }
 
   @Test
-  @SlowTest(seconds = 12)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void whoeverCompetesGetsTheSameCost() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

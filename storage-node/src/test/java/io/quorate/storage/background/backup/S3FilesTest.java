@@ -8,6 +8,7 @@ import io.quorate.storage.platform.config.BackupConfig.Addressing;
 import io.quorate.storage.platform.config.BackupConfig.S3Bucket;
 import io.quorate.storage.platform.file.NewFile;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +35,8 @@ class S3FilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   @Timeout(value = 40, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  @SlowTest(seconds = 15)
+  @SlowTest
+  @Tag(Suite.BACKUP)
   void anUploadToAStoreThatStopsReadingTimesOut(String scheme) throws Exception {
     S3Server.setCredentials("");
     try (ServerSocket store =

@@ -22,6 +22,7 @@ import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.data.commit.TxnCluster;
 import io.quorate.storage.data.group.Failures;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,7 +147,8 @@ class TransactionCutTest {
   }
 
   @Test
-  @SlowTest(seconds = 6)
+  @SlowTest
+  @Tag(Suite.BACKUP)
   void aCutThatNeedsAStuckTenantNamesItAndHoldsWritesOnlyOnce() {
     var unused = cluster.commitWithoutResolve(TRANSFER);
 

@@ -3,11 +3,13 @@ package io.quorate.storage.control.autopilot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,7 +25,8 @@ final class AutopilotSimulationTest {
   }
 
   @Test
-  @SlowTest(seconds = 15)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void aHundredNodes() {
     simulate(100, 300, 0);
   }
@@ -33,7 +36,8 @@ final class AutopilotSimulationTest {
    * the balance.
    */
   @Test
-  @SlowTest(seconds = 40)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void aThousandNodes() {
     simulate(1_000, 1_000, 0);
   }

@@ -14,6 +14,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.MoveWorks;
 import io.quorate.proto.op.RevisionLimits;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -265,7 +267,8 @@ final class ShardBalanceTest {
   }
 
   @RepeatedTest(40)
-  @SlowTest(seconds = 15)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   void theMovesEndInManyRuns(RepetitionInfo run) {
     theMovesEndDespiteSkewAndNoise(run);
   }

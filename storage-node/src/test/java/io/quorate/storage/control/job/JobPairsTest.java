@@ -9,12 +9,14 @@ import io.quorate.proto.job.Conflicts;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.control.job.JobCluster.Start;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -96,7 +98,8 @@ final class JobPairsTest {
   }
 
   /** The later jobs begin at each point of the progress of the earlier ones. No time passes. */
-  @SlowTest(seconds = 30)
+  @SlowTest
+  @Tag(Suite.CONTROL)
   @ParameterizedTest
   @EnumSource(Start.class)
   void anyThreeJobsEndWithoutADeadline(Start first) {

@@ -9,6 +9,7 @@ import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.raft.jraft.ReplicaOptions;
 import io.quorate.storage.data.raft.jraft.TestOptions;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Each key has one writer that writes ascending numbers. A read is wrong when it gives less than
  * what was acknowledged before it began, or less than an earlier read saw, or more than was sent.
  */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.RAFT)
 class GroupClusterTest {
   private static final int WRITERS = 3;
 

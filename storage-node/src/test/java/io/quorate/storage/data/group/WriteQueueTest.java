@@ -8,12 +8,14 @@ import io.quorate.storage.data.command.EntryBuilder;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who goes first when more waits than an entry takes. */
@@ -149,7 +151,8 @@ class WriteQueueTest {
   }
 
   @Test
-  @SlowTest(seconds = 15)
+  @SlowTest
+  @Tag(Suite.RAFT)
   void competingTenantsGetTheSameHoweverTheyAsk() {
     for (int seed = 0; seed < 500; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.MoveTenantRequest;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.storage.node.ClusterOperator;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.WatchRequest;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Direct calls at a node while their tenant moves between its groups. */
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.CONTROL)
 class MovedTenantTest extends SingleNodeTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 

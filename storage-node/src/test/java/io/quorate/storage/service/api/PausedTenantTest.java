@@ -14,19 +14,22 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.quorate.v1.WatchRequest;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Direct calls while g1 has paused their tenant, and g2 has not. The node's catalog knows nothing
  * of that, as when it lags behind a move.
  */
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.CONTROL)
 class PausedTenantTest extends SingleNodeTest {
   private TenantRoute tenant;
   private long leaseId;

@@ -13,6 +13,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,10 +23,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rights that {@code quorate apply} gives and takes, and what its plans say about them. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class ApplyRightsIT {
   @AutoClose private static DevCluster cluster;
   @AutoClose private final QuorateClient client = cluster.client("system");

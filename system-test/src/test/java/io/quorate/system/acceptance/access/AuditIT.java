@@ -15,6 +15,7 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -37,7 +39,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * flood of failed logins. {@code OpenApiIT} checks that each admin route writes an entry.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SlowTest(seconds = 40)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class AuditIT {
   private static final String META = "meta";
   @AutoClose private static DevCluster cluster;

@@ -10,6 +10,7 @@ import io.quorate.system.acceptance.access.PermissionTable.Line;
 import io.quorate.system.acceptance.access.PermissionTable.Rule;
 import io.quorate.system.acceptance.access.TwoTenants.Tenant;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Every route and every gRPC method, at gateway and storage node, with the token of each kind of
  * caller and with bad ones: what happens is what {@code authorization.txt} says.
  */
-@SlowTest(seconds = 55)
+@SlowTest
+@Tag(Suite.BASE)
 final class AuthorizationMatrixTest {
   /** What the other tenant must not see; in values of the keys that the examples are about. */
   private static final String MARK = "only-for-tenant-default";

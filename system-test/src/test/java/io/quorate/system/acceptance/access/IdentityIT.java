@@ -21,6 +21,7 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -33,12 +34,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Login, token rotation and revocation on a cluster with two gateways. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class IdentityIT {
   /** Five seconds are promised, and judged where nothing else runs ({@code -Dlimits=true}). */
   private static final Duration REVOKED_WITHIN =
@@ -263,7 +266,7 @@ final class IdentityIT {
    * Wrong passwords of somebody and of nobody, in turn: the answers are the same, and time does not
    * tell them apart. {@code -Dlogin.samples=1000} for a test that finds small differences.
    */
-  @LongTest(seconds = 30)
+  @LongTest
   @Test
   void aStrangerDoesNotLearnWhoExists() throws Exception {
     int samples = Integer.getInteger("login.samples", 40);

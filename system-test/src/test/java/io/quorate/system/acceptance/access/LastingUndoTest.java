@@ -9,6 +9,7 @@ import io.quorate.cli.main.QuorateCli;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,11 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reverts to the time of a change, over two groups, within the history window and beyond it. */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.BACKUP)
 final class LastingUndoTest {
   private static final String UNDO = "To undo this: quorate ";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * A tenant that asks two gateways for as much as it can gets its quota once; another one notices
  * nothing but that the machine is busy. How busy is measured by {@code system-test/bench noisy}.
  */
-@LongTest(seconds = 60)
+@LongTest
 @Order(41)
 final class NoisyTenantIT {
   private static final int QUOTA = 20;

@@ -12,6 +12,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What ordinary HTTP libraries send, the manual's programs, and files that people write by hand.
  */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 50)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class PlainHttpIT {
   private final DevCluster cluster;
   private final String user = "plain-" + UUID.randomUUID();

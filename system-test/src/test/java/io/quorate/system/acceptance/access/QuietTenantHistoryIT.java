@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * -Dhistory.bytes=2147483648
  * </pre>
  */
-@LongTest(seconds = 100)
+@LongTest
 @Order(41)
 final class QuietTenantHistoryIT {
   private static final Duration LOAD = Duration.ofSeconds(Long.getLong("history.loadSeconds", 60));

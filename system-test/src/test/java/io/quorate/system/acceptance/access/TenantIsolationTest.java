@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Disolation.attempts=100000} makes more of them, {@code -Disolation.seed=N} the same
  * again.
  */
-@SlowTest(seconds = 30)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class TenantIsolationTest {
   private static final int SAMPLES = 1_000;
   private static final int WARM_UP = 300;
@@ -67,7 +70,7 @@ final class TenantIsolationTest {
         "%,d attempts of %d kinds, seed %d: nothing leaked%n", count, attempts.size(), seed);
   }
 
-  @LongTest(seconds = 15)
+  @LongTest
   @Test
   void aGetTakesAsLongForAKeyThatAnotherTenantHas() {
     takesAsLong(
@@ -76,7 +79,7 @@ final class TenantIsolationTest {
         i -> String.format(Locale.ROOT, "/v1/kv/none/%04d", i));
   }
 
-  @LongTest(seconds = 25)
+  @LongTest
   @Test
   void aDeletionTakesAsLong() {
     takesAsLong(
@@ -85,7 +88,7 @@ final class TenantIsolationTest {
         i -> String.format(Locale.ROOT, "/v1/kv/none/%04d", i));
   }
 
-  @LongTest(seconds = 25)
+  @LongTest
   @Test
   void aLeaseOfAnotherTenantTakesAsLongAsNone() {
     SplittableRandom random = new SplittableRandom(1);

@@ -19,6 +19,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +32,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quorate apply} and {@code export} on real clusters. */
-@SlowTest(seconds = 70)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class TenantsAsCodeIT {
   private static final String TEAM =
       """

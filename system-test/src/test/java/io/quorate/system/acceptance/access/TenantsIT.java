@@ -113,7 +113,7 @@ final class TenantsIT {
   }
 
   @Test
-  @LongTest(seconds = 70)
+  @LongTest
   void usageIsThatOfAScanAlsoAfterARestart() throws Exception {
     KvApi globex = create("");
     globex.putAll(rows(500));

@@ -8,6 +8,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.quorate.v1.LockRequest;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -20,10 +21,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gateway that trusts the test as its proxy. */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class TrustedProxyIT {
   @AutoClose private static EtcdCluster etcd;
   private final HttpClient http = HttpClient.newHttpClient();

@@ -230,7 +230,7 @@ final class DirectIT {
   }
 
   @Test
-  @LongTest(seconds = 60)
+  @LongTest
   void incrementsAreCountedOnceWhileLeadersAreKilled() throws Exception {
     try (QuorateClient direct = direct(cluster.url())) {
       List<CompletableFuture<Void>> lanes = new ArrayList<>();

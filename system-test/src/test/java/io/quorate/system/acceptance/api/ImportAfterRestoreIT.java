@@ -7,14 +7,17 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restore in place that brings back old values, so that all imported keys still exist. */
-@SlowTest(seconds = 10)
+@SlowTest
+@Tag(Suite.BACKUP)
 @ExtendWith(SharedCluster.class)
 final class ImportAfterRestoreIT {
   @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A hundred and forty thousand keys through the CLI and back, equal byte for byte. */
-@LongTest(seconds = 60)
+@LongTest
 @Order(20)
 @ExtendWith(SharedCluster.class)
 final class ImportIT {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.function.Executable;
  * The Java client and the Python library meet the same faults at the same time. Each scenario ends
  * with the check that every transfer was applied once, and that no live map had a wrong total.
  */
-@LongTest(seconds = 90)
+@LongTest
 final class LibraryScenariosIT {
   private static final String TENANT = "default";
 

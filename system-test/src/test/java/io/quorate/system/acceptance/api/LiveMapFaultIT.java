@@ -19,6 +19,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.move.Moves;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +27,12 @@ import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A live map shows only right totals while the cluster changes, and then catches up. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.CLIENTS)
 final class LiveMapFaultIT {
   private static final String TENANT = "default";
 

@@ -20,7 +20,7 @@ final class PastReadsIT {
   private final NavigableMap<Long, Long> acknowledged = new TreeMap<>();
 
   @Test
-  @LongTest(seconds = 90)
+  @LongTest
   void thePastIsExactOnAnyLeader() throws Exception {
     DevCluster.Options options = new DevCluster.Options(1, Map.of()).forBusyMachine();
     try (DevCluster cluster = DevCluster.start("past-reads", options)) {

@@ -7,11 +7,13 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Pushes and imports into a tenant with several groups, and runs the undo commands that they print.
  */
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.CLIENTS)
 @ExtendWith(SharedCluster.class)
 final class PushIT {
   @TempDir Path files;

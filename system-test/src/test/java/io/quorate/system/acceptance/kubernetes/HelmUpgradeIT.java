@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Helm upgrades the chart against Kubernetes' own controllers. The state of the three pods is
  * written as their image tags, with an exclamation mark for a pod that is not ready.
  */
-@LongTest(seconds = 200)
+@LongTest
 @EnabledIfSystemProperty(named = ControlPlane.PROGRAMS, matches = ".+")
 final class HelmUpgradeIT {
   private static final String RELEASED_COMMIT = "73c84f75";

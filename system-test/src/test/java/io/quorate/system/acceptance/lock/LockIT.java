@@ -18,6 +18,7 @@ import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Response;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,13 +36,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Locks and elections on a real cluster, by all of their interfaces. */
 @Order(17)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.CLIENTS)
 final class LockIT {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final int ROUNDS = 4;
@@ -75,7 +78,7 @@ final class LockIT {
    * change their leaders meanwhile.
    */
   @Test
-  @LongTest(seconds = 60)
+  @LongTest
   void tokensRiseAndNoStaleHolderWrites() throws Exception {
     long seed = Long.getLong("lock.seed", System.nanoTime());
     System.out.println("lock.seed=" + seed);

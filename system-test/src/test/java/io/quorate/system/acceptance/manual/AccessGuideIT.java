@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Runs docs/operating/ACCESS.md on one node, with an OpenID Connect issuer on loopback. */
-@LongTest(seconds = 40)
+@LongTest
 final class AccessGuideIT {
   private static final String RESET = "quorate user password admin --tenant system";
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * Runs docs/operating/BACKUP.md on one node. {@link ClusterRebuildIT} runs its restore of a
  * cluster.
  */
-@LongTest(seconds = 100)
+@LongTest
 final class BackupGuideIT {
   @Test
   void thePageDoesWhatItSays() throws Exception {

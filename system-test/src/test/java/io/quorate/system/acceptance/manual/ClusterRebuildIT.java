@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The section "Rebuild a lost cluster" of docs/operating/BACKUP.md, with S3 and an archive. */
-@LongTest(seconds = 80)
+@LongTest
 final class ClusterRebuildIT {
   private static final String PAGE = "docs/operating/BACKUP.md";
 

@@ -9,6 +9,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.Programs;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -20,10 +21,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs docs/using/CONFIGURE.md with a real nginx, and with a history window of seconds. */
-@SlowTest(seconds = 70)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class ConfigureGuideIT {
   private final List<BackgroundCommand> background = new ArrayList<>();
 

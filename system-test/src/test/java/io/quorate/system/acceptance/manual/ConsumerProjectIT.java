@@ -8,6 +8,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The library is installed as docs/using/JAVA.md says, and works in its users' Maven projects. */
 @Order(18)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 150)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class ConsumerProjectIT {
   private static final String PAGE = "docs/using/JAVA.md";
   private static final String SECTION = "A first program";

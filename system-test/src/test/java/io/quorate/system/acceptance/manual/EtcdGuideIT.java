@@ -6,13 +6,16 @@ import io.quorate.system.etcd.EtcdCluster;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Programs;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands of the guide to etcd's API. The move begins with a real etcd. */
-@SlowTest(seconds = 50)
+@SlowTest
+@Tag(Suite.ETCD)
 final class EtcdGuideIT {
   @Test
   void everyCommandWorks() throws Exception {

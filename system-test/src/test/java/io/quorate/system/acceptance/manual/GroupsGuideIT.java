@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Runs docs/operating/GROUPS.md on the demo's cluster. */
-@LongTest(seconds = 100)
+@LongTest
 final class GroupsGuideIT {
   @Test
   void thePageDoesWhatItSays() throws Exception {

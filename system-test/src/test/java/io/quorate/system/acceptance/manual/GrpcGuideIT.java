@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands of the gRPC guide. They download the gRPC libraries of Go and Python. */
-@LongTest(seconds = 180)
+@LongTest
 final class GrpcGuideIT {
   private static final String GATEWAY = "Call a gateway with grpcurl";
   private static final String STUBS = "Generate stubs";

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The commands of the README's tour and of the guides for developers and owners work. */
-@LongTest(seconds = 200)
+@LongTest
 final class GuidesIT {
   /** UNDO uses the tenant of TENANTS. The README is last, because its tour stops the cluster. */
   private static final List<String> PAGES =

@@ -8,6 +8,7 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.Python;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +20,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The guide's job queue, run as it is printed. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class JobQueueIT {
   private static final int WORKERS = 5;
   private static final int JOBS = 60;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the recipe of docs/operating/ACCESS.md against a real Keycloak. The realm's file has the
  * recipe's client and its audience mappers.
  */
-@LongTest(seconds = 120)
+@LongTest
 final class KeycloakIT {
   private static final String ADA = "keycloak:00000000-0000-4000-8000-000000000001";
   private static final Pattern LOGIN_FORM =

@@ -8,17 +8,20 @@ import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.Python;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Python guide's service is built outside the checkout, and passes its own tests. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class PythonGuideIT {
   /** The repository is a copy, so that it has uncommitted changes too, and is quick to clone. */
   private static final String SCRIPT =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Runs docs/operating/OPERATIONS.md on one cluster. For a lost node and a lost majority it runs the
  * exercises, which have the commands of the steps and also cause the failures.
  */
-@LongTest(seconds = 200)
+@LongTest
 final class RunbookIT {
   private static final String HEALTH = "quorate cluster health";
   private static final String FIVE_VOTERS = "From three voters to five, and back";

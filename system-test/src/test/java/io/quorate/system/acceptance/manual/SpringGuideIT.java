@@ -6,6 +6,7 @@ import io.quorate.system.harness.BackgroundCommand;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The application of docs/using/SPRING.md is built, tested and run as that guide says. */
 @Order(18)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 120)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class SpringGuideIT {
   private static final String PAGE = "docs/using/SPRING.md";
   private static final String SPRING_CLOUD =

@@ -10,17 +10,20 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.TestServerProcess;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code quorate test-server} does what the guide "Test an application" says. */
-@SlowTest(seconds = 30)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class TestServerIT {
   @TempDir Path temporary;
 

@@ -9,17 +9,20 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The examples of the Java tutorial form one program, which prints what its comments say. */
 @Order(17)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.MANUAL)
 final class TutorialIT {
   private static final String PRINTS = "// prints ";
   private static final int FEWEST_LINES = 20;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * Breaks a cluster in nine ways, and requires Prometheus to raise the matching alert each time. To
  * save time, the rules fire without delay and look back for seconds instead of minutes.
  */
-@LongTest(seconds = 200)
+@LongTest
 @Order(83)
 final class AlertsIT {
   private static final String SLOW_SYNC = "delay_enter=600000";

@@ -8,6 +8,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Membership changes on a cluster of four nodes, in which each group has three replicas. */
-@SlowTest(seconds = 50)
+@SlowTest
+@Tag(Suite.CONTROL)
 final class MembersIT {
   private static DevCluster cluster;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * Several operators change members at once, at random: each group ends with the members of its last
  * job, and no job hangs. {@code -Dmembers.seed=N} replays the choices, not their timing.
  */
-@LongTest(seconds = 180)
+@LongTest
 final class RandomCommandsIT {
   private static final long SEED = Long.getLong("members.seed", System.nanoTime());
   private static final int OPERATORS = 4;

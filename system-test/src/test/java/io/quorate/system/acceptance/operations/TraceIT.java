@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** A disk becomes slow: the trace of a write names it, and so does the gateway's log. */
-@LongTest(seconds = 40)
+@LongTest
 @Order(82)
 final class TraceIT {
   private static final int SYNC_MS = 1_000;

@@ -2,7 +2,6 @@ package io.quorate.system.acceptance.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Command;
@@ -45,16 +44,9 @@ record Release(String commit) {
     }
   }
 
-  /**
-   * Starts this build on the data that the release had when it was "stopped" or "killed". {@code
-   * -Dreleased.killed=COMMIT} skips the tests that open the "killed" data of another release.
-   */
+  /** Starts this build on the data that the release had when it was "stopped" or "killed". */
   DevCluster open(String state, DevCluster.Options options, String... devOptions)
       throws IOException, InterruptedException {
-    if (state.equals("killed")) {
-      String selected = System.getProperty("released.killed", commit);
-      assumeTrue(selected.equals(commit), "only " + selected + " is opened after a kill");
-    }
     return DevCluster.start(
         "released-" + commit + "-" + state,
         options.forBusyMachine(),

@@ -8,12 +8,14 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The data directory of the first release's cluster opens with everything that it held. There are
  * two: one after a clean stop, one after all processes were killed while it was written.
  */
-@SlowTest(seconds = 50)
+@SlowTest
+@Tag(Suite.BASE)
 final class ReleasedDataIT {
   private static final Release RELEASE = new Release("f94122fc");
 

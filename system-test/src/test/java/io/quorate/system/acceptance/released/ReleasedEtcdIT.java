@@ -6,10 +6,12 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * leases, and their backups and their archives can be restored. In be095d76, shards have moved
  * between the backups and the last archived changes.
  */
-@SlowTest(seconds = 140)
+@SlowTest
+@Tag(Suite.BASE)
 final class ReleasedEtcdIT {
   static List<ReleaseWithBackups> releases() {
     return List.of(

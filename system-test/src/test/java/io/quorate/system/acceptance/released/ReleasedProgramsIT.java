@@ -3,7 +3,9 @@ package io.quorate.system.acceptance.released;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
  * output. The next release's programs change members, so {@link ReleasedBackupsIT} runs them.
  */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 40)
+@SlowTest
+@Tag(Suite.BASE)
 final class ReleasedProgramsIT {
   private static final Release RELEASE = new Release("f94122fc");
 

@@ -9,16 +9,18 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The Java client keeps every public constructor and method of a release, also those that the
  * release's program does not call. The descriptors are those of {@code javap -public -s}.
  */
 final class ReleasedSignaturesTest {
-  @Test
-  void noConstructorOrMethodIsMissing() throws Exception {
-    List<JsonNode> released = new Release("e67593b0").records("signatures");
+  @ParameterizedTest
+  @ValueSource(strings = {"e67593b0", "59638d46"})
+  void noConstructorOrMethodIsMissing(String commit) throws Exception {
+    List<JsonNode> released = new Release(commit).records("signatures");
     List<String> missing = new ArrayList<>();
     for (JsonNode entry : released) {
       Class<?> type = Class.forName(entry.required("class").asText());

@@ -6,6 +6,7 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Order(30)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 35)
+@SlowTest
+@Tag(Suite.START)
 final class BadStartIT {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final Pattern LISTEN = Pattern.compile("(?m)^  listen: .*$");

@@ -7,15 +7,18 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The priorities of a server's compiler threads, as the kernel reports them. */
 @EnabledOnOs(OS.LINUX)
-@SlowTest(seconds = 15)
+@SlowTest
+@Tag(Suite.START)
 final class CompilerPriorityIT {
   @Test
   void onlyTheOptimizingCompilerHasALowPriority() throws Exception {

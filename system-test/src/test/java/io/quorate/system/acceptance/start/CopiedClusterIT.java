@@ -10,15 +10,18 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A copy of a cluster's directory is a cluster of its own, on other ports than the original's. */
-@SlowTest(seconds = 50)
+@SlowTest
+@Tag(Suite.START)
 final class CopiedClusterIT {
   private static final DevCluster.Options ONE_NODE =
       new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine();

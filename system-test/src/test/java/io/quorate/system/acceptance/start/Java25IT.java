@@ -8,6 +8,7 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From Java 25 on, the launcher uses other flags and another kind of class archive. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.START)
 final class Java25IT {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
 

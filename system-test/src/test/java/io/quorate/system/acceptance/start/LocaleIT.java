@@ -6,6 +6,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,10 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Data and file names are the same in every locale, including one without UTF-8. */
-@SlowTest(seconds = 30)
+@SlowTest
+@Tag(Suite.START)
 final class LocaleIT {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   // Digits of its own, and a locale without UTF-8.

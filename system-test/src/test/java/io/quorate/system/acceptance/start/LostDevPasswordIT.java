@@ -6,11 +6,14 @@ import io.quorate.system.acceptance.manual.Runbook;
 import io.quorate.system.etcd.EtcdCluster;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reset needs a running cluster, so a dev cluster must start without its password. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.START)
 final class LostDevPasswordIT {
   @Test
   void aClusterWithAnEtcdPortStartsWithAWrongOrMissingPasswordFile() throws Exception {

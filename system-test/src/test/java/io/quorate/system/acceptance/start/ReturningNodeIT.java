@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A node that was away takes its part again, while the other processes keep running. */
 final class ReturningNodeIT {
   @Test
-  @LongTest(seconds = 30)
+  @LongTest
   void aGatewayFollowsANodeToAnIpv6Address() throws Exception {
     DevCluster.Options options = new DevCluster.Options(1, Map.of()).forBusyMachine();
     try (DevCluster cluster = DevCluster.start("moved-node", options);
@@ -38,7 +38,7 @@ final class ReturningNodeIT {
 
   /** Takes so long because a leader is not moved in its first five minutes. */
   @Test
-  @LongTest(seconds = 340)
+  @LongTest
   void leadersAreSpreadAgain() throws Exception {
     DevCluster.Options options = new DevCluster.Options(2, Map.of()).forBusyMachine();
     try (DevCluster cluster = DevCluster.start("returning-node", options)) {

@@ -8,18 +8,21 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster keeps its data when it is stopped and started again. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.START)
 final class StartStopIT {
   private static final long SERVES_WITHIN_MS = 15_000;
 

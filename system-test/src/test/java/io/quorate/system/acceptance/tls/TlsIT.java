@@ -15,6 +15,7 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,13 +34,15 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with TLS: what it exposes, then how its certificates and keys are rotated. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SlowTest(seconds = 45)
+@SlowTest
+@Tag(Suite.ACCESS)
 final class TlsIT {
   private static final byte[] NONE = {};
   private static final int TLS_ALERT = 21;
@@ -213,14 +216,14 @@ final class TlsIT {
   }
 
   @Test
-  @LongTest(seconds = 70)
+  @LongTest
   @Order(Integer.MAX_VALUE - 1)
   void certificatesAreRotatedAndNoRequestFails() throws Exception {
     new CertificateRotation(cluster, directory).run();
   }
 
   @Test
-  @LongTest(seconds = 40)
+  @LongTest
   @Order(Integer.MAX_VALUE)
   void signingAndMasterKeysAreRotatedAndNoRequestFails() throws Exception {
     new KeyRotation(cluster).run();

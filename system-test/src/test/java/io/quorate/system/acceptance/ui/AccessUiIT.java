@@ -9,18 +9,21 @@ import io.quorate.client.TokenStore;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The pages for users, API keys, single sign-on and the audit log say what things are, and offer
  * what exists.
  */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.UI_ACCESS)
 final class AccessUiIT {
   @AutoClose private static Chromium chromium;
   @AutoClose private static DevCluster cluster;

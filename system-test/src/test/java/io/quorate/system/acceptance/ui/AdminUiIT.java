@@ -8,14 +8,17 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.WaitForSelectorState;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The UI as an operator uses it, in Chromium. */
-@SlowTest(seconds = 90)
+@SlowTest
+@Tag(Suite.UI_ACCESS)
 final class AdminUiIT {
   private static Chromium chromium;
   private static ClusterUnderTest cluster;

@@ -16,6 +16,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +27,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What {@link AdminUiIT} can't show: that the real processes tell the UI what it needs. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.UI_CLUSTER)
 final class AdminUiOnClusterIT {
   private static Chromium chromium;
 
@@ -241,7 +244,7 @@ final class AdminUiOnClusterIT {
 
   /** With one dead node, and with two, when nobody leads anything. */
   @Test
-  @LongTest(seconds = 60)
+  @LongTest
   void eachPageAnswersWithinASecondWithDeadNodes() throws IOException, InterruptedException {
     Map<String, Long> slow = new TreeMap<>();
     cluster.node("n1").kill();

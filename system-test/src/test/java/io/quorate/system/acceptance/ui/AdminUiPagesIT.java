@@ -28,6 +28,7 @@ import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.TenantContents;
 import io.quorate.testreport.LongTest;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +50,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The pages of the UI on a real cluster, for staff and for users of a tenant. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 130)
+@SlowTest
+@Tag(Suite.UI_CLUSTER)
 final class AdminUiPagesIT {
   /** What would be markup if it were not shown as text. */
   private static final String MARKUP = "<img src=x onerror=alert(1)>" + "w".repeat(200);
@@ -159,7 +162,7 @@ final class AdminUiPagesIT {
 
   @ParameterizedTest
   @CsvSource({"DARK, " + Screen.NARROW, "DARK, " + Screen.WIDE, "LIGHT, " + Screen.NARROW})
-  @LongTest(seconds = 260)
+  @LongTest
   void everyPageIsAccessibleAndFitsInOtherAppearances(ColorScheme scheme, int width) {
     checkEveryPage(scheme, width);
   }
@@ -297,7 +300,7 @@ final class AdminUiPagesIT {
     "LIGHT, " + Screen.NARROW,
     "LIGHT, " + Screen.WIDE
   })
-  @LongTest(seconds = 200)
+  @LongTest
   void everyPageIsAccessibleAndFitsWithTheLongestNames(ColorScheme scheme, int width)
       throws IOException {
     String suffix = "-" + scheme.name().toLowerCase(Locale.ROOT) + "-" + width;
@@ -441,7 +444,7 @@ final class AdminUiPagesIT {
 
   /** A folder with a million keys must not cost more than one with ten. */
   @Test
-  @LongTest(seconds = 240)
+  @LongTest
   void aMillionKeysAreBrowsed() {
     TenantContents.fill(client, 0, 1_000_000, 16);
     open(ColorScheme.LIGHT, Screen.WIDE, "default", "/ui/keys");

@@ -12,6 +12,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +23,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page of backups, on a cluster without an archive. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.UI_CLUSTER)
 final class BackupsUiIT {
   @AutoClose private static Chromium chromium;
   @AutoClose private static DevCluster cluster;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The time series of a real cluster, in the API and as charts. */
-@LongTest(seconds = 150)
+@LongTest
 final class ChartsIT {
   private static final int KEYS = 40;
 

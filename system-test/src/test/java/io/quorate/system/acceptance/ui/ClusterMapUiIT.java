@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The overview's cluster map and the pages that it leads to, on fake nodes. */
-@LongTest(seconds = 120)
+@LongTest
 final class ClusterMapUiIT {
   private static final int PHONE = 360;
   private static final int FIRST_TENANT_ID = 10;

@@ -15,6 +15,7 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -32,7 +34,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * the README's pictures. The tests that change the example data run last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SlowTest(seconds = 80)
+@SlowTest
+@Tag(Suite.UI_CLUSTER)
 final class DemoIT {
   private static DevCluster cluster;
 

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.function.Executable;
  * <p>Each {@code start} method returns the check of what it has started. Each activity has its own
  * client, because the writers' refreshes would hide an expired token from the others.
  */
-@LongTest(seconds = 230)
+@LongTest
 final class EnduranceIT {
   private static final int WRITERS = 50;
   private static final Duration TTL = Duration.ofSeconds(45);

@@ -9,16 +9,19 @@ import io.quorate.system.etcd.EtcdCluster;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the UI tells a tenant's owner about a gateway's etcd port. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.ETCD)
 final class EtcdUiIT {
   @Test
   void theOwnerSeesTheFlagsOfEtcdctlAndProvesAnAuthority(@TempDir Path files) throws Exception {

@@ -19,6 +19,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.move.Moves;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,10 +28,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An owner finds out what a pipeline has changed in a folder, and that its API key expires. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.UI_KEYS)
 final class FolderChangesIT {
   private static final byte[] NONE = {};
 

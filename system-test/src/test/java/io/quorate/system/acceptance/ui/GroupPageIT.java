@@ -11,6 +11,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.Targets;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -30,7 +32,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * removes a group runs last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SlowTest(seconds = 120)
+@SlowTest
+@Tag(Suite.UI_CLUSTER)
 final class GroupPageIT {
   private static final int KEYS = 64;
 

@@ -12,6 +12,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,10 +23,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the key list shows, and how a value is edited. */
-@SlowTest(seconds = 90)
+@SlowTest
+@Tag(Suite.UI_KEYS)
 final class KeyBrowserUiIT {
   private static final byte[] NONE = {};
   @AutoClose private static Chromium chromium;

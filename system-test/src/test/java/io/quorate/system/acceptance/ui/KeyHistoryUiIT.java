@@ -11,16 +11,19 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An owner finds out in the web UI who changed a key, and what it was before. */
-@SlowTest(seconds = 90)
+@SlowTest
+@Tag(Suite.UI_KEYS)
 final class KeyHistoryUiIT {
   private static final String PASSWORD = "a staple for the horse";
   private static final String CHECKOUT = "/ui/keys?prefix=config/&key=config/checkout";

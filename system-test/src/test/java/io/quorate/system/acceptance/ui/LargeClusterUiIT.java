@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The UI before 50 nodes with 1,000 groups, whose logs all grow. */
-@LongTest(seconds = 240)
+@LongTest
 final class LargeClusterUiIT {
   private static final int OPEN_PAGES = 100;
   private static final int MEASURED_SECONDS = 20;

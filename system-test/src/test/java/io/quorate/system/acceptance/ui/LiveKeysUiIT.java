@@ -10,6 +10,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,12 +24,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key browser follows the changes of other clients, at a bounded cost. */
-@SlowTest(seconds = 130)
+@SlowTest
+@Tag(Suite.UI_KEYS)
 final class LiveKeysUiIT {
   private static final byte[] NONE = {};
   @AutoClose private static Chromium chromium;

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** An operator moves shards and removes a group in a real browser, by keyboard. */
-@LongTest(seconds = 50)
+@LongTest
 final class MoveUiIT {
   @Test
   void eachDialogShowsItsPlanAndStartsItsJob() throws Exception {

@@ -10,6 +10,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -21,10 +22,12 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dialogs change what the user means to change, and nothing else. */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.UI_KEYS)
 final class NoOverwriteUiIT {
   private static final String URL = "https://login.example.com";
   @AutoClose private static Chromium chromium;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** An operator with a browser and a keyboard, and a cluster of which a node was killed. */
-@LongTest(seconds = 70)
+@LongTest
 final class NodeReplacementIT {
 
   private ServerProcess added;

@@ -7,16 +7,19 @@ import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Changing one's own password in the web UI, and secrets that are shown once. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 40)
+@SlowTest
+@Tag(Suite.UI_ACCESS)
 final class PasswordUiIT {
   private static final String OLD = "the old staple";
   private static final String NEW = "a new battery";

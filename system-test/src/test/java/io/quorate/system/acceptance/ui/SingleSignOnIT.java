@@ -16,6 +16,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.Programs;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.Writer;
@@ -36,13 +37,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Single sign-on in a browser and in the CLI, against npm's {@code oidc-provider}. */
-@SlowTest(seconds = 80)
+@SlowTest
+@Tag(Suite.UI_ACCESS)
 final class SingleSignOnIT {
   @TempDir static Path directory;
   @AutoClose private static Chromium chromium;

@@ -11,6 +11,7 @@ import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,11 +23,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages that a tenant's users need every day, and the commands for the same routes. */
-@SlowTest(seconds = 90)
+@SlowTest
+@Tag(Suite.UI_ACCESS)
 final class TeamPagesIT {
   private static final String PASSWORD = "a staple for the horse";
   @AutoClose private static Chromium chromium;

@@ -11,16 +11,19 @@ import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Targets;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * An owner in Berlin undoes a deletion by the time that the web UI shows for it, in each possible
  * way.
  */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.UI_KEYS)
 final class UndoByTimeIT {
   private static final Map<String, String> ROWS = Map.of("users/ada", "Ada", "users/bob", "Bob");
 

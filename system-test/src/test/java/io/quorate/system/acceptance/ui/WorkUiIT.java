@@ -8,11 +8,14 @@ import io.quorate.client.admin.WorkShare;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Staff see which tenant causes a group's work, and an owner sees only their own share. */
-@SlowTest(seconds = 25)
+@SlowTest
+@Tag(Suite.UI_CLUSTER)
 final class WorkUiIT {
   @Test
   void theBusyTenantIsShownToStaffButNotToItsNeighbour() throws Exception {

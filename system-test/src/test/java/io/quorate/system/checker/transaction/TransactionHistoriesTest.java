@@ -6,16 +6,19 @@ import io.quorate.system.workload.transaction.Step;
 import io.quorate.system.workload.transaction.Transaction;
 import io.quorate.system.workload.transaction.Transaction.Completion;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Generated valid histories pass, and they fail after any {@link Mutation}. */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.CONTROL)
 final class TransactionHistoriesTest {
   private static final int HISTORIES = 3_000;
 

@@ -6,17 +6,20 @@ import io.quorate.system.workload.transaction.Step;
 import io.quorate.system.workload.transaction.Transaction;
 import io.quorate.system.workload.transaction.Transaction.Completion;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the checker with trying every serial order, on small histories that are mostly invalid.
  */
-@SlowTest(seconds = 10)
+@SlowTest
+@Tag(Suite.CONTROL)
 final class TransactionsAgainstBruteForceTest {
   private static final int HISTORIES = 60_000;
 

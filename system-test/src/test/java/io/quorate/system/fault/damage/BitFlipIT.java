@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dflips=N} sets the number of flips, and {@code -Ddamage.seed=N} repeats the choices.
  * With {@code -Dflips.unchecked=true}, the node's tree ignores its checksums, and the test fails.
  */
-@LongTest(seconds = 400)
+@LongTest
 final class BitFlipIT {
   private static final int FLIPS = Integer.getInteger("flips", 200);
   private static final long SEED = Long.getLong("damage.seed", System.nanoTime());

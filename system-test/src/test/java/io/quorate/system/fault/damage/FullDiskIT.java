@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and accept writes again when there is space. The test is skipped without the right to mount file
  * systems.
  */
-@LongTest(seconds = 180)
+@LongTest
 @Order(70)
 final class FullDiskIT {
   private static final int VALUE_BYTES = 200_000;

@@ -61,7 +61,7 @@ final class LogDamageIT {
   }
 
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void truncatedLog() throws Exception {
     Path log = victim.files().newestSegment();
     long before = LogSegment.usedBytes(log);
@@ -69,7 +69,7 @@ final class LogDamageIT {
   }
 
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void flippedByteInTheLog() throws Exception {
     Path log = victim.files().newestSegment();
     long before = LogSegment.usedBytes(log);
@@ -82,7 +82,7 @@ final class LogDamageIT {
   }
 
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void lostLog() throws Exception {
     isRefusedAfter(
         files -> {
@@ -93,7 +93,7 @@ final class LogDamageIT {
   }
 
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void lostWatermark() throws Exception {
     isRefusedAfter(files -> FileDamage.apply(FileDamage.Kind.REMOVED, files.watermark(), random));
   }
@@ -103,7 +103,7 @@ final class LogDamageIT {
    * slots may be a store that was cut off, and the other one rules.
    */
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void damagedWatermark() throws Exception {
     rows.writeOneByOne(ENTRIES);
     cluster.awaitAgreement();
@@ -119,7 +119,7 @@ final class LogDamageIT {
   }
 
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void oldCopyOfTheLog() throws Exception {
     victim.kill();
     Path log = victim.files().logDirectory();
@@ -136,7 +136,7 @@ final class LogDamageIT {
   }
 
   @Test
-  @LongTest(seconds = 50)
+  @LongTest
   void wipedDataDirectory() throws Exception {
     rows.writeOneByOne(ENTRIES);
     cluster.awaitAgreement();

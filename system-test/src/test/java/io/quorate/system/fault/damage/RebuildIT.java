@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * All replicas return the space of deleted data to the disk, while the group serves writes and
  * reads.
  */
-@LongTest(seconds = 50)
+@LongTest
 @Order(40)
 @ExtendWith(SharedCluster.class)
 final class RebuildIT {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>{@code -Ddamage.rounds=20} runs the full form (five cases a round for stores, as many for
  * snapshots), {@code -Ddamage.seed=N} replays the choices.
  */
-@LongTest(seconds = 100)
+@LongTest
 @Order(80)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(SharedCluster.class)

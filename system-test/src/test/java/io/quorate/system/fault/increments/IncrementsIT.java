@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dincrements.seed=N} makes the same choices again.
  */
-@LongTest(seconds = 90)
+@LongTest
 @Order(80)
 final class IncrementsIT {
   private static final long SEED = Long.getLong("increments.seed", System.nanoTime());

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dlinks.cuts=REGEX} selects cuts by their names: {@code n1-n2} is both directions,
  * {@code gw1>n2} is one, and {@code partition} is the last.
  */
-@LongTest(seconds = 480)
+@LongTest
 final class BrokenLinkIT {
   private static final Pattern CUTS = Pattern.compile(System.getProperty("links.cuts", ".*"));
   private static final Duration PATIENCE = Duration.ofSeconds(30);

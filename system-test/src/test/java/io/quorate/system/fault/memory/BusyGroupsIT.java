@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * two minutes and then catches up. {@code -Dmemory.seconds} sets the duration, and {@code
  * -Dmemory.jvm} adds JVM options for the nodes.
  */
-@LongTest(seconds = 720)
+@LongTest
 final class BusyGroupsIT {
   private static final int GROUPS = 64;
   private static final long SECONDS = Long.getLong("memory.seconds", 600);

@@ -9,6 +9,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.KvApi;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -37,7 +39,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * without the optimizing compiler, whose escape analysis varies. Background work only adds to a
  * count, so the cheapest of several rounds counts, less what an idle server spends in that time.
  */
-@SlowTest(seconds = 60)
+@SlowTest
+@Tag(Suite.BASE)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class OperationCostIT {

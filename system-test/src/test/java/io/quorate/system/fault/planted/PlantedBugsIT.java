@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
  * -Dplanted.only=snapshot} selects by a regular expression, {@code -Dplanted.rounds=5} repeats
  * them, and {@code -Dplanted.seed=N} replays the choices.
  */
-@LongTest(seconds = 180)
+@LongTest
 @Order(85)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PlantedBugsIT {

@@ -8,6 +8,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Files;
 import java.util.Collections;
 import java.util.List;
@@ -17,11 +18,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** A node's log says which disk has delayed a write. */
-@SlowTest(seconds = 35)
+@SlowTest
+@Tag(Suite.CONTROL)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SlowWriteLogIT {
   private PlantedCluster planted;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The sequences of {@link RecoveryIT} find each cause of a wrong recovery when it is planted into
  * the nodes. {@code -Dplanted.only=time-assumed} selects bugs by a part of their id.
  */
-@LongTest(seconds = 450)
+@LongTest
 final class PlantedRecoveryBugsIT {
   /** A sequence may miss a bug by its timing or its choices. */
   private static final int SEQUENCES = 4;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * -Drecovery.sequences=N} sets their number and {@code -Drecovery.seed=N} the seed of the first;
  * each further sequence has the next seed.
  */
-@LongTest(seconds = 1400)
+@LongTest
 final class RecoveryIT {
   /** So many sequences must have a success of every kind. */
   private static final int MANY = 15;

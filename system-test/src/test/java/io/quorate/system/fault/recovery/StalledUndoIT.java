@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The last step of the sequences of {@link RecoveryIT}, on its own. */
-@LongTest(seconds = 140)
+@LongTest
 final class StalledUndoIT {
   @Test
   void stalledRevertsAndRestoresKeepLaterChanges() throws Exception {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * A tenant's keys stay locked while its home group has no quorum. Another tenant in the same groups
  * is served meanwhile. Only the home group g1 has a fourth voter, so only it needs n3 or n4.
  */
-@LongTest(seconds = 80)
+@LongTest
 final class LockedTenantIT {
   private static final int WAITERS = 32;
   private static final String PASSWORD = "a long enough password";

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
  * fault, {@code -Dtransactions.calm} (100) transfers are applied. {@code -Dtransactions.loads} (1)
  * sets of clients append to lists of their own. {@code -Dfault.seed=N} replays the choices.
  */
-@LongTest(seconds = 200)
+@LongTest
 final class TransactionFaultIT {
   private static final long SEED = Long.getLong("fault.seed", new Random().nextInt(1_000_000));
   private static final int ROUNDS = Integer.getInteger("transactions.rounds", 4);

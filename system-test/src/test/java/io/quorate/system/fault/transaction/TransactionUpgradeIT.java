@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * A rolling upgrade under load from a release without transactions over several shards, and without
  * authors. {@code -Dupgrade.from} names another commit, or a directory with its jars.
  */
-@LongTest(seconds = 500)
+@LongTest
 final class TransactionUpgradeIT {
   private static final String RELEASE = System.getProperty("upgrade.from", "be095d76");
   private static final long SEED = Long.getLong("fault.seed", System.nanoTime());

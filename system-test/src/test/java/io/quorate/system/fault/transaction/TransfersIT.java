@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * test takes {@code -Dtransfers.backups} (2) backups, and applies {@code -Dtransfers.count} (200)
  * transfers after each.
  */
-@LongTest(seconds = 100)
+@LongTest
 final class TransfersIT {
   private static final int BACKUPS = Integer.getInteger("transfers.backups", 2);
   private static final int TRANSFERS = Integer.getInteger("transfers.count", 200);

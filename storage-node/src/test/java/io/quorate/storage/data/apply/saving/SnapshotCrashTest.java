@@ -15,6 +15,7 @@ import io.quorate.storage.data.snapshot.SnapshotParts;
 import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.storage.platform.file.SimulatedDisk;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -24,13 +25,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Kills a replica, and cuts its power, after every file operation of increments and snapshots. A
  * new replica starts from each state that the disk can then have, and replays Raft's log.
  */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.RAFT)
 final class SnapshotCrashTest {
   /** The number of parts at which a merge begins. */
   private static final int MERGE_PARTS = 24;

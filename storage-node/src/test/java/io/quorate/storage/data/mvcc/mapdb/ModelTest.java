@@ -14,6 +14,7 @@ import io.quorate.storage.data.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Does the same to MapDB and to the fake, at random, and wants the same answers. A seed that fails
  * fails again.
  */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.RAFT)
 final class ModelTest {
   private static final int STEPS = 4_000;
 

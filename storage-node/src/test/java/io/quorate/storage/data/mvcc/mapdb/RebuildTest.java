@@ -12,6 +12,7 @@ import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.mvcc.mapdb.TreeRebuild.Limits;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,7 +216,8 @@ final class RebuildTest {
   }
 
   @Test
-  @SlowTest(seconds = 20)
+  @SlowTest
+  @Tag(Suite.RAFT)
   void aKillAtAnyPointLeavesNothingThatIsTrusted() throws IOException {
     Random random = new Random(15);
     fill(FEW, random);

@@ -7,6 +7,7 @@ import io.quorate.storage.data.mvcc.InMemoryStores;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A process that writes to a store is killed at random instants. Each time, the store is rolled
  * back to a published state with its whole history. More kills by {@code -Dtest.kills=200}.
  */
-@SlowTest(seconds = 12)
+@SlowTest
+@Tag(Suite.RAFT)
 final class StoreKillTest {
   private static final int KILLS = Integer.getInteger("test.kills", 4);
 

@@ -6,6 +6,7 @@ import io.quorate.storage.Await;
 import io.quorate.storage.data.raft.log.GroupLog;
 import io.quorate.storage.data.raft.log.SharedLog;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * finished is missing, and no damage is reported where there is none. More kills by {@code
  * -Dtest.kills=200}.
  */
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.RAFT)
 class LogKillTest {
   private static final int KILLS = Integer.getInteger("test.kills", 10);
 

@@ -14,6 +14,7 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.Member;
 import io.quorate.storage.data.raft.jraft.TestCluster.TestNode;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,11 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go while the group is written to. */
-@SlowTest(seconds = 35)
+@SlowTest
+@Tag(Suite.BASE)
 class MembershipTest {
   private static final String G = "g1";
 

@@ -7,17 +7,20 @@ import io.quorate.storage.data.raft.jraft.TestCluster.TestNode;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import io.quorate.storage.platform.memory.MemoryUse;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replication within the memory budget, on the JRaft version in use. */
 @SuppressWarnings("try") // the accounts only occupy memory
-@SlowTest(seconds = 20)
+@SlowTest
+@Tag(Suite.RAFT)
 class ReplicaMemoryTest {
   private static final String GROUP = "g1";
   private static final String LARGE = "x".repeat(256 << 10);

@@ -7,6 +7,7 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.jraft.TestCluster.TestNode;
 import io.quorate.storage.platform.file.ResumableFile;
 import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,11 +19,13 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new replica copies its leader's snapshot over a link with 20 ms of delay in each direction. */
-@SlowTest(seconds = 70)
+@SlowTest
+@Tag(Suite.RAFT)
 class SnapshotTransferTest {
   private static final String G = "g1";
   private static final int MIB = 1 << 20;

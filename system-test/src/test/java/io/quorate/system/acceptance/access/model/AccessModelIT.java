@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster, exactly those can sign in whom the model allows, with exactly its rights. {@code
  * -Daccess.seed} repeats a run.
  */
-@LongTest(seconds = 200)
+@LongTest
 final class AccessModelIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)

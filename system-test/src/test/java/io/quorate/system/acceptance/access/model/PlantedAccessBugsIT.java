@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The sequences of {@link AccessModelIT} find each way to a wrong right when it is planted. Their
  * steps depend only on the seed, so each bug has a seed that meets it early.
  */
-@LongTest(seconds = 300)
+@LongTest
 final class PlantedAccessBugsIT {
   @ParameterizedTest
   @CsvSource({

@@ -1,0 +1,91 @@
+package io.quorate.system.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.Command;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scripts find every slow and long test, and report success only for tests that passed. */
+final class SuitesTest {
+  /** Takes the place of {@code scripts/junit}. The name of the test chooses the result. */
+  private static final String FAKE_JUNIT =
+      """
+      #!/bin/sh
+      case $4 in
+        passes) echo '[  2 tests successful ]' ;;
+        skips) echo '[  0 tests successful ]'; echo '[  1 tests aborted ]' ;;
+        hangs) echo '[  1 tests successful ]'; exit 124 ;;
+      esac
+      """;
+
+  @TempDir Path directory;
+
+  @Test
+  void eachSlowTestHasOneSuite() throws Exception {
+    List<String> lines =
+        run("grep -rh --include='*.java' -E '^ *@(SlowTest|Tag.Suite)' $(test_sources)")
+            .orFail()
+            .out()
+            .lines()
+            .map(line -> line.strip().replaceAll("\\(.*", ""))
+            .toList();
+
+    assertThat(lines).hasSizeGreaterThan(200);
+    assertThat(String.join("", lines).replace("@SlowTest@Tag", ""))
+        .as("what remains without the pairs of @SlowTest and @Tag(Suite.NAME)")
+        .isEmpty();
+  }
+
+  @Test
+  void theSuitesHaveAllClassesWithSlowTests() throws Exception {
+    String listed = run("system-test/suite --list $(system-test/suite --list)").orFail().out();
+
+    assertThat(listed)
+        .isEqualTo(run("sources_with '^ *@SlowTest' | classes_of | cut -d' ' -f2").orFail().out())
+        .contains(".MembershipTest\n");
+  }
+
+  @Test
+  void eachLongTestIsListed() throws Exception {
+    String marked = run("grep -rh --include='*.java' '^ *@LongTest' $(test_sources)").out();
+
+    assertThat(run("system-test/long --list").orFail().out().lines())
+        .hasSize((int) marked.lines().count())
+        .isNotEmpty();
+  }
+
+  @Test
+  void aTestThatReachesItsDeadlineFailsTheBatchAndTheOthersStillRun() throws Exception {
+    Command.Ended ended = batch("hangs", "passes");
+
+    assertThat(ended.exitCode()).isEqualTo(1);
+    assertThat(ended.out()).contains("hangs: FAILED", "passes: 2 passed");
+  }
+
+  @Test
+  void aBatchOfSkippedTestsFails() throws Exception {
+    assertThat(batch("skips").exitCode()).isEqualTo(1);
+  }
+
+  @Test
+  void aBatchThatPassesNamesWhatItSkipped() throws Exception {
+    assertThat(batch("skips", "passes").orFail().out())
+        .contains("These have skipped tests: skips", "2 tests passed");
+  }
+
+  private Command.Ended batch(String... tests) throws Exception {
+    Path junit = Files.writeString(directory.resolve("junit"), FAKE_JUNIT);
+    return run(
+        "junit='%s' logs='%s'; chmod +x \"$junit\"; printf 'module %%s\\n' %s | run_batch 1 1"
+            .formatted(junit, directory, String.join(" ", tests)));
+  }
+
+  private Command.Ended run(String code) throws Exception {
+    return new ScriptRuns(directory)
+        .run(". system-test/scripts/common.sh; . system-test/scripts/batch.sh; " + code);
+  }
+}
