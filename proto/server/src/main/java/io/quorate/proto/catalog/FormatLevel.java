@@ -57,10 +57,13 @@ public enum FormatLevel {
    * Backup schedules of groups, restores of a group's backup that follow its shards, limits on
    * deletions, and the erasure of purged data.
    */
-  LONG_RUNNING(14);
+  LONG_RUNNING(14),
+
+  /** Request ids that outlast their responses. */
+  OPERATIONS(15);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = LONG_RUNNING;
+  public static final FormatLevel SUPPORTED = OPERATIONS;
 
   private final int number;
 
