@@ -162,9 +162,24 @@ public final class GroupWork implements AutoCloseable {
       done.accept(reply);
       return;
     }
+    long total = 0;
+    try {
+      long[] work = charge(reads, served);
+      for (long units : work) {
+        total += units;
+      }
+      // The callback encodes the reply, which is a part of the work.
+      done.accept(
+          new Reply.Results<>(served.results(), served.times(), new WorkReport(isShared(), work)));
+    } finally {
+      permit.release(total);
+    }
+  }
+
+  /** Returns the work of each read. */
+  private long[] charge(List<ReadOperation> reads, Reply.Results<ReadResult> served) {
     // The executor reports what was visited but not returned.
     long[] work = served.work() == null ? new long[reads.size()] : served.work().work();
-    long total = 0;
     for (int i = 0; i < work.length; i++) {
       ReadOperation read = reads.get(i);
       ReadResult result = served.results().get(i);
@@ -172,13 +187,9 @@ public final class GroupWork implements AutoCloseable {
         work[i] += Work.declared(read) + ResultSizes.work(result);
         estimates.correct(read, work[i]);
         load.countWork(read.tenantId(), work[i]);
-        total += work[i];
       }
     }
-    // The callback encodes the reply, which is a part of the work.
-    done.accept(
-        new Reply.Results<>(served.results(), served.times(), new WorkReport(isShared(), work)));
-    permit.release(total);
+    return work;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static io.quorate.storage.data.group.GroupFixture.TENANT;
 import static io.quorate.storage.data.group.GroupFixture.put;
 import static io.quorate.storage.data.group.GroupFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.fair.Work;
@@ -17,13 +18,16 @@ import io.quorate.proto.op.LostVersions;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.op.VersionRules;
 import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +91,29 @@ final class GroupWorkTest {
                     TENANT, 0, EPOCH, 4, new Txn(List.of(count), List.of(), List.of()))));
     assertThat(report.isShared()).isFalse();
     assertThat(report.work()[0]).isGreaterThan(500L * Work.VISITED_ROW);
+  }
+
+  @Test
+  void aReplyThatCannotBeDeliveredFreesItsTurn() {
+    GroupWork work = fixture.group.work();
+    List<ReadOperation> large = List.of(GroupFixture.get(0, "large"));
+    fixture.read(false, large.get(0)).results();
+    work.contention().saw(QUIET, Work.TURN * 2L, fixture.group.clock().nanoTime());
+    var absent = Reply.<ReadResult>of(new ReadResult.Refused(ErrorCode.NOT_FOUND, ""));
+
+    // More than the window of any machine.
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 1; i++) {
+      List<Consumer<Reply<ReadResult>>> started = new ArrayList<>();
+      work.admit(
+          large,
+          1_000,
+          (estimate, done) -> started.add(done),
+          reply -> {
+            throw new OutOfMemoryError("direct buffer");
+          });
+      assertThat(started).as("read %s has started", i).hasSize(1);
+      assertThatThrownBy(() -> started.get(0).accept(absent)).isInstanceOf(OutOfMemoryError.class);
+    }
   }
 
   @Test
