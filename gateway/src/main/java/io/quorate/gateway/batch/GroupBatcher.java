@@ -109,6 +109,7 @@ final class GroupBatcher<O, R> {
   private final ResponseSizes responseSizes;
   private final Rerouter<O, R> rerouter;
   private final BatchQueue<O, R> queue;
+  private final ReplicaRotation rotation = new ReplicaRotation();
   private final Set<Frame<O, R>> inFlight = new LinkedHashSet<>();
 
   /** The frames that wait at the leader. {@link TenantLoad} bounds their number. */
@@ -118,7 +119,6 @@ final class GroupBatcher<O, R> {
   private GroupRoute group;
   private int reportedWaiting;
   private int attempt;
-  private int replica;
   private long lastFrameNanos;
   private boolean pumpDue;
   private boolean pausing;
@@ -349,11 +349,9 @@ final class GroupBatcher<O, R> {
   }
 
   private String target(long now) {
-    if (!traits.anyReplica()) {
-      return leader.target(group.replicas(), now);
-    }
-    List<String> replicas = group.replicas();
-    return replicas.get(Math.floorMod(replica++, replicas.size()));
+    return traits.anyReplica()
+        ? rotation.target(group.replicas(), now)
+        : leader.target(group.replicas(), now);
   }
 
   private void completed(
@@ -444,6 +442,11 @@ final class GroupBatcher<O, R> {
   private void succeeded(Frame<O, R> frame, List<R> results) {
     if (!traits.anyReplica()) {
       leader.answered(frame.nodeId());
+    } else if (results.stream().anyMatch(result -> type.refusal(result) == ErrorCode.STALE_EPOCH)) {
+      // The replica may be too far behind to know the shard.
+      rotation.failed(frame.nodeId(), timer.nanoTime());
+    } else {
+      rotation.served(frame.nodeId());
     }
     lastFailure = null;
     List<PendingOperation<O, R>> stale = new ArrayList<>(0);
@@ -483,6 +486,7 @@ final class GroupBatcher<O, R> {
     long now = timer.nanoTime();
     recordTimes(frame, code, null);
     lastFailure = code.error(detail);
+    rotation.failed(frame.nodeId(), now);
     switch (code) {
       case NOT_LEADER -> retry(frame, leader.refused(frame.nodeId(), hint, now));
       case UNAVAILABLE, REPLICA_FAILED -> {

@@ -336,6 +336,29 @@ final class DispatcherTest {
   }
 
   @Test
+  void staleReadsStayWithTheReplicaThatServesAndLaterTryTheOthersAgain() {
+    assertThat(staleReadServedBy("n3")).containsExactly("n1", "n2", "n3");
+    assertThat(staleReadServedBy("n3")).containsExactly("n3");
+    loop.advance(10_000);
+    assertThat(staleReadServedBy("n3")).containsExactly("n1", "n3");
+  }
+
+  /** Returns the nodes that were called. */
+  private List<String> staleReadServedBy(String survivor) {
+    nodes.calls.clear();
+    Future<ReadResult> read =
+        dispatcher.get(2, bytes("a"), 0, false, true, loop.nanoTime() + SECOND_NANOS);
+    loop.advance(20);
+    for (int i = 0; i < 3 && !nodes.last().nodeId().equals(survivor); i++) {
+      nodes.last().lost(ErrorCode.UNAVAILABLE);
+      loop.advance(20);
+    }
+    nodes.last().found(1);
+    assertThat(read.succeeded()).isTrue();
+    return nodes.calls.stream().map(FakeNodes.Call::nodeId).toList();
+  }
+
+  @Test
   void aStaleEpochIsRoutedAnew() {
     Future<Outcome> a = put("a");
     loop.run();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ final class ReadService {
 
   static final String HELD = "the group is raising its revision; retry in a few seconds";
 
+  /** Long enough for a node that has just started to hear from a leader. */
+  private static final long LEADER_SEARCH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final RaftReplica replica;
   private final GroupStateMachine machine;
   private final GroupLimits limits;
@@ -45,7 +49,7 @@ final class ReadService {
   private final RevisionHold hold;
   private final GroupClock clock;
   private final TenantOperations load;
-  private volatile boolean caughtUpOnce;
+  private final long openedNanos;
 
   ReadService(
       RaftReplica replica,
@@ -57,6 +61,7 @@ final class ReadService {
       RevisionHold hold,
       TenantOperations load) {
     this.clock = clock;
+    this.openedNanos = clock.nanoTime();
     this.load = load;
     this.hold = hold;
     this.replica = replica;
@@ -73,10 +78,10 @@ final class ReadService {
       submit(frame);
     } else if (hold.isActive() && replica.isLeader()) {
       frame.failed(ErrorCode.UNAVAILABLE, HELD);
-    } else if (hasCaughtUpOnce()) {
+    } else if (mayReadStale()) {
       runAll(List.of(frame));
     } else {
-      frame.failed(ErrorCode.UNAVAILABLE, "this replica has not caught up since it was started");
+      frame.failed(ErrorCode.UNAVAILABLE, "this replica is catching up with its group; retry");
     }
   }
 
@@ -113,14 +118,16 @@ final class ReadService {
   }
 
   /**
-   * Whether this replica has caught up with its known commit index at least once since it started.
-   * Until then, stale reads could return arbitrarily old state.
+   * A replica that is catching up could return very old state, so it leaves stale reads to the
+   * others. If it finds no leader, it can't catch up, and its state may be all that is left.
    */
-  private boolean hasCaughtUpOnce() {
-    if (!caughtUpOnce) {
-      caughtUpOnce = replica.status().isCaughtUp();
+  private boolean mayReadStale() {
+    if (!replica.isCatchingUp()) {
+      return true;
     }
-    return caughtUpOnce;
+    return replica.leaderId() == null
+        && clock.nanoTime() - openedNanos >= LEADER_SEARCH_NANOS
+        && machine.position().revision() > 0;
   }
 
   private void runAll(List<Waiting> ready) {

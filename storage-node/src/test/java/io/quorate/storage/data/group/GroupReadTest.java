@@ -179,13 +179,22 @@ class GroupReadTest {
   }
 
   @Test
-  void aReplicaThatNeverCaughtUpDoesNotReadStale() {
+  void aReplicaThatHasLostItsLeaderServesItsFirstStaleRead() {
+    fixture.replica.leader = false;
+    fixture.replica.leaderId = null;
+    assertThat(fixture.read(true, get(1, "a")).results()).hasSize(1);
+  }
+
+  @Test
+  void aReplicaThatIsCatchingUpReadsStaleOnlyAfterItHasFoundNoLeader() {
+    fixture.replica.leader = false;
+    fixture.replica.isCatchingUp = true;
     fixture.replica.leaderId = null;
     assertThat(fixture.read(true, get(1, "a")).failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    fixture.monotonicMs.addAndGet(10_000);
+    assertThat(fixture.read(true, get(1, "a")).results()).hasSize(1);
     fixture.replica.leaderId = "n2";
-    assertThat(fixture.read(true, get(1, "a")).results()).hasSize(1);
-    fixture.replica.leaderId = null;
-    assertThat(fixture.read(true, get(1, "a")).results()).hasSize(1);
+    assertThat(fixture.read(true, get(1, "a")).failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   @Test

@@ -35,6 +35,7 @@ public final class LocalReplica implements FakeReplica {
 
   public volatile @Nullable Rejection rejection;
   public volatile boolean leader = true;
+  public volatile boolean isCatchingUp;
   public volatile @Nullable String leaderId = "n1";
   private volatile @Nullable Throwable error;
   private volatile long term;
@@ -249,6 +250,11 @@ public final class LocalReplica implements FakeReplica {
   @Override
   public boolean isLeader() {
     return leader;
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    return isCatchingUp;
   }
 
   @Override
