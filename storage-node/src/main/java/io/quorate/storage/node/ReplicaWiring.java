@@ -231,7 +231,14 @@ final class ReplicaWiring implements ReplicaFactory {
         voters.stream().map(nodeId -> new Member(nodeId, false, 0, 0, false)).toList();
     RaftReplica replica = openRaft(groupId, members, machine, home);
     Group group =
-        new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
+        new Group(
+            replica,
+            machine,
+            GroupLimits.DEFAULT,
+            process.memory,
+            reads,
+            clock(),
+            () -> replicaDisks.isFull(groupId));
     group.admitBy(tenantRules);
     if (!group.isMeta()) {
       group.limitDeletionsTo(() -> replicaDisks.spaceOf(groupId));

@@ -103,7 +103,7 @@ public final class DiskSpace implements BooleanSupplier {
   }
 
   /** A twentieth of the disk, within bounds. */
-  private static long reserveBytes(long totalBytes) {
+  static long reserveBytes(long totalBytes) {
     return Math.max(MIN_RESERVE, Math.min(MAX_RESERVE, totalBytes / 20));
   }
 

@@ -8,6 +8,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.data.group.DeletionSpace;
 import io.quorate.storage.data.group.Group;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The space that a group has for the history of deleted keys on the fullest disk of its replicas.
- * The data groups of a node get equal shares. Followers poll too, so that a new leader knows the
- * disks. A replica that is down does not count. One thread ticks, and any thread reads.
+ * The free space on the disks of a group's replicas. It limits the history of deleted keys by the
+ * fullest disk, in which the data groups of a node get equal shares, and all writes by the disks
+ * that a quorum needs.
+ *
+ * <p>Followers poll too, so that a new leader knows the disks. A replica that is down does not
+ * count. One thread ticks, and any thread reads.
  */
 public final class ReplicaDisks {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisks.class);
@@ -34,6 +38,9 @@ public final class ReplicaDisks {
   /** A node that is busy for a while keeps its last report. */
   private static final int MAX_REPORT_AGE_TICKS = 30;
 
+  /** A node that has not reported for longer may be down, so no quorum counts on its space. */
+  private static final int RECENT_TICKS = 5;
+
   private final String selfId;
   private final NodeDisks disk;
   private final Supplier<Optional<CatalogView>> catalog;
@@ -43,9 +50,15 @@ public final class ReplicaDisks {
   private volatile boolean isActive;
   private long ticks;
 
-  private record Report(long tick, Set<String> groups, DeletionSpace space) {}
+  private record Report(
+      long tick, Set<String> groups, DeletionSpace space, long aboveReserveBytes) {}
 
-  private record Measured(long storeBytes, DeletionSpace ofPeers) {}
+  /**
+   * @param quorumBytes how much the followers that a quorum needs can store above their reserves
+   * @param ownFreeBytes this node's free space at that time
+   */
+  private record Measured(
+      long storeBytes, DeletionSpace ofPeers, long quorumBytes, long ownFreeBytes) {}
 
   /**
    * Creates the monitor of a node.
@@ -78,8 +91,28 @@ public final class ReplicaDisks {
         : space;
   }
 
+  /**
+   * Whether more data would fill the disk of this node, or of a follower that a quorum needs. All
+   * replicas store the same writes, so this node's disk shows what was written since their reports.
+   */
+  public boolean isFull(String groupId) {
+    Measured group = measured.get(groupId);
+    return disk.getAsBoolean()
+        || (group != null
+            && group.quorumBytes() < Math.max(0, group.ownFreeBytes() - disk.data().freeBytes()));
+  }
+
   /** Polls the other nodes of this node's groups; to be called every second. */
   public void tick(List<Group> serving) {
+    tick(
+        serving.stream()
+            .filter(group -> !group.isMeta())
+            .collect(
+                Collectors.toMap(Group::groupId, group -> group.machine().upkeep().sizeBytes())));
+  }
+
+  /** As {@link #tick(List)}, with the size of each data group's store. */
+  void tick(Map<String, Long> storeBytes) {
     Optional<CatalogView> view = catalog.get().filter(FormatLevel.LONG_RUNNING::isActiveIn);
     if (view.isEmpty()) {
       return;
@@ -88,9 +121,11 @@ public final class ReplicaDisks {
     ticks++;
     reports.values().removeIf(report -> ticks - report.tick() > MAX_REPORT_AGE_TICKS);
     measured =
-        serving.stream()
-            .filter(group -> !group.isMeta())
-            .collect(Collectors.toMap(Group::groupId, this::measure));
+        storeBytes.entrySet().stream()
+            .collect(
+                Collectors.toMap(
+                    Map.Entry::getKey,
+                    store -> measure(store.getKey(), store.getValue(), view.get())));
     measured.keySet().stream()
         .flatMap(groupId -> Memberships.group(view.get(), groupId).stream())
         .flatMap(group -> group.getReplicasList().stream())
@@ -99,13 +134,31 @@ public final class ReplicaDisks {
         .forEach(nodeId -> poll(nodeId, ticks));
   }
 
-  private Measured measure(Group group) {
+  private Measured measure(String groupId, long storeBytes, CatalogView view) {
+    List<String> voters =
+        Memberships.group(view, groupId)
+            .map(record -> List.copyOf(Memberships.of(record).getVotersList()))
+            .orElse(List.of());
     return new Measured(
-        group.machine().upkeep().sizeBytes(),
+        storeBytes,
         reports.values().stream()
-            .filter(report -> report.groups().contains(group.groupId()))
+            .filter(report -> report.groups().contains(groupId))
             .map(Report::space)
-            .reduce(DeletionSpace.UNLIMITED, DeletionSpace::min));
+            .reduce(DeletionSpace.UNLIMITED, DeletionSpace::min),
+        quorumBytes(groupId, voters),
+        disk.data().freeBytes());
+  }
+
+  /** The space of the emptiest followers that make a majority together with this node. */
+  private long quorumBytes(String groupId, List<String> voters) {
+    return voters.stream()
+        .map(reports::get)
+        .filter(report -> report != null && report.groups().contains(groupId))
+        .filter(report -> ticks - report.tick() <= RECENT_TICKS || report.aboveReserveBytes() < 0)
+        .map(Report::aboveReserveBytes)
+        .sorted(Comparator.reverseOrder())
+        .limit(voters.size() / 2)
+        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   private void poll(String nodeId, long tick) {
@@ -132,6 +185,7 @@ public final class ReplicaDisks {
         tick,
         groups,
         DiskSpace.spaceForDeletions(
-            status.getDiskFreeBytes(), status.getDiskTotalBytes(), groups.size()));
+            status.getDiskFreeBytes(), status.getDiskTotalBytes(), groups.size()),
+        status.getDiskFreeBytes() - DiskSpace.reserveBytes(status.getDiskTotalBytes()));
   }
 }

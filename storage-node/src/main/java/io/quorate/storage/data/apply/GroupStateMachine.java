@@ -41,6 +41,7 @@ import io.quorate.storage.data.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -476,7 +477,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
     published.handle().store().distrust();
     Throwable reason = error.getCause() == null ? error : error.getCause();
-    LOG.error("group {}: this replica stops serving: {}", groupId, reason.getMessage(), error);
+    LOG.error(
+        "group {}: this replica stops serving: {}",
+        groupId,
+        Objects.requireNonNullElse(reason.getMessage(), reason.toString()),
+        error);
     listener.failed(error);
   }
 
