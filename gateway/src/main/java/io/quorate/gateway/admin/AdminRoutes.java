@@ -42,6 +42,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Clock;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,6 +52,8 @@ import java.util.function.Supplier;
  * groups exist. One per event loop.
  *
  * @param probe shared by all event loops
+ * @param clock of this machine
+ * @param clusterTime resolves ages such as {@code 5m}
  * @param history this gateway's in-memory metrics history
  * @param settings the configuration of this gateway
  * @param passwordHash hashes a password for storage
@@ -63,6 +66,7 @@ public record AdminRoutes(
     CatalogClient client,
     NodeClient nodes,
     Clock clock,
+    InstantSource clusterTime,
     GatewayHistory history,
     Map<String, String> settings,
     IssuerAccess issuers,
@@ -77,12 +81,12 @@ public record AdminRoutes(
     new NodeActions(client, this::view, this::newestView).mount(routes);
     GroupActions groups = new GroupActions(nodes, this::view);
     groups.mount(routes);
-    new SnapshotActions(nodes, groups).mount(routes);
+    new SnapshotActions(nodes, groups, clusterTime).mount(routes);
     new MemberActions(catalogs, client, trail, this::view, this::newestView).mount(routes);
     JobActions jobs = new JobActions(client, this::view);
     jobs.mount(routes);
     new MoveActions(catalogs, client, trail, this::newestView).mount(routes);
-    BackupActions backups = new BackupActions(catalogs, client);
+    BackupActions backups = new BackupActions(catalogs, client, clusterTime);
     backups.mount(routes);
     ScheduleActions schedules = new ScheduleActions(catalogs, client);
     schedules.mount(routes);
@@ -100,7 +104,8 @@ public record AdminRoutes(
     new TenantReports(catalogs, client, new HistoryProbe(nodes), tenants).mount(routes);
     new DefinitionActions(tenants, schedules).mount(routes);
     new VersionRuleActions(catalogs, client).mount(routes);
-    new AuditRoutes(access, catalogs, client, new AuditReader(client), clock).mount(router, routes);
+    new AuditRoutes(access, catalogs, client, new AuditReader(client), clusterTime)
+        .mount(router, routes);
     EventStreams events = new EventStreams(vertx, access, this::view, probe::recent);
     router
         .get("/admin/v1/events")

@@ -7,10 +7,16 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 
 /** An event loop's clock, timers and random numbers; tests supply their own. */
 public interface LoopTimer {
   long nanoTime();
+
+  /** The cluster time, for all that is compared with the times of changes. */
+  default long clusterTimeMs() {
+    return System.currentTimeMillis();
+  }
 
   /** Runs a task on this event loop after the current one. */
   void soon(Runnable task);
@@ -37,13 +43,23 @@ public interface LoopTimer {
     return bound / 2 + random(bound / 2 + 1);
   }
 
-  /** Returns the timer of the calling event loop. */
+  /** Returns the timer of the calling event loop, with this machine's clock as the cluster time. */
   static LoopTimer of(Vertx vertx) {
+    return of(vertx, System::currentTimeMillis);
+  }
+
+  /** Returns the timer of the calling event loop. */
+  static LoopTimer of(Vertx vertx, LongSupplier clusterTimeMs) {
     ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
     return new LoopTimer() {
       @Override
       public long nanoTime() {
         return System.nanoTime();
+      }
+
+      @Override
+      public long clusterTimeMs() {
+        return clusterTimeMs.getAsLong();
       }
 
       @Override

@@ -69,12 +69,13 @@ public record ChangesRoute(DataPlane plane) {
         .onComplete(result -> send(exchange, result, from.sinceMs(), fingerprint), exchange::fail);
   }
 
-  private static ChangeToken start(RawQuery parameters, int fingerprint) {
+  private ChangeToken start(RawQuery parameters, int fingerprint) {
     String since = parameters.text("since");
     long sinceMs =
         since == null
             ? 0
-            : TimeText.parse("since", since, System.currentTimeMillis()).toEpochMilli();
+            : TimeText.parse("since", since, plane.dispatcher().timer().clusterTimeMs())
+                .toEpochMilli();
     String token = parameters.text("page_token");
     return token == null
         ? new ChangeToken(Math.max(0, sinceMs), ChangeMark.START, Map.of())

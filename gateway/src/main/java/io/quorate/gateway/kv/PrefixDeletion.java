@@ -58,7 +58,7 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
     ScanRange range = ScanRange.ofPrefix(prefix, true, false);
     Authorizer.requireWrite(caller, range.start(), range.end());
     TenantRoute tenant = plane.dispatcher().routing().table().tenant(caller.tenantId());
-    long receivedMs = System.currentTimeMillis();
+    long receivedMs = plane.dispatcher().timer().clusterTimeMs();
     RequestKey requestKey = RequestKey.of(caller, exchange);
     Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
     UndoPosition undo = new UndoPosition();

@@ -73,7 +73,7 @@ public final class TxnRoute {
     // The rate limit is charged for the longer branch.
     int operations = Math.max(txn.success().size(), txn.failure().size());
     plane.rateLimit().more(tenantId, operations - 1);
-    long receivedMs = System.currentTimeMillis();
+    long receivedMs = plane.dispatcher().timer().clusterTimeMs();
     return plane
         .leases()
         .requireAll(caller, txn.leaseIds(), deadlineNanos)

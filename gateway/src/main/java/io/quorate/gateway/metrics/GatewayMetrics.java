@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.proto.access.TokenVerifier;
+import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.metrics.CumulativeHistogram;
 import io.quorate.proto.metrics.LatencyCounts;
@@ -283,6 +284,10 @@ public final class GatewayMetrics {
   /** Exports the number of broken links. */
   public void links(Relays relays) {
     ProcessMeters.bindLinks(registry, relays);
+  }
+
+  public void clock(ClusterClock clock) {
+    ProcessMeters.bindClockSkew(registry, clock);
   }
 
   public void catalogAge(LongSupplier ageMs) {

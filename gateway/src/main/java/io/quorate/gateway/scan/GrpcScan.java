@@ -1,5 +1,6 @@
 package io.quorate.gateway.scan;
 
+import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
@@ -45,7 +46,7 @@ public final class GrpcScan {
             range,
             request.getStale(),
             null,
-            readPoint(request),
+            readPoint(request, plane.dispatcher().timer()),
             listing);
     this.left = ScanMessages.limit(request);
     this.endNanos = timeoutMs <= 0 ? Long.MAX_VALUE : plane.nanoTime() + timeoutMs * 1_000_000;
@@ -58,14 +59,14 @@ public final class GrpcScan {
         (call, request) -> new GrpcScan(call, request).next());
   }
 
-  private static @Nullable ReadPoint readPoint(ScanRequest request) {
+  private static @Nullable ReadPoint readPoint(ScanRequest request, LoopTimer timer) {
     if (request.getBefore().isEmpty()) {
       return ScanMessages.isSnapshot(request) ? new ReadPoint.Snapshot() : null;
     }
     if (request.getStale() || request.getSnapshot()) {
       throw QuorateException.invalidField("before", "can't be combined with stale or snapshot");
     }
-    return ReadPoint.before(request.getBefore());
+    return ReadPoint.before(request.getBefore(), timer);
   }
 
   private void next() {

@@ -1,6 +1,8 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.batch.LoopTimer;
+import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadOperation;
@@ -39,7 +41,7 @@ sealed interface ReadPoint {
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
-  static ReadPoint before(String text) {
+  static ReadPoint before(String text, LoopTimer timer) {
     if (Positions.looksLike(text)) {
       try {
         return new AtPosition(Positions.parse(text));
@@ -49,7 +51,7 @@ sealed interface ReadPoint {
             .withField("before");
       }
     }
-    long nowMs = System.currentTimeMillis();
+    long nowMs = timer.clusterTimeMs();
     long timeMs = TimeText.parse("before", text, nowMs).toEpochMilli();
     if (timeMs >= nowMs || nowMs - timeMs > ReadOperation.Scan.MAX_AGE_MS) {
       throw QuorateException.invalid(
@@ -57,7 +59,7 @@ sealed interface ReadPoint {
           "invalid before: it must be in the past, by at most a year; the time is now "
               + Instant.ofEpochMilli(nowMs));
     }
-    return new Past(timeMs, System::currentTimeMillis);
+    return new Past(timeMs, timer::clusterTimeMs);
   }
 
   /** Where the keys were at this point. */
@@ -125,7 +127,7 @@ sealed interface ReadPoint {
   record Past(long timeMs, LongSupplier wallClockMs, long searchFromMs, boolean isExact)
       implements ReadPoint {
     /** With the spacing of the marks, this keeps the error below a second. */
-    private static final long MAX_CLOCK_SKEW_MS = 750;
+    private static final long MAX_CLOCK_SKEW_MS = 3 * ClusterClock.TOLERANCE_MS;
 
     /** With the spacing of the marks, the search stays within a second. */
     private static final long MAX_SEARCH_MS = 750;

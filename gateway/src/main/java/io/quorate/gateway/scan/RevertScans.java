@@ -65,20 +65,22 @@ public final class RevertScans {
    */
   public Future<RevertScope> resolve(RevertScope scope, String before) {
     if (!dispatcher.routing().table().hasLastingUndo()) {
-      return resolve(scope, ReadPoint.before(before));
+      return resolve(scope, ReadPoint.before(before, dispatcher.timer()));
     }
     RevertScope atomic = scope.toBuilder().setMayBeAtomic(true).build();
-    long nowMs = System.currentTimeMillis();
+    long nowMs = dispatcher.timer().clusterTimeMs();
     if (Positions.looksLike(before)) {
       return resolveOrKept(
-          atomic, ReadPoint.before(before), scope.getAsOfMs() == 0 ? 0 : scope.getAsOfMs() + 1);
+          atomic,
+          ReadPoint.before(before, dispatcher.timer()),
+          scope.getAsOfMs() == 0 ? 0 : scope.getAsOfMs() + 1);
     }
     long timeMs = TimeText.parse("before", before, nowMs).toEpochMilli();
     if (timeMs > 0 && nowMs - timeMs > ReadOperation.Scan.MAX_AGE_MS && kept.hasRule(scope)) {
       meters.requireMore(scope.getTenantId(), 1);
       return kept.resolve(atomic, timeMs, budget(1));
     }
-    ReadPoint.Past past = (ReadPoint.Past) ReadPoint.before(before);
+    ReadPoint.Past past = (ReadPoint.Past) ReadPoint.before(before, dispatcher.timer());
     // An age names no change, so it gets a state that all groups had at one instant.
     return resolveOrKept(
         atomic, TimeSpan.parseMs(before.strip()).isPresent() ? past : past.justBefore(), timeMs);

@@ -300,11 +300,11 @@ public final class ScanRoute {
     }
   }
 
-  private static @Nullable ReadPoint readPoint(RawQuery query) {
+  private @Nullable ReadPoint readPoint(RawQuery query) {
     String before = query.text("before");
     String consistency = query.text("consistency");
     if (consistency == null || consistency.equals("linearizable")) {
-      return before == null ? null : ReadPoint.before(before);
+      return before == null ? null : ReadPoint.before(before, plane.dispatcher().timer());
     } else if (!consistency.equals("snapshot")) {
       throw invalidField("consistency", "of a scan must be linearizable or snapshot");
     } else if (before != null) {

@@ -166,7 +166,7 @@ public final class Scanner {
       merge.skipFolderOf(resumed.lastKey());
     }
     if (point instanceof ReadPoint.Snapshot && needsNoCut()) {
-      asOf = Instant.ofEpochMilli(System.currentTimeMillis());
+      asOf = Instant.ofEpochMilli(dispatcher.timer().clusterTimeMs());
       return Future.succeededFuture();
     }
     return point == null

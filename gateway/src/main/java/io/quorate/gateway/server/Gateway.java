@@ -8,6 +8,7 @@ import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.LinkMonitor;
@@ -81,10 +82,13 @@ public final class Gateway {
             .collector()
             .map(collector -> Traces.to(collector, telemetry.tracePercent()))
             .orElse(Traces.OFF);
+    ClusterClock clock = ClusterClock.ofSystem();
+    modules.metrics().clock(clock);
     this.shared =
         new GatewayVerticle.Shared(
             config,
             catalog,
+            clock,
             links,
             health,
             new PortGuard(

@@ -10,6 +10,7 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.scan.RevertScans;
 import io.quorate.gateway.upstream.NodeClient;
 import io.vertx.core.Vertx;
+import java.time.InstantSource;
 import java.util.List;
 
 /**
@@ -29,7 +30,8 @@ public interface GatewayModules {
       CatalogSource catalog,
       CatalogClient client,
       NodeClient nodes,
-      RevertScans reverts) {}
+      RevertScans reverts,
+      InstantSource clusterTime) {}
 
   Authenticator authenticator(Parts parts);
 

@@ -16,19 +16,25 @@ import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.DataStreams;
 import io.quorate.gateway.upstream.GrpcNodeClient;
+import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.gateway.upstream.NodeDirectory;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.clock.ClockPoll;
+import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.SharedFlush;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +62,7 @@ final class GatewayVerticle extends VerticleBase {
   record Shared(
       GatewayConfig config,
       CatalogWatcher catalog,
+      ClusterClock clock,
       Relays relays,
       HealthProbes health,
       PortGuard guard,
@@ -78,8 +85,8 @@ final class GatewayVerticle extends VerticleBase {
   /**
    * Creates the verticle without listening yet.
    *
-   * @param dividesRates whether this event loop reports the tenants' demand and waiting times, and
-   *     receives the gateway's rate limit shares
+   * @param dividesRates whether this event loop reports the tenants' demand and waiting times,
+   *     receives the gateway's rate limit shares, and keeps the cluster time
    */
   GatewayVerticle(Shared shared, boolean dividesRates) {
     this.shared = shared;
@@ -101,7 +108,7 @@ final class GatewayVerticle extends VerticleBase {
         new Dispatcher(
             catalog,
             streams,
-            LoopTimer.of(vertx),
+            LoopTimer.of(vertx, shared.clock()::nowMs),
             config.limits().batch(),
             modules.metrics(),
             shared.slow(),
@@ -114,12 +121,14 @@ final class GatewayVerticle extends VerticleBase {
             new CatalogClient(
                 client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
             client,
-            new RevertScans(dispatcher, shared.meters(), config.limits().requestTimeoutMs()));
+            new RevertScans(dispatcher, shared.meters(), config.limits().requestTimeoutMs()),
+            () -> Instant.ofEpochMilli(shared.clock().nowMs()));
     Access access = Access.checking(modules.authenticator(parts), catalog::requireUnexpired);
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
     vertx.setPeriodic(AUDIT_DELETIONS_MS, ignored -> deletions.flush());
     if (dividesRates) {
       new WaitReporter(modules.metrics().queueWaits(), catalog, client).start(vertx);
+      keepTime(client);
     }
     DataServices services =
         new DataServices(
@@ -188,6 +197,17 @@ final class GatewayVerticle extends VerticleBase {
             },
             request -> door.handle(config.auth().proxies().resolve(request)))
         .onSuccess(bound -> certificates.follow(bound, options));
+  }
+
+  private void keepTime(NodeClient nodes) {
+    CatalogWatcher catalog = shared.catalog();
+    ClockPoll poll =
+        new ClockPoll(
+            shared.clock(),
+            () -> catalog.loaded() ? Optional.of(catalog.current()) : Optional.empty(),
+            (nodeId, request, timeoutMs) ->
+                nodes.call(nodeId, Methods.NODE_STATUS, request, timeoutMs).toCompletionStage());
+    vertx.setPeriodic(ClockPoll.TICK_MS, ignored -> poll.tick());
   }
 
   /**

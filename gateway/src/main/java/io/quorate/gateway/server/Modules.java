@@ -77,12 +77,18 @@ final class Modules implements GatewayModules {
             parts.client(),
             parts.nodes(),
             clock,
+            parts.clusterTime(),
             scrapes.history(),
             parts.config().settings(),
             parts.config().auth().issuers(),
             passwords::admittedHash),
         new RevertRoutes(
-            parts.vertx(), access, parts.catalog(), parts.client(), parts.reverts(), clock),
+            parts.vertx(),
+            access,
+            parts.catalog(),
+            parts.client(),
+            parts.reverts(),
+            parts.clusterTime()),
         new IdentityRoutes(
             parts.vertx(), access, parts.catalog(), parts.client(), passwords, auth::readToken),
         new EtcdAccessRoutes(

@@ -152,6 +152,7 @@ public final class FakeNodes implements NodeClient {
             new CatalogClient(this, catalogs, 3_000),
             this,
             Clock.systemUTC(),
+            Clock.systemUTC(),
             new GatewayHistory(new GatewayMetrics(new SimpleMeterRegistry())),
             Map.of(),
             IssuerAccess.NONE,

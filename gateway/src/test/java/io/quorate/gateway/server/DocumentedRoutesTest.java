@@ -23,6 +23,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -147,7 +148,13 @@ final class DocumentedRoutesTest {
     NodeClient nodes = new SilentNodes();
     GatewayModules.Parts parts =
         new GatewayModules.Parts(
-            vertx, config, catalog, new CatalogClient(nodes, catalog, 3_000), nodes, null);
+            vertx,
+            config,
+            catalog,
+            new CatalogClient(nodes, catalog, 3_000),
+            nodes,
+            null,
+            Instant::now);
 
     for (RouteModule module : new Modules(vertx, config).routes(parts, nobody)) {
       module.mount(router);

@@ -1,9 +1,13 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.clock.ClockPoll;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.background.cut.CutCoordinator;
 import io.quorate.storage.background.cut.CutParticipant;
@@ -12,7 +16,6 @@ import io.quorate.storage.background.cut.CutRounds;
 import io.quorate.storage.background.cut.CutService;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.CatalogFollower;
-import io.quorate.storage.cluster.client.ClockPoll;
 import io.quorate.storage.cluster.client.ClusterJoin;
 import io.quorate.storage.cluster.client.MetaCalls;
 import io.quorate.storage.cluster.client.PeerCalls;
@@ -50,6 +53,8 @@ import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.service.internal.AutopilotService;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Wires the control plane: the catalog, cuts and backups, the reconciler, and the node's reports.
@@ -211,11 +216,19 @@ final class ControllerWiring {
   }
 
   private void keepTime() {
-    ClockPoll poll = new ClockPoll(process.nodeId, process.clock, process.feed, peerCalls);
+    ClockPoll poll = new ClockPoll(process.clock, process.feed::current, this::readClock);
     new RepeatedTask("reading the voters' clocks", poll::tick)
         .start(process.scheduler, 0, ClockPoll.TICK_MS);
     process.everySecond(
         "saving the cluster time", 1, () -> process.clockFile.saveIfDue(process.clock));
+  }
+
+  private CompletionStage<NodeStatus> readClock(
+      String nodeId, StatusRequest request, long timeoutMs) {
+    return nodeId.equals(process.nodeId)
+        ? CompletableFuture.completedStage(
+            NodeStatus.newBuilder().setNodeId(nodeId).setTimeMs(System.currentTimeMillis()).build())
+        : peerCalls.call(nodeId, Methods.NODE_STATUS, request, timeoutMs);
   }
 
   private NodeState.Builder processState() {

@@ -41,9 +41,9 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,11 @@ import org.jspecify.annotations.Nullable;
  * tenant's and can't discover others. One per event loop.
  */
 public record AuditRoutes(
-    Access access, CatalogSource catalogs, CatalogClient client, AuditReader reader, Clock clock) {
+    Access access,
+    CatalogSource catalogs,
+    CatalogClient client,
+    AuditReader reader,
+    InstantSource clock) {
   private static final Set<String> WHERE = Set.of("tenant", "after", "since", "until", "limit");
   private static final String EXCLUDE = "exclude_actions";
   private static final int MAX_EXCLUDE_LENGTH = 256;

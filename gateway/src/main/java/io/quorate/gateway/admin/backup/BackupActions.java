@@ -27,11 +27,13 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.job.Job;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
+import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on backups, which nodes keep in their backup store. */
-public record BackupActions(CatalogSource catalogs, CatalogClient client) {
+public record BackupActions(
+    CatalogSource catalogs, CatalogClient client, InstantSource clusterTime) {
   /** Limit for owners on the number of manual backups, and on each keep count of a schedule. */
   static final int MAX_OWNED = 30;
 

@@ -103,8 +103,8 @@ public record RestoreActions(
         });
   }
 
-  private static long untilMs(@Nullable String at) {
-    return RestoreChecks.moment(RestoreChecks.timestamp(at, System.currentTimeMillis()));
+  private long untilMs(@Nullable String at) {
+    return RestoreChecks.moment(RestoreChecks.timestamp(at, backups.clusterTime().millis()));
   }
 
   private Future<JobInfo> trial(Call<TryBackup> call, BackupInfo backup) {

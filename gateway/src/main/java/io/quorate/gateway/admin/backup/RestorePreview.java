@@ -47,7 +47,7 @@ public record RestorePreview(
 
   private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo backup) {
     PlanRestore given = call.request();
-    String at = RestoreChecks.timestamp(given.at(), System.currentTimeMillis());
+    String at = RestoreChecks.timestamp(given.at(), backups.clusterTime().millis());
     PlanRestore request =
         new PlanRestore(
             given.backup(), given.into(), given.source(), given.target(), at, given.prefix());

@@ -33,7 +33,7 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
     routes.serve(
         GetRestoreRange.class,
         call -> {
-          String at = RestoreChecks.timestamp(call.request().at(), System.currentTimeMillis());
+          String at = RestoreChecks.timestamp(call.request().at(), backups.clusterTime().millis());
           String tenant =
               call.caller().isStaff() ? call.request().tenant() : call.caller().tenant();
           return candidates(call.caller(), call.request().tenant())
@@ -107,10 +107,10 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
     return Instant.parse(backup.createdAt()).toEpochMilli();
   }
 
-  private static BackupInfo lastBefore(List<BackupInfo> all, long atMs) {
+  private BackupInfo lastBefore(List<BackupInfo> all, long atMs) {
     return all.stream()
         .filter(backup -> createdMs(backup) <= atMs)
-        .reduce((first, second) -> newer(first, second, System.currentTimeMillis()))
+        .reduce((first, second) -> newer(first, second, backups.clusterTime().millis()))
         .orElseThrow(
             () ->
                 ErrorCode.BACKUP_NOT_FOUND.error(

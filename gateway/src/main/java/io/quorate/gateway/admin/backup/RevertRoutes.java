@@ -41,7 +41,7 @@ import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public record RevertRoutes(
     CatalogSource catalogs,
     CatalogClient client,
     RevertScans scans,
-    Clock clock)
+    InstantSource clock)
     implements RouteModule {
   private static final int USUAL_LIMIT = 1_000;
 

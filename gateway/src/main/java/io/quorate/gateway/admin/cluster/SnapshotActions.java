@@ -32,6 +32,7 @@ import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +41,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on the snapshots that the members of a group keep. One per event loop. */
-public record SnapshotActions(NodeClient nodes, GroupActions groups) {
+public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSource clusterTime) {
   private static final long SNAPSHOT_TIMEOUT_MS = 120_000;
   private static final long SLOWEST_SNAPSHOT_BYTES_PER_MS = 1_000;
 
@@ -184,7 +185,8 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups) {
     if (request.olderThan() == null) {
       return groups.group(request.group()).compose(group -> deleteAllBut(group, node -> keep));
     }
-    Instant oldest = Instant.now().minusMillis(TimeSpan.parseMs(request.olderThan()).orElseThrow());
+    Instant oldest =
+        clusterTime.instant().minusMillis(TimeSpan.parseMs(request.olderThan()).orElseThrow());
     return groups
         .group(request.group())
         .compose(

@@ -138,6 +138,10 @@ final class AgreementAssessment {
           .findFirst()
           .ifPresentOrElse(other -> skewed(offset, other), () -> agreeing.add(offset));
     }
+    Offset gateway = new Offset("gateway", 0, 0);
+    if (gateway.distanceMs(offsets.get(0)) > MAX_CLOCK_SKEW_MS) {
+      skewed(gateway, offsets.get(0));
+    }
   }
 
   private void skewed(Offset offset, Offset other) {
@@ -151,8 +155,8 @@ final class AgreementAssessment {
             offset.distanceMs(other) / 1_000.0,
             offset.middleMs() > other.middleMs() ? "ahead of" : "behind",
             other.nodeId()),
-        "Synchronize the clocks of all nodes, for example by NTP. Restores and reads as of a time"
-            + " are only as exact as the clocks.");
+        "Synchronize the clocks of all nodes and gateways, for example by NTP. Gateways issue and"
+            + " check tokens by their own clocks, and most nodes' clocks decide the cluster time.");
   }
 
   private void duplicates() {

@@ -50,8 +50,10 @@ final class AgreementAssessmentTest {
   }
 
   @Test
-  void theClockOfTheGatewayDoesNotCount() {
-    assertThat(findings(withClocks(0, 60_000, 60_000, 60_000))).isEmpty();
+  void aGatewayWhoseClockDiffersFromThatOfAllNodesIsNamed() {
+    assertThat(findings(withClocks(0, 60_000, 60_000, 60_000)))
+        .containsExactly(
+            "clock_skew gateway: the clock of gateway is at least 60.0 s behind that of n1");
   }
 
   private static TestCluster withClocks(long roundTripMs, long... offsetsMs) {

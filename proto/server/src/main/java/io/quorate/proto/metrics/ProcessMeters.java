@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
 import java.util.function.LongSupplier;
@@ -59,6 +60,13 @@ public final class ProcessMeters {
   public static void bindCatalogAge(MeterRegistry registry, LongSupplier ageMs) {
     Gauge.builder("quorate_catalog_age_seconds", () -> ageMs.getAsLong() / 1e3)
         .description("Time since a quorum of meta last confirmed this server's catalog")
+        .register(registry);
+  }
+
+  public static void bindClockSkew(MeterRegistry registry, ClusterClock clock) {
+    Gauge.builder("quorate_clock_skew_seconds", () -> clock.skewMs() / 1e3)
+        .description(
+            "How far this server's clock was ahead of the cluster time at the last comparison; negative if behind")
         .register(registry);
   }
 }

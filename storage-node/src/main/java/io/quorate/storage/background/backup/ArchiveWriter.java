@@ -1,6 +1,7 @@
 package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.storage.data.apply.state.HistoryHold.Holder;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;
@@ -8,7 +9,6 @@ import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.CompactRevisions;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
-import io.quorate.storage.platform.clock.ClusterTime;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.ScheduledBackup;
-import io.quorate.storage.platform.clock.ClusterTime;
+import io.quorate.proto.clock.ClusterTime;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;

@@ -1,7 +1,7 @@
 package io.quorate.storage.background.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.storage.platform.clock.ClusterTime;
+import io.quorate.proto.clock.ClusterTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.RecordEventsRequest;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.access.DisplayNames;
@@ -29,7 +30,6 @@ import io.quorate.storage.control.admin.transaction.FormatLevels;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
 import io.quorate.storage.control.job.Jobs;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
-import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.Optional;
 
 /**

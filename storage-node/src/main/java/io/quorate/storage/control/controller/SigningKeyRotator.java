@@ -2,13 +2,13 @@ package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.SealedException;
 import io.quorate.storage.cluster.catalog.CatalogContent;
 import io.quorate.storage.cluster.catalog.SigningKeyPlan;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
-import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,11 +6,11 @@ import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.PurgeTenantRequest;
 import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Use;
 import io.quorate.storage.cluster.health.NodeStates;
-import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.Optional;
 
 /**

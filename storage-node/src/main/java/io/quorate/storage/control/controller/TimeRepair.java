@@ -1,10 +1,10 @@
 package io.quorate.storage.control.controller;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.storage.control.admin.FutureTimes;
 import io.quorate.storage.control.catalog.StoredCatalog;
 import io.quorate.storage.data.group.Group;
-import io.quorate.storage.platform.clock.ClusterTime;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import java.util.concurrent.TimeUnit;
 

@@ -1,8 +1,8 @@
 package io.quorate.storage.data.group;
 
+import io.quorate.proto.clock.ClusterClock;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.storage.data.mvcc.Position;
-import io.quorate.storage.platform.clock.ClusterClock;
-import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -10,10 +10,10 @@ import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.metrics.ProcessMeters;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.background.scrub.Scrubber;
-import io.quorate.storage.platform.clock.ClusterClock;
 import io.quorate.storage.platform.finding.DamageCounts;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.storage.platform.memory.MemoryUse;
@@ -79,10 +79,7 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   public void bindClock(ClusterClock clock) {
-    gauge(
-        "quorate_clock_skew_seconds",
-        "How far the node's clock was ahead of the cluster time at the last comparison; negative if behind",
-        () -> clock.skewMs() / 1e3);
+    ProcessMeters.bindClockSkew(registry, clock);
     gauge(
         "quorate_clock_doubted_step_seconds",
         "Largest step of the cluster time that is in doubt; negative if back, 0 if none",

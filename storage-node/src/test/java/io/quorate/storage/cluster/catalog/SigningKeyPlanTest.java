@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.data.command.Command.CatalogUpdate;
 import io.quorate.storage.data.command.Command.Mutation;
-import io.quorate.storage.platform.clock.ClusterTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

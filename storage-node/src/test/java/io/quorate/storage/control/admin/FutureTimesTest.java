@@ -11,9 +11,9 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.storage.control.admin.tenant.TenantLifecycle;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
-import io.quorate.storage.platform.clock.ClusterTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.storage.cluster.health.NodeStates;
-import io.quorate.storage.platform.clock.ClusterTime;
 import org.junit.jupiter.api.Test;
 
 class TenantPurgerTest {

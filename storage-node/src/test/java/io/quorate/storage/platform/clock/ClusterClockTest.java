@@ -2,10 +2,14 @@ package io.quorate.storage.platform.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.clock.ClockOffset;
+import io.quorate.proto.clock.ClusterClock;
+import io.quorate.proto.clock.ClusterTime;
 import io.quorate.storage.platform.identity.ClockFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +51,7 @@ class ClusterClockTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {YEAR, -YEAR, 10_000})
+  @ValueSource(longs = {YEAR, -YEAR, 10_000, 1_500, -400})
   void oneWrongClockHasNoEffect(long errorMs) {
     run(0, 3, 0, 0, 0);
     ownErrorMs = errorMs;
@@ -77,7 +81,7 @@ class ClusterClockTest {
     run(1, 1, YEAR);
     assertErrors(0, YEAR, YEAR);
     restartWith(YEAR);
-    run(FormerTimes.DOUBT_MS - 1, 1, YEAR);
+    run(TimeUnit.HOURS.toMillis(24) - 1, 1, YEAR);
     assertErrors(0, YEAR, YEAR);
     run(1, 1, YEAR);
     assertErrors(YEAR, YEAR, YEAR);

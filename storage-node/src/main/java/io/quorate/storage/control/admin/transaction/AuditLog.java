@@ -8,7 +8,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.audit.AuditLine;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.storage.platform.clock.ClusterTime;
+import io.quorate.proto.clock.ClusterTime;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.quorate.storage.platform.clock;
+package io.quorate.proto.clock;
 
 import java.util.List;
 import java.util.Optional;

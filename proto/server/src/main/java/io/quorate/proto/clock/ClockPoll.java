@@ -1,21 +1,20 @@
-package io.quorate.storage.cluster.client;
+package io.quorate.proto.clock;
 
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
-import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.cluster.catalog.CatalogFeed;
-import io.quorate.storage.platform.clock.ClockOffset;
-import io.quorate.storage.platform.clock.ClusterClock;
-import io.quorate.storage.platform.clock.MonotonicClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the wall clocks of the voters of {@code meta} for this node's cluster clock. For one
+ * Reads the wall clocks of the voters of {@code meta} for this server's cluster clock. For one
  * thread, which it does not block.
  */
 public final class ClockPoll {
@@ -24,33 +23,37 @@ public final class ClockPoll {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockPoll.class);
   private static final long INTERVAL_MS = 2_000;
-  private static final long TIMEOUT_MS = 1_000;
   private static final StatusRequest REQUEST = StatusRequest.newBuilder().setTimeOnly(true).build();
+  private static final long TIMEOUT_MS = 1_000;
 
-  private final String nodeId;
+  /** Requests a node's status. */
+  public interface Nodes {
+    CompletionStage<NodeStatus> status(String nodeId, StatusRequest request, long timeoutMs);
+  }
+
   private final ClusterClock clock;
-  private final CatalogFeed feed;
-  private final PeerCalls peers;
+  private final Supplier<Optional<CatalogView>> catalog;
+  private final Nodes nodes;
   private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
   private long startedMs;
 
-  public ClockPoll(String nodeId, ClusterClock clock, CatalogFeed feed, PeerCalls peers) {
-    this.nodeId = nodeId;
+  public ClockPoll(ClusterClock clock, Supplier<Optional<CatalogView>> catalog, Nodes nodes) {
     this.clock = clock;
-    this.feed = feed;
-    this.peers = peers;
+    this.catalog = catalog;
+    this.nodes = nodes;
   }
 
   public void tick() {
-    if (round.isDone() && (!clock.isSet() || MonotonicClock.nowMs() - startedMs >= INTERVAL_MS)) {
-      feed.current()
+    if (round.isDone() && (!clock.isSet() || clock.monotonicMs() - startedMs >= INTERVAL_MS)) {
+      catalog
+          .get()
           .flatMap(view -> Memberships.group(view, CatalogKeys.GROUP))
           .ifPresent(meta -> poll(Memberships.of(meta).getVotersList()));
     }
   }
 
   private void poll(List<String> voters) {
-    startedMs = MonotonicClock.nowMs();
+    startedMs = clock.monotonicMs();
     List<CompletableFuture<Optional<ClockOffset>>> readings =
         voters.stream().map(this::read).toList();
     round =
@@ -63,20 +66,14 @@ public final class ClockPoll {
   }
 
   private CompletableFuture<Optional<ClockOffset>> read(String voter) {
-    long sentMs = MonotonicClock.nowMs();
-    if (voter.equals(nodeId)) {
-      return CompletableFuture.completedFuture(
-          Optional.of(ClockOffset.of(System.currentTimeMillis(), sentMs, MonotonicClock.nowMs())));
-    }
-    return peers
-        .call(voter, Methods.NODE_STATUS, REQUEST, TIMEOUT_MS)
+    long sentMs = clock.monotonicMs();
+    return nodes
+        .status(voter, REQUEST, TIMEOUT_MS)
         .thenApply(
             reply ->
                 Optional.of(reply)
                     .filter(status -> status.getTimeMs() != 0 && status.getNodeId().equals(voter))
-                    .map(
-                        status ->
-                            ClockOffset.of(status.getTimeMs(), sentMs, MonotonicClock.nowMs())))
+                    .map(status -> ClockOffset.of(status.getTimeMs(), sentMs, clock.monotonicMs())))
         .exceptionally(
             error -> {
               LOG.debug("clock not read node={}", voter, error);

@@ -1,8 +1,9 @@
-package io.quorate.storage.platform.clock;
+package io.quorate.proto.clock;
 
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -11,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster time at one node: the median of the voters' wall clocks, carried forward by the
+ * The cluster time at one server: the median of the voters' wall clocks, carried forward by the
  * monotonic clock.
  *
- * <p>It is the node's own wall clock while that agrees with the median. A step of a minority's
+ * <p>It is the server's own wall clock while that agrees with the median. A step of a minority's
  * clocks has no effect. A step of the median, as in a cluster of one node, is followed only when it
  * has lasted a minute, and the {@link FormerTimes} then widen the bounds of each reading.
  *
@@ -26,7 +27,13 @@ public final class ClusterClock {
   /** A smaller difference is drift, which is followed at once. */
   static final long STEP_MS = 2_000;
 
-  static final long HOLD_MS = 60_000;
+  /**
+   * How far the own wall clock may be from the median and still be used. Two servers then agree
+   * within twice this time, which reads of a past time rely on.
+   */
+  public static final long TOLERANCE_MS = 250;
+
+  public static final long HOLD_MS = 60_000;
 
   /** A time that a process held possible, and for how much longer. */
   public record Saved(long timeMs, long leftMs) {}
@@ -48,7 +55,7 @@ public final class ClusterClock {
   private volatile State state;
 
   /**
-   * @param saved what {@link #save} returned in the node's previous process
+   * @param saved what {@link #save} returned in the server's previous process
    */
   public ClusterClock(LongSupplier wallMs, LongSupplier monotonicMs, List<Saved> saved) {
     this.wallMs = wallMs;
@@ -56,6 +63,18 @@ public final class ClusterClock {
     long atMs = monotonicMs.getAsLong();
     saved.forEach(time -> former.load(time, atMs));
     this.state = new State(wallMs.getAsLong() - atMs, true, span(former.offsets()), false);
+  }
+
+  /** Creates the clock of a server that keeps no state. */
+  public static ClusterClock ofSystem() {
+    return new ClusterClock(
+        System::currentTimeMillis,
+        () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+        List.of());
+  }
+
+  long monotonicMs() {
+    return monotonicMs.getAsLong();
   }
 
   public long nowMs() {
@@ -72,7 +91,8 @@ public final class ClusterClock {
   }
 
   /**
-   * How far this node's wall clock was ahead at the last reading of a majority; negative if behind.
+   * How far this server's wall clock was ahead at the last reading of a majority; negative if
+   * behind.
    */
   public long skewMs() {
     return skewMs;
@@ -86,7 +106,7 @@ public final class ClusterClock {
   private long nowMs(State known, long atMs) {
     long ownMs = wallMs.getAsLong();
     long carriedMs = atMs + known.offsetMs();
-    return known.followsOwn() && Math.abs(ownMs - carriedMs) <= STEP_MS ? ownMs : carriedMs;
+    return known.followsOwn() && Math.abs(ownMs - carriedMs) <= TOLERANCE_MS ? ownMs : carriedMs;
   }
 
   public ClusterTime time() {
@@ -116,7 +136,7 @@ public final class ClusterClock {
     former.expire(atMs);
     long offsetMs = isSet ? next(median, atMs) : first(median, ownMs, voters);
     // The margin keeps a clock that is at the limit from being taken and dropped in turn.
-    long limitMs = state.followsOwn() ? STEP_MS : STEP_MS / 2;
+    long limitMs = state.followsOwn() ? TOLERANCE_MS : TOLERANCE_MS / 2;
     boolean followsOwn =
         Math.abs(ownMs - offsetMs) <= limitMs
             && (pending != null || median.distanceMs(ownMs) <= limitMs);

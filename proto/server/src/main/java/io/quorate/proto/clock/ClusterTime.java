@@ -1,4 +1,4 @@
-package io.quorate.storage.platform.clock;
+package io.quorate.proto.clock;
 
 /**
  * A reading of the {@link ClusterClock}, in Unix time. The three values are equal unless the clocks
