@@ -16,6 +16,7 @@ import java.nio.channels.Channels;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,7 +122,7 @@ final class RemoteSnapshot {
         : Math.min(MAX_CHUNKS_IN_FLIGHT, window + 1);
   }
 
-  private ChunkCall request(String name, long offset) {
+  private ChunkCall request(String name, long offset) throws TransferException {
     ChunkCall call = new ChunkCall();
     GetFileRequest request =
         GetFileRequest.newBuilder()
@@ -130,7 +131,12 @@ final class RemoteSnapshot {
             .setOffset(offset)
             .setCount(CHUNK_BYTES)
             .build();
-    var unused = rpc.getFile(leader, request, CHUNK_TIMEOUT_MS, call);
+    try {
+      var unused = rpc.getFile(leader, request, CHUNK_TIMEOUT_MS, call);
+    } catch (RejectedExecutionException e) {
+      // Any other exception would count as a failure of the disk, and discard the download.
+      throw new TransferException("the replica stops");
+    }
     return call;
   }
 
