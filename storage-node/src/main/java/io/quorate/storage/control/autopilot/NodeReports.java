@@ -25,6 +25,7 @@ public final class NodeReports {
   private static final Set<String> NOT_RUNNING = Set.of("failed", "starting", "stopping");
   private static final String DIVERGED = "replica_diverged";
   private static final String COPY_STALLED = "replica_copy_stalled";
+  private static final String STALLED = "replica_stalled";
 
   private NodeReports() {}
 
@@ -79,9 +80,9 @@ public final class NodeReports {
     return next.build();
   }
 
-  /** A member replies while its download fails. A new one's job has a deadline of its own. */
+  /** A member replies while it makes no progress. A new one's job has a deadline of its own. */
   private static boolean isStuck(ReplicaStatus replica, String nodeId, CatalogView view) {
-    return hasFinding(replica, COPY_STALLED)
+    return (hasFinding(replica, COPY_STALLED) || hasFinding(replica, STALLED))
         && Memberships.group(view, replica.getGroupId())
             .filter(group -> !Memberships.added(group.getChange()).contains(nodeId))
             .isPresent();

@@ -74,6 +74,12 @@ public interface RaftReplica extends AutoCloseable {
   /** Whether this replica needs its leader's snapshot, and the download makes no progress. */
   boolean isCopyStalled();
 
+  /** Whether this follower hears from its leader, but has long applied none of the new entries. */
+  boolean isStalled();
+
+  /** How often this replica, as the leader, has acted on a follower that made no progress. */
+  long followerStalls();
+
   /**
    * Whether this replica leads a follower that is catching up from before the newest snapshot.
    * Further snapshots would truncate the log that the follower needs, so optional ones should wait.

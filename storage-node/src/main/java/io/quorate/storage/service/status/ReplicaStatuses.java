@@ -95,6 +95,9 @@ final class ReplicaStatuses {
     if (group.replica().isCopyStalled()) {
       into.addFindings(copyStalled(group.groupId()));
     }
+    if (group.replica().isStalled()) {
+      into.addFindings(stalled(group.groupId()));
+    }
     if (group.machine().failure() != null) {
       into.setRole("failed");
     }
@@ -131,6 +134,16 @@ final class ReplicaStatuses {
             + " makes no progress or has started again",
         "Check the network between this node and the group's leader, and the disks of both. The"
             + " node's log says why an attempt ended. The download is retried automatically.");
+  }
+
+  private static Finding stalled(String groupId) {
+    return Findings.warning(
+        "replica_stalled",
+        "the replica of "
+            + groupId
+            + " hears from its leader, but has applied no entry for a minute or more",
+        "Check this node's disk and log, and restart the node. If the replica stalls again, copy it"
+            + " from the other replicas with quorate cluster repair.");
   }
 
   private static long verifiedRevision(@Nullable Checkpoint last) {

@@ -78,6 +78,12 @@ final class NodeReportsTest {
   }
 
   @Test
+  void aVoterThatAppliesNothingDoesNotRun() {
+    replies("n1", 10).getReplicasBuilder(0).addFindingsBuilder().setCode("replica_stalled");
+    assertThat(observedBy("n1").getNodesOrThrow("n1").getRunningGroupsList()).isEmpty();
+  }
+
+  @Test
   void failedStartingAndDivergedReplicasDoNotRun() {
     NodeStatus.Builder status = replies("n1", 10);
     status.addReplicasBuilder().setGroupId("g1").setRole("starting");

@@ -30,6 +30,16 @@ public interface FakeReplica extends RaftReplica {
   }
 
   @Override
+  default boolean isStalled() {
+    return false;
+  }
+
+  @Override
+  default long followerStalls() {
+    return 0;
+  }
+
+  @Override
   default boolean isLogNeededByFollower() {
     return false;
   }

@@ -19,14 +19,18 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaStatusesTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void onlyAStalledCopyIsAFinding(boolean isStalled) {
+  @CsvSource({
+    "isCopyStalled, replica_copy_stalled",
+    "isStalled, replica_stalled",
+    "isDownloading,"
+  })
+  void onlyAStallIsAFinding(String state, String code) {
     GroupStateMachine machine =
         GroupStateMachine.open(
             "g1", directory, new InMemoryStores(), new InMemorySnapshots(), Runnable::run);
@@ -37,9 +41,7 @@ class ReplicaStatusesTest {
                 RaftReplica.class.getClassLoader(),
                 new Class<?>[] {RaftReplica.class},
                 (proxy, method, arguments) ->
-                    method.getName().equals("isCopyStalled")
-                        ? isStalled
-                        : method.invoke(local, arguments));
+                    method.getName().equals(state) ? true : method.invoke(local, arguments));
     Group group =
         new Group(
             replica,
@@ -58,6 +60,6 @@ class ReplicaStatusesTest {
 
     assertThat(status.getFindingsList())
         .extracting(Finding::getCode)
-        .isEqualTo(isStalled ? List.of("replica_copy_stalled") : List.of());
+        .isEqualTo(code == null ? List.of() : List.of(code));
   }
 }

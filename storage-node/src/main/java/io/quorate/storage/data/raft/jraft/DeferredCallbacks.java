@@ -9,11 +9,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Defers the completion callbacks of ReadIndex rounds until their thread has left JRaft.
  *
- * <p>JRaft completes a round under its node lock, or under the monitor that counts the round's
- * replies. Reads running there would delay followers' replies and votes, and a round started from
- * the callback would nest locks, one frame deeper each time. Handing off to another thread costs
- * more than most reads. So a call into JRaft that may complete a round is wrapped in {@link
- * #during}, and the callbacks run on the same thread once it returns.
+ * <p>JRaft completes a round under its node lock if the result is known at once. Reads running
+ * there would delay followers' replies and votes, and a round started from the callback would nest
+ * locks, one frame deeper each time. Handing off to another thread costs more than most reads. So a
+ * call into JRaft that may complete a round is wrapped in {@link #during}, and the callbacks run on
+ * the same thread once it returns.
  *
  * <p>State is per thread. A callback outside such a call (on JRaft's own thread, when a message
  * could not be sent) is handed off after all: it may be under a lock, and it is a rejection.

@@ -172,12 +172,16 @@ record FastFailover(
    */
   static void stand(NodeImpl node, long term) {
     if (node.getNodeState() == State.STATE_CANDIDATE) {
-      // A candidate ignores TimeoutNow; the first request's later term makes it a follower.
-      takeOver(node, term + 1);
-      takeOver(node, term + 1);
+      standInNewTerm(node, term);
     } else {
       takeOver(node, term);
     }
+  }
+
+  /** Only a follower obeys TimeoutNow; the first request's later term makes the replica one. */
+  static void standInNewTerm(NodeImpl node, long term) {
+    takeOver(node, term + 1);
+    takeOver(node, term + 1);
   }
 
   private static void takeOver(NodeImpl node, long term) {

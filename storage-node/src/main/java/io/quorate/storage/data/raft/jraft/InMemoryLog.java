@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
 import io.quorate.storage.platform.memory.MemoryAccount;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.locks.Lock;
 
@@ -58,20 +57,10 @@ final class InMemoryLog implements AutoCloseable {
     this.storage = storage;
     this.replay = replay;
     this.nodeLock = nodeLock;
-    this.log = (LogManager) field(NodeImpl.class, "logManager", node);
-    this.applier = (FSMCaller) field(NodeImpl.class, "fsmCaller", node);
-    this.entries = (SegmentList<?>) field(LogManagerImpl.class, "logsInMemory", log);
+    this.log = PrivateField.LOG.of(node);
+    this.applier = PrivateField.APPLIER.of(node);
+    this.entries = PrivateField.ENTRIES_IN_MEMORY.of((LogManagerImpl) log);
     applier.addLastAppliedLogIndexListener(index -> measure());
-  }
-
-  private static Object field(Class<?> type, String name, Object owner) {
-    try {
-      Field field = type.getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of JRaft has no field " + name, e);
-    }
   }
 
   /** Whether a follower has memory for the entries of a request. Heartbeats need none. */

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
@@ -48,8 +49,8 @@ public final class JRaftEngine implements AutoCloseable {
   }
 
   private static final int SENDER_THREADS = 4;
-  private static final long SNAPSHOT_CHECK_SECS = 5;
-  private static final long STALL_CHECK_SECS = 1;
+  private static final long SNAPSHOT_CHECK_MS = 5_000;
+  private static final long EVICTION_CHECK_MS = 1_000;
 
   /** Capacity of each of a replica's four queues; when full, proposals are rejected as busy. */
   private static final int QUEUE_SLOTS = 1_024;
@@ -83,7 +84,7 @@ public final class JRaftEngine implements AutoCloseable {
   private final String selfId;
   private final PeerId self;
   private final RequestProcessors processors;
-  private final RaftTransport transport;
+  private final PeerNetwork network;
   private final SharedLog sharedLog;
   private final ReplicaOptions options;
   private final ReplicaMemory memory;
@@ -108,9 +109,28 @@ public final class JRaftEngine implements AutoCloseable {
       ReplicaOptions options,
       MemoryBudget budget,
       CopyPace pace) {
+    this(
+        transportOptions.self().get().getNodeId(),
+        processors -> new PeerNetwork.Streams(new RaftTransport(transportOptions, processors)),
+        sharedLog,
+        options,
+        budget,
+        pace);
+  }
+
+  /**
+   * @param joinNetwork receives the handlers of this node's inbound requests
+   */
+  JRaftEngine(
+      String selfId,
+      Function<RequestProcessors, PeerNetwork> joinNetwork,
+      SharedLog sharedLog,
+      ReplicaOptions options,
+      MemoryBudget budget,
+      CopyPace pace) {
     this.memory = new ReplicaMemory(budget);
     this.pace = pace;
-    this.selfId = transportOptions.self().get().getNodeId();
+    this.selfId = selfId;
     this.self = PeerIds.of(selfId);
     this.sharedLog = sharedLog;
     this.options = options;
@@ -127,26 +147,30 @@ public final class JRaftEngine implements AutoCloseable {
             nodeId -> scheduler.execute(() -> replicas.values().forEach(r -> r.peerGone(nodeId))),
             pace,
             this::copy);
-    this.transport = new RaftTransport(transportOptions, processors);
-    forEachReplica("upkeep of a replica", SNAPSHOT_CHECK_SECS, JRaftReplica::tick);
-    forEachReplica("evicting stalled entries", STALL_CHECK_SECS, JRaftReplica::evictIfStalled);
+    this.network = joinNetwork.apply(processors);
+    forEachReplica("upkeep of a replica", SNAPSHOT_CHECK_MS, JRaftReplica::tick);
+    forEachReplica("evicting stalled entries", EVICTION_CHECK_MS, JRaftReplica::evictIfStalled);
+    forEachReplica(
+        "checking the progress of replicas",
+        options.stallTimeoutMs() / StallPolicy.CHECKS_PER_TIMEOUT,
+        JRaftReplica::checkProgress);
   }
 
-  private void forEachReplica(String what, long everySeconds, Consumer<JRaftReplica> task) {
+  private void forEachReplica(String what, long everyMs, Consumer<JRaftReplica> task) {
     var unused =
         scheduler.scheduleWithFixedDelay(
             () ->
                 replicas
                     .values()
                     .forEach(replica -> new RepeatedTask(what, () -> task.accept(replica)).run()),
-            everySeconds,
-            everySeconds,
-            TimeUnit.SECONDS);
+            everyMs,
+            everyMs,
+            TimeUnit.MILLISECONDS);
   }
 
   /** The streams to the other nodes, to be bound to this node's server. */
   public RaftTransport transport() {
-    return transport;
+    return ((PeerNetwork.Streams) network).transport();
   }
 
   /**
@@ -199,7 +223,7 @@ public final class JRaftEngine implements AutoCloseable {
         new TransportNodeOptions(
             () ->
                 new TransportRpcClient(
-                    transport,
+                    network,
                     processors,
                     progress,
                     snapshotStorage.uploads(),
@@ -215,7 +239,7 @@ public final class JRaftEngine implements AutoCloseable {
     initialMembers.stream()
         .map(Member::nodeId)
         .filter(nodeId -> !nodeId.equals(selfId))
-        .forEach(transport::connect);
+        .forEach(network::connect);
     if (!node.init(nodeOptions)) {
       closed.set(true);
       JRaftReplica.end(node);
@@ -232,6 +256,7 @@ public final class JRaftEngine implements AutoCloseable {
             logStorage,
             snapshotStorage,
             progress,
+            network::isConnected,
             initial,
             options,
             scheduler,
@@ -345,7 +370,7 @@ public final class JRaftEngine implements AutoCloseable {
     try {
       List.copyOf(replicas.values()).forEach(JRaftReplica::close);
       NodeManager.getInstance().removeAddress(self.getEndpoint());
-      transport.close();
+      network.close();
       processors.close();
       scheduler.shutdown();
       copier.shutdown();

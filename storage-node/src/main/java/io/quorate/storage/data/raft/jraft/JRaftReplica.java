@@ -28,6 +28,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,8 @@ final class JRaftReplica implements RaftReplica {
   private final ScheduledExecutorService scheduler;
   private final Runnable onClosed;
   private final FastFailover succession;
+  private final ReplicationWatchdog watchdog;
+  private final ApplyStall applyStall = new ApplyStall();
   private final ReadIndexRequest readIndexRequest;
   // Also read by the node and its state machine, which then abort their work.
   private final AtomicBoolean closed;
@@ -80,6 +83,7 @@ final class JRaftReplica implements RaftReplica {
       JRaftLogStorage logStorage,
       ReplicaSnapshotStorage snapshots,
       FollowerProgress progress,
+      Predicate<String> isConnected,
       Configuration initial,
       ReplicaOptions options,
       ScheduledExecutorService scheduler,
@@ -111,6 +115,15 @@ final class JRaftReplica implements RaftReplica {
             .build();
     this.lacksElectionTimer = isLearner();
     this.succession = new FastFailover(selfId, node, machine, log, this::configuration, scheduler);
+    this.watchdog =
+        new ReplicationWatchdog(
+            node,
+            progress,
+            snapshots.uploads(),
+            isConnected,
+            () -> log.vote().term(),
+            () -> transferLeadership(null),
+            options);
   }
 
   @Override
@@ -325,6 +338,16 @@ final class JRaftReplica implements RaftReplica {
   }
 
   @Override
+  public boolean isStalled() {
+    return applyStall.isStalled();
+  }
+
+  @Override
+  public long followerStalls() {
+    return watchdog.stalls();
+  }
+
+  @Override
   public boolean isLogNeededByFollower() {
     boolean mayResume = snapshots.uploads().wasReadRecently();
     return isLeader()
@@ -502,6 +525,18 @@ final class JRaftReplica implements RaftReplica {
   private long newestSnapshotBytes() {
     return SnapshotDirectories.bytes(
         Path.of(node.getOptions().getSnapshotUri()), machine.snapshotIndex());
+  }
+
+  /** Looks for a stall of this replica, or of its followers. Called by the engine's timer. */
+  void checkProgress() {
+    if (closed.get()) {
+      return;
+    }
+    watchdog.check();
+    boolean expectsEntries =
+        !node.isLeader(false) && leaderId() != null && !isDownloading() && !machine.isLoading();
+    long applied = Math.max(machine.appliedIndex(), whileActive(node::getLastAppliedLogIndex, 0));
+    applyStall.check(applied, expectsEntries ? node.leaderCommitIndex() : 0);
   }
 
   /** Frees the memory of entries that wait for a quorum. Called by the engine's timer. */

@@ -2,15 +2,24 @@ package io.quorate.storage.data.raft.jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import io.quorate.storage.platform.memory.MemoryAccount;
@@ -25,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * JRaft's node, with what JRaft lacks: a follower knows when it last heard from a leader, its
  * heartbeat replies carry its applied index, its entries count against the memory budget, a
- * survivor can leave any configuration, and a shutdown can't deadlock. Thread-safe.
+ * survivor can leave any configuration, and a shutdown can't deadlock. It also corrects how JRaft
+ * confirms reads, starts its commit index and accepts snapshots. Thread-safe.
  */
 final class ReplicaNode extends NodeImpl {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaNode.class);
@@ -34,6 +44,9 @@ final class ReplicaNode extends NodeImpl {
   private final BooleanSupplier stopped;
   private final CatchUp catchUp = new CatchUp(System::nanoTime);
   private volatile long heardTerm;
+  private volatile long leaderCommitIndex;
+  // The last term in which this node, as the leader, was seen to have committed an entry.
+  private volatile long committedTerm;
   private volatile long heardNanos = System.nanoTime();
   private volatile @Nullable InMemoryLog inMemory;
   private volatile Consumer<RequestVoteRequest> rejectedVotes = request -> {};
@@ -41,6 +54,32 @@ final class ReplicaNode extends NodeImpl {
   ReplicaNode(String groupId, PeerId self, BooleanSupplier stopped) {
     super(groupId, self);
     this.stopped = stopped;
+  }
+
+  /**
+   * With one voter in the newest configuration, JRaft takes the whole log for committed. That holds
+   * only for that voter and outside a joint configuration, and such a node leads by now. Any other
+   * would ignore its leader's commit index after a truncation, or spread its own as a leader.
+   */
+  @Override
+  public boolean init(NodeOptions options) {
+    if (!super.init(options)) {
+      return false;
+    }
+    writeLock.lock();
+    try {
+      if (!isLeader(false) && getCurrentConf().size() == 1) {
+        PrivateField.COMMIT_INDEX.set(
+            PrivateField.BALLOTS.of(this), PrivateField.APPLIER.of(this).getLastCommittedIndex());
+      }
+    } finally {
+      writeLock.unlock();
+    }
+    return true;
+  }
+
+  Replicators replicators() {
+    return new Replicators(this, readLock, writeLock);
   }
 
   /** Starts to charge the entries in memory to an account; to be called after {@code init}. */
@@ -72,6 +111,11 @@ final class ReplicaNode extends NodeImpl {
   /** The time since the last AppendEntries request of the newest known leader. */
   long leaderSilentMs() {
     return (System.nanoTime() - heardNanos) / 1_000_000;
+  }
+
+  /** The commit index in the last heartbeat of the newest known leader. */
+  long leaderCommitIndex() {
+    return leaderCommitIndex;
   }
 
   /**
@@ -129,6 +173,9 @@ final class ReplicaNode extends NodeImpl {
     if (request.getTerm() >= heardTerm) {
       heardTerm = request.getTerm();
       heardNanos = System.nanoTime();
+      if (RaftMessage.isHeartbeat(request)) {
+        leaderCommitIndex = request.getCommittedIndex();
+      }
       if (!catchUp.isDone()) {
         catchUp.heard(request.getCommittedIndex(), appliedIndexWhileActive());
       }
@@ -149,6 +196,72 @@ final class ReplicaNode extends NodeImpl {
     return reply instanceof AppendEntriesResponse response && response.getSuccess()
         ? AppliedIndexField.add(response, getLastAppliedLogIndex())
         : reply;
+  }
+
+  /** A leader confirms its own reads, and those of its followers, by a {@link ReadQuorum}. */
+  @Override
+  public void handleReadIndexRequest(
+      ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+    readLock.lock();
+    try {
+      if (isLeader(false)) {
+        readAsLeader(request, done);
+      } else {
+        super.handleReadIndexRequest(request, done);
+      }
+    } finally {
+      readLock.unlock();
+    }
+  }
+
+  private void readAsLeader(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+    BallotBox ballots = PrivateField.BALLOTS.of(this);
+    long term = PrivateField.TERM.of(this);
+    if (committedTerm != term) {
+      if (PrivateField.LOG.of(this).getTerm(ballots.getLastCommittedIndex()) != term) {
+        done.run(new Status(RaftError.EAGAIN, "the leader has committed no entry in its term"));
+        return;
+      }
+      committedTerm = term;
+    }
+    ConfigurationEntry members = PrivateField.CONFIGURATION.of(this);
+    PeerId reader = PeerId.parsePeer(request.getServerId());
+    if (!members.contains(reader) && !members.containsLearner(reader)) {
+      // It would wait for entries that it never gets.
+      done.run(new Status(RaftError.EPERM, "%s is not a member of the group", reader));
+      return;
+    }
+    long index = ballots.getLastCommittedIndex();
+    Consumer<Boolean> respond =
+        isConfirmed -> {
+          done.setResponse(
+              ReadIndexResponse.newBuilder().setIndex(index).setSuccess(isConfirmed).build());
+          done.run(Status.OK());
+        };
+    new ReadQuorum(getServerId(), members, respond)
+        .start(PrivateField.REPLICATORS.of(this)::sendHeartbeat);
+  }
+
+  /**
+   * Accepts a snapshot without a download if the log has its last entry, as after lost replies.
+   * JRaft would download it, reject it if it has applied more, and fail at the leader's retry.
+   */
+  @Override
+  public @Nullable Message handleInstallSnapshot(
+      InstallSnapshotRequest request, RpcRequestClosure done) {
+    if (hasLastEntry(request.getMeta())) {
+      return InstallSnapshotResponse.newBuilder()
+          .setTerm(request.getTerm())
+          .setSuccess(true)
+          .build();
+    }
+    return super.handleInstallSnapshot(request, done);
+  }
+
+  private boolean hasLastEntry(SnapshotMeta snapshot) {
+    return getNodeState().isActive()
+        && PrivateField.LOG.of(this).getTerm(snapshot.getLastIncludedIndex())
+            == snapshot.getLastIncludedTerm();
   }
 
   /** JRaft reports no index for a failed or stopped node, which rejects the request anyway. */

@@ -10,15 +10,30 @@ package io.quorate.storage.data.raft.jraft;
  *     or up to eight times as much when the last one is larger than that
  * @param copyIdleTimeoutMs a leader ends the transfer of a snapshot when the follower has requested
  *     nothing for this long
+ * @param stallTimeoutMs a leader restarts the replicator of a follower that has made no progress
+ *     for this long
  */
 public record ReplicaOptions(
-    int electionTimeoutMs, long snapshotAfterLogBytes, int copyIdleTimeoutMs) {
+    int electionTimeoutMs, long snapshotAfterLogBytes, int copyIdleTimeoutMs, long stallTimeoutMs) {
   private static final int MOST_TIMES_LOG = 8;
   private static final int MOST_TIMES_LOG_FOR_CATCH_UP = 32;
   private static final int COPY_IDLE_TIMEOUT_MS = 300_000;
 
+  /** Twice the timeout of a message with entries, after which JRaft resends it by itself. */
+  private static final long MIN_STALL_TIMEOUT_MS = 10_000;
+
+  private static final long MIN_STALL_ELECTION_TIMEOUTS = 4;
+
   public ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) {
     this(electionTimeoutMs, snapshotAfterLogBytes, COPY_IDLE_TIMEOUT_MS);
+  }
+
+  public ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes, int copyIdleTimeoutMs) {
+    this(
+        electionTimeoutMs,
+        snapshotAfterLogBytes,
+        copyIdleTimeoutMs,
+        Math.max(MIN_STALL_TIMEOUT_MS, MIN_STALL_ELECTION_TIMEOUTS * electionTimeoutMs));
   }
 
   public ReplicaOptions {

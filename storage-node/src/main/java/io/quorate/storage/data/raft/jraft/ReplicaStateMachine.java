@@ -60,6 +60,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   // Set once this replica, as leader, has applied an entry of its own term.
   private volatile boolean leading;
   private volatile @Nullable Throwable failure;
+  private volatile boolean loading;
   private volatile long snapshotIndex;
   private volatile long snapshotTerm;
   // Counts data entries only.
@@ -100,6 +101,11 @@ final class ReplicaStateMachine extends StateMachineAdapter {
 
   boolean isLeading() {
     return leading;
+  }
+
+  /** Whether the state machine loads a snapshot, which can take minutes. */
+  boolean isLoading() {
+    return loading;
   }
 
   @Nullable String leaderId() {
@@ -319,6 +325,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
       LOG.error("group {}: the snapshot has no description", groupId);
       return false;
     }
+    loading = true;
     try {
       if (!machine.loadSnapshot(Path.of(reader.getPath()))) {
         LOG.error("group {}: the snapshot at {} is damaged", groupId, meta.getLastIncludedIndex());
@@ -328,6 +335,8 @@ final class ReplicaStateMachine extends StateMachineAdapter {
       LOG.error("group {}: the snapshot was not loaded", groupId, e);
       fail(e);
       return false;
+    } finally {
+      loading = false;
     }
     snapshotIndex = meta.getLastIncludedIndex();
     snapshotTerm = meta.getLastIncludedTerm();

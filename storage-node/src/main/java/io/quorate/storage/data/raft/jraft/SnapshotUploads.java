@@ -42,13 +42,18 @@ final class SnapshotUploads {
     recentUntilNanos = System.nanoTime() + idleTimeoutMs * 1_000_000;
   }
 
+  /** Whether a transfer is open, and its follower reads or loads the snapshot. */
+  boolean isProgressing(String uri) {
+    SnapshotUpload upload = byUri.get(uri);
+    return upload != null && upload.isProgressing(idleTimeoutMs);
+  }
+
   /** Lets an InstallSnapshot call outlast its deadline while its follower makes progress. */
   ReplyHandler whileProgressing(String uri, ReplyHandler call) {
     return new ReplyHandler() {
       @Override
       public boolean isProgressing() {
-        SnapshotUpload upload = byUri.get(uri);
-        return upload != null && upload.isProgressing(idleTimeoutMs);
+        return SnapshotUploads.this.isProgressing(uri);
       }
 
       @Override

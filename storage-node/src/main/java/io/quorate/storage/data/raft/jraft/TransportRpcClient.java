@@ -13,11 +13,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
-import io.quorate.storage.data.raft.transport.RaftTransport;
 import io.quorate.storage.data.raft.transport.ReplyHandler;
 import io.quorate.storage.platform.memory.MemoryAccount;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * under its node lock, and a peer that is down must not stall a leader.
  */
 final class TransportRpcClient implements RpcClient {
-  private final RaftTransport transport;
+  private final PeerNetwork transport;
   private final RequestProcessors processors;
   private final FollowerProgress progress;
   private final SnapshotUploads uploads;
@@ -41,7 +41,6 @@ final class TransportRpcClient implements RpcClient {
   private final ConcurrentMap<String, MemoryAccount> accounts = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, ReplyOrder> orders = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, CommitBatching> commits = new ConcurrentHashMap<>();
-  private final HeartbeatReplies heartbeats = new HeartbeatReplies();
   private volatile @Nullable ReplicatorGroup group;
   private final AtomicBoolean listening = new AtomicBoolean();
 
@@ -52,7 +51,7 @@ final class TransportRpcClient implements RpcClient {
    * @param newAccount opens the account for the unacknowledged messages to a node
    */
   TransportRpcClient(
-      RaftTransport transport,
+      PeerNetwork transport,
       RequestProcessors processors,
       FollowerProgress progress,
       SnapshotUploads uploads,
@@ -148,11 +147,7 @@ final class TransportRpcClient implements RpcClient {
     Message message = (Message) request;
     InvokeCallback observed = callback;
     if (request instanceof AppendEntriesRequest append) {
-      observed =
-          new Observed(
-              nodeId,
-              append,
-              RaftMessage.isHeartbeat(append) ? heartbeats.serialized(callback) : callback);
+      observed = new Observed(nodeId, append, callback);
       CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
       message = batching.of(append, System.nanoTime());
     }
@@ -165,12 +160,13 @@ final class TransportRpcClient implements RpcClient {
         new ReservedCall(memory, append, call)
             .send(
                 isAwaited(nodeId, append),
-                handler -> transport.call(nodeId, type.number(), sent, urgent, handler, timeoutMs));
+                handler -> transport.call(nodeId, type, sent, urgent, handler, timeoutMs));
       } else if (request instanceof InstallSnapshotRequest install) {
+        progress.sentSnapshot(nodeId, install.getUri());
         ReplyHandler handler = uploads.whileProgressing(install.getUri(), call);
-        transport.call(nodeId, type.number(), message, urgent, handler, timeoutMs);
+        transport.call(nodeId, type, message, urgent, handler, timeoutMs);
       } else {
-        transport.call(nodeId, type.number(), message, urgent, call, timeoutMs);
+        transport.call(nodeId, type, message, urgent, call, timeoutMs);
       }
     } catch (IOException e) {
       throw new RemotingException(e.getMessage(), e);
@@ -206,31 +202,37 @@ final class TransportRpcClient implements RpcClient {
     private final String nodeId;
     // The request is not kept, so that its entries can be collected before the reply.
     private final long term;
+    private final long previousIndex;
     private final long lastIndex;
     private final boolean isHeartbeat;
     private final long committedIndex;
     private final long sentNanos;
+    private final Optional<String> lastSnapshot;
     private final InvokeCallback callback;
 
     Observed(String nodeId, AppendEntriesRequest request, InvokeCallback callback) {
       this.nodeId = nodeId;
       this.term = request.getTerm();
-      this.lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
+      this.previousIndex = request.getPrevLogIndex();
+      this.lastIndex = previousIndex + request.getEntriesCount();
       this.isHeartbeat = RaftMessage.isHeartbeat(request);
       this.committedIndex = request.getCommittedIndex();
       this.sentNanos = isHeartbeat ? System.nanoTime() : 0;
+      this.lastSnapshot = progress.lastSnapshot(nodeId);
       this.callback = callback;
+      if (isHeartbeat) {
+        progress.sentHeartbeat(nodeId, sentNanos);
+      }
     }
 
     @Override
     public void complete(@Nullable Object result, @Nullable Throwable error) {
       Object reply = result;
       if (result instanceof AppendEntriesResponse response && !response.hasErrorResponse()) {
-        progress.replied(nodeId, term, response.getSuccess() ? lastIndex : 0);
-        if (isHeartbeat && response.getSuccess()) {
-          // A follower of an earlier version does not say: its log counts as applied.
-          long applied = AppliedIndexField.read(response).orElse(committedIndex);
-          progress.applied(nodeId, term, committedIndex, sentNanos, applied);
+        record(response);
+        if (abandonsSnapshot(response)) {
+          callback.complete(null, new RemotingException("rejected during a snapshot's transfer"));
+          return;
         }
         if (isHeartbeat && progress.takeProbe(nodeId)) {
           // JRaft sends a probe to a follower that rejects a heartbeat.
@@ -238,6 +240,31 @@ final class TransportRpcClient implements RpcClient {
         }
       }
       callback.complete(reply, error);
+    }
+
+    private void record(AppendEntriesResponse response) {
+      if (!response.getSuccess()) {
+        long end = response.hasLastLogIndex() ? response.getLastLogIndex() : Long.MAX_VALUE;
+        progress.rejected(nodeId, term, previousIndex, end);
+        return;
+      }
+      progress.accepted(nodeId, term, lastIndex);
+      if (isHeartbeat) {
+        // A follower of an earlier version does not say: its log counts as applied.
+        long applied = AppliedIndexField.read(response).orElse(committedIndex);
+        progress.applied(nodeId, term, committedIndex, sentNanos, applied);
+      }
+    }
+
+    /**
+     * Whether this is a rejection of a request that was sent before a snapshot. JRaft would drop
+     * the snapshot's transfer, and still wait for it forever. After a failed call, it starts again.
+     */
+    private boolean abandonsSnapshot(AppendEntriesResponse response) {
+      return !isHeartbeat
+          && !response.getSuccess()
+          && response.getTerm() == term
+          && !lastSnapshot.equals(progress.lastSnapshot(nodeId));
     }
 
     @Override

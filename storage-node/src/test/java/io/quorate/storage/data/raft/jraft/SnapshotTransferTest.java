@@ -45,7 +45,10 @@ class SnapshotTransferTest {
   void start() {
     cluster =
         new TestCluster(
-            directory, 1, List.of(G), new ReplicaOptions(800, SNAPSHOT_LOG_BYTES, TIMEOUT_MS));
+            directory,
+            1,
+            List.of(G),
+            new ReplicaOptions(800, SNAPSHOT_LOG_BYTES, TIMEOUT_MS, TIMEOUT_MS));
     leader = cluster.leader(G);
     learner = cluster.startSpare();
     toLeader = cluster.proxy(leader, DELAY_MS);
@@ -89,6 +92,7 @@ class SnapshotTransferTest {
 
     awaitCaughtUp();
     assertThat(toLeader.responseBytes()).isLessThan(5L * MIB / 2);
+    assertThat(replica(leader).followerStalls()).isZero();
   }
 
   @Test
