@@ -244,7 +244,7 @@ final class ReplicaNode extends NodeImpl {
 
   /**
    * Accepts a snapshot without a download if the log has its last entry, as after lost replies.
-   * JRaft would download it, reject it if it has applied more, and fail at the leader's retry.
+   * JRaft would download it, and reject it at each attempt if it has applied more.
    */
   @Override
   public @Nullable Message handleInstallSnapshot(

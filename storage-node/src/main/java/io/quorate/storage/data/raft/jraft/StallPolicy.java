@@ -51,7 +51,7 @@ final class StallPolicy {
       }
       case STALLED -> stalledChecks++;
     }
-    if (stalledChecks < CHECKS_PER_TIMEOUT << restarts) {
+    if (stalledChecks < (CHECKS_PER_TIMEOUT << restarts)) {
       return Action.NONE;
     }
     stalledChecks = 0;

@@ -25,6 +25,7 @@ public final class HostileRuns {
   private static final int ROUNDS = 3;
   private static final int CONCURRENT_RUNS = Integer.getInteger("raft.concurrency", 6);
   private static final List<Integer> FOUNDERS = List.of(3, 3, 3, 3, 4, 5);
+  private static final List<Kind> KINDS = List.of(Kind.values());
   private static final List<Quality> QUALITIES =
       List.of(
           Quality.SOUND,
@@ -99,7 +100,7 @@ public final class HostileRuns {
         done.add(quality);
         group.network.setQuality(quality);
         for (int faults = 1 + plan.nextInt(2); faults > 0; faults--) {
-          Kind kind = Kind.values()[plan.nextInt(Kind.values().length)];
+          Kind kind = KINDS.get(plan.nextInt(KINDS.size()));
           done.add(kind);
           group.serve(30);
           new HostileFaults(group, new Random(plan.nextLong())).inject(kind);

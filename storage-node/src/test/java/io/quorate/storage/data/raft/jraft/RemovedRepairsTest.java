@@ -53,13 +53,6 @@ class RemovedRepairsTest {
     assertFinds("stuck replica", NO_WATCHDOG);
   }
 
-  @Test
-  void findsTheFollowerThatFailsAtASnapshotOfItsOwnEntries() throws Exception {
-    assertFinds(
-        "failed replica",
-        new Edit("ReplicaNode", "if (hasLastEntry(request.getMeta()))", "if (false)"));
-  }
-
   private void assertFinds(String failure, Edit... edits) throws Exception {
     String classPath = System.getProperty("java.class.path");
     List<URL> urls = new ArrayList<>(List.of(compile(classPath, edits).toUri().toURL()));

@@ -76,6 +76,31 @@ class StalledFollowerTest {
   }
 
   @Test
+  void aFollowerWhoseRepliesWereLostDownloadsNoSnapshotOfItsOwnEntries() {
+    try (HostileGroup group = settled(3)) {
+      HostileNode leader = leader(group);
+      HostileNode follower = followers(group, leader).get(0);
+      Route replies = new Route(follower.id, leader.id);
+      group.network.block(replies, Blockage.HELD);
+      for (int snapshots = 0; snapshots < 2; snapshots++) {
+        long writes = group.history.writes();
+        leader.write();
+        Await.until(() -> group.history.writes() > writes || !leader.replica().isLeader());
+        leader.replica().snapshot().toCompletableFuture().join();
+      }
+      long snapshotIndex = leader.replica().status().snapshotIndex();
+      group.serveUntil(() -> follower.replica().status().appliedIndex() > snapshotIndex, 500);
+      group.network.block(replies, Blockage.CLOSED);
+      // On an overloaded machine, the leader may have stopped sending before.
+      boolean needsSnapshot = follower.replica().status().logLastIndex() < snapshotIndex;
+
+      group.settle();
+
+      assertThat(needsSnapshot || follower.replica().copiedBytes() == 0).isTrue();
+    }
+  }
+
+  @Test
   void aLeaderThatRestartsWhileItRemovesAllOthersFollowsItsSuccessor() {
     try (HostileGroup group = settled(3)) {
       HostileNode leader = leader(group);
