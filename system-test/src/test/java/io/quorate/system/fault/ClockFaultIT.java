@@ -3,6 +3,8 @@ package io.quorate.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.Scan;
+import io.quorate.client.ScanRequest;
 import io.quorate.client.TokenStore;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.AuditRequests.GetAuditHead;
@@ -11,6 +13,7 @@ import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.ListBackups;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
 import io.quorate.client.admin.BackupRequests.ScheduleBackups;
+import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.SigningKeyRequests.ListSigningKeys;
@@ -74,6 +77,7 @@ final class ClockFaultIT {
     succeed(call(new CreateBackup("default")));
     call(new ScheduleBackups("default", "* * * * *", null, 1, null, null, null, false, "1h"));
     var keys = call(new ListSigningKeys());
+    readByTimeWithWrongClocks();
     stepEachClock();
     assertThat(backups()).noneMatch(ClockFaultIT::isFuture);
 
@@ -101,6 +105,29 @@ final class ClockFaultIT {
     assertLatest(
         backups().stream().filter(ClockFaultIT::isFuture).findFirst().orElseThrow().backupId(),
         "of-misdated");
+  }
+
+  /** The gateway's error stays within what tokens allow. */
+  private void readByTimeWithWrongClocks() throws Exception {
+    cluster.admin("gw1").makeLeaderOfAllGroups("n1");
+    cluster.clock("n1").set(Duration.ofMillis(1_500));
+    cluster.clock("gw1").set(Duration.ofSeconds(-40));
+    Await.until(
+        "health names both clocks",
+        () ->
+            staff.admin().health().findings().stream()
+                .filter(found -> found.code().equals("clock_skew"))
+                .map(Finding::subject)
+                .toList(),
+        subjects -> subjects.containsAll(List.of("n1", "gateway")));
+
+    Instant began = Instant.now();
+    Scan scan = owner.kv().scan(ScanRequest.prefix(new byte[0]).withBefore(Duration.ofSeconds(1)));
+    assertThat(scan.stream()).isEmpty();
+    assertThat(scan.asOf().orElseThrow()).isBetween(began.minusSeconds(3), Instant.now());
+
+    cluster.clock("n1").set(Duration.ZERO);
+    cluster.clock("gw1").set(Duration.ZERO);
   }
 
   private void stepEachClock() throws Exception {
