@@ -32,6 +32,10 @@ public final class GroupMetrics implements AutoCloseable {
         "1 where a leader is known and was heard from lately",
         g -> g.replica().leaderId() == null ? 0 : 1);
     counter(
+        "quorate_group_follower_stalls",
+        "Times that this leader restarted the replication to a follower that made no progress",
+        g -> g.replica().followerStalls());
+    counter(
         "quorate_group_applied_index", "Last log index applied", g -> position(g).appliedIndex());
     counter(
         "quorate_group_revision",
