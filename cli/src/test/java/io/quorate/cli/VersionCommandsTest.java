@@ -183,7 +183,10 @@ class VersionCommandsTest {
     assertThat(bodies).contains(json("{'key':'k'}"));
     String changes = "{'complete_since':'" + AT + "','items':[%s]}";
     gateway.respond("/v1/changes", json(changes.formatted("")));
-    assertThat(kv("purge --prefix p --yes").code()).isEqualTo(ExitCode.NOT_FOUND);
+    Cli.Result empty = kv("purge --prefix e --yes");
+    assertThat(empty.code()).isZero();
+    assertThat(empty.err()).contains("warning: no key with this prefix");
+    assertThat(bodies).contains(json("{'prefix':'e'}"));
     gateway.respond(
         "/v1/changes",
         json(changes.formatted("{" + BY_KEY + ",'keys':[{'key':'p1','revision':9,'version':0}]}")));

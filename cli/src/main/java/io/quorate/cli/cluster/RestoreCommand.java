@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
@@ -66,7 +67,7 @@ public final class RestoreCommand extends CommandGroup {
         "By default, a tenant's backup is restored into a new tenant, a group's in place, and a",
         "cluster's into a new cluster. The estimated duration assumes a busy cluster. The plan of a",
         "restore in place counts the keys that would change, and names them to the tenant's owners.",
-        "The exit code is 6 if the restore can't run now."
+        "The exit code is 6 if the restore can't run now. A plan for a new cluster only warns then."
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
@@ -101,11 +102,14 @@ public final class RestoreCommand extends CommandGroup {
     } else if (source != null) {
       BackupCommand.warnIfOfAnother(shell, found, "--source", source);
     }
-    return RestorePlanText.print(
-        options,
-        found,
+    RestorePlan plan =
         admin.call(
-            new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix)));
+            new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix));
+    if (plan.kind().equals("new_cluster")) {
+      RestorePlanText.printForAnyCluster(options, found, plan);
+      return ExitCode.OK;
+    }
+    return RestorePlanText.print(options, found, plan);
   }
 
   /** Prints the plan of a restore, which must be of the command's kind. */

@@ -17,17 +17,31 @@ final class RestorePlanText {
 
   /** Returns the exit code, which says whether the restore can run. */
   static int print(ResultOptions options, BackupInfo found, RestorePlan plan) {
+    print(options, found, plan, consequences(plan));
+    return plan.obstacle() == null ? ExitCode.OK : ExitCode.CONFLICT;
+  }
+
+  /** Prints a plan that may be meant for another cluster, where this one's obstacle is none. */
+  static void printForAnyCluster(ResultOptions options, BackupInfo found, RestorePlan plan) {
+    print(options, found, plan, consequences(plan, "warning: a restore into this cluster"));
+  }
+
+  private static void print(
+      ResultOptions options, BackupInfo found, RestorePlan plan, String consequences) {
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     ObjectNode planned = (ObjectNode) JsonOutput.tree(plan);
     // The backup has a member of that name.
     planned.set("restored_tenants", planned.remove("tenants"));
     result.setAll(planned);
-    options.print(result, unused -> text(plan, found) + consequences(plan));
-    return plan.obstacle() == null ? ExitCode.OK : ExitCode.CONFLICT;
+    options.print(result, unused -> text(plan, found) + consequences);
   }
 
   /** The lines about the changed keys and about possible damage, each after a line break. */
   static String consequences(RestorePlan plan) {
+    return consequences(plan, "error: the restore");
+  }
+
+  private static String consequences(RestorePlan plan, String failing) {
     RestoreComparison comparison = plan.comparison();
     return plan.tenants().stream()
             .map(tenant -> "\n  " + line(tenant))
@@ -36,7 +50,7 @@ final class RestorePlanText {
             ? ""
             : "\n" + RestoreChangesText.preview(comparison))
         + (plan.warning() == null ? "" : "\nwarning: " + plan.warning())
-        + (plan.obstacle() == null ? "" : "\nerror: the restore would fail: " + plan.obstacle());
+        + (plan.obstacle() == null ? "" : "\n" + failing + " would fail: " + plan.obstacle());
   }
 
   private static String line(RestoredShards tenant) {

@@ -13,7 +13,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.ScanRequest;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +58,7 @@ final class PurgeCommand extends ResultCommand {
     QuorateClient client = client();
     boolean exists = key == null ? hasCurrentKeys(client, bytes) : isCurrent(client, bytes);
     if (key == null && !exists && !mayHaveVersions(client, bytes)) {
-      throw CliException.notFound(
-          "no key with this prefix has versions, so nothing was purged; check the prefix");
+      shell.say("warning: no key with this prefix has versions; check the prefix");
     }
     String stays =
         key == null
@@ -110,7 +108,7 @@ final class PurgeCommand extends ResultCommand {
     return client.kv().scan(ScanRequest.prefix(prefix).withKeysOnly(true).withLimit(1)).hasNext();
   }
 
-  /** A check that is incomplete must not keep a secret from being purged. */
+  /** This serves only a warning, so its failure must not keep a secret from being purged. */
   private boolean mayHaveVersions(QuorateClient client, byte[] prefix) {
     try {
       return client
@@ -118,9 +116,6 @@ final class PurgeCommand extends ResultCommand {
           .changes(prefix, false, null, 1)
           .anyMatch(page -> page.isPartial() || !page.items().isEmpty());
     } catch (QuorateException e) {
-      if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.UNAVAILABLE) {
-        throw e;
-      }
       shell.say(
           "No current key has this prefix, so check it. Deleted keys can't be listed: "
               + e.detail());

@@ -110,7 +110,7 @@ final class GroupBackupIT {
         List.of(
             "plan " + ofGroup + future,
             "in-place " + ofGroup + " g2 --dry-run" + future,
-            "plan " + backUp("--cluster"))) {
+            "cluster " + backUp("--cluster") + " --dry-run")) {
       Command.Ended plan = attempt("system", "restore " + command);
       assertThat(plan.out()).contains("the restore would fail");
       assertThat(plan.exitCode()).as(command).isEqualTo(6);
