@@ -12,6 +12,7 @@ import io.quorate.proto.op.Refusals;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
+import java.util.regex.Pattern;
 
 /**
  * Conditional requests (RFC 9110 §13). If-Modified-Since and If-Unmodified-Since are ignored, as
@@ -22,6 +23,9 @@ final class Preconditions {
   private static final String IF_NONE_MATCH = "If-None-Match";
   private static final String FOREIGN_TAG =
       " has a tag that is not a revision; if a proxy rewrites the ETag, send only its number";
+
+  /** A revision with a suffix, such as {@code "41-gzip"}. */
+  private static final Pattern REWRITTEN_TAG = Pattern.compile("(^|[ ,/])\"[0-9]++[^\"]");
 
   /** The result of evaluating a GET's preconditions against an existing record. */
   enum Verdict {
@@ -92,11 +96,11 @@ final class Preconditions {
   }
 
   /**
-   * Rejects a long poll whose tag matches no revision: it would return at once, and its client's
-   * loop would spin.
+   * Rejects a long poll whose tag a proxy has rewritten: it would return at once, and its client's
+   * loop would spin. Other foreign tags are placeholders, which only a first poll sends.
    */
   static void checkPoll(MultiMap headers) {
-    if (hasForeignTag(headers, IF_NONE_MATCH)) {
+    if (headers.getAll(IF_NONE_MATCH).stream().anyMatch(REWRITTEN_TAG.asPredicate())) {
       throw invalid(IF_NONE_MATCH, IF_NONE_MATCH + FOREIGN_TAG);
     }
   }

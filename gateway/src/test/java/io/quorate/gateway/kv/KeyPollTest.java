@@ -54,6 +54,14 @@ final class KeyPollTest {
   }
 
   @Test
+  void aFirstPollCanSendAPlaceholderAsItsTag() {
+    put("1");
+    for (String tag : new String[] {"\"\"", "\"none\"", "\"-1\""}) {
+      assertThat(get("20s", "If-None-Match: " + tag).status()).as(tag).isEqualTo(200);
+    }
+  }
+
+  @Test
   void aPutEndsTheWait() throws Exception {
     CompletableFuture<Answer> poll =
         waiting(EdgeFixture.READER, "If-None-Match: \"" + put("1") + '"');
