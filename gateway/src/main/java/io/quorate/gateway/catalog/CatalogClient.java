@@ -3,6 +3,7 @@ package io.quorate.gateway.catalog;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.gateway.catalog.CatalogCalls.Asked;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
@@ -16,7 +17,6 @@ import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
@@ -36,7 +36,6 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.op.Limits;
@@ -44,23 +43,17 @@ import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
- * Reads and changes the catalog at its leader, with a retry at the next replica when a node is
- * down, stalled or not the leader. A change is retried only if it was certainly not applied.
- * Nothing is cached, so the next lookup sees a disabled user. One per event loop.
+ * Reads and changes the catalog at its leader, which {@link CatalogCalls} finds. Nothing is cached,
+ * so the next lookup sees a disabled user. One per event loop.
  */
 public final class CatalogClient {
-  private static final long READ_TIMEOUT_MS = 1_000;
   private static final long CHANGE_TIMEOUT_MS = 10_000;
   private static final long SIGN_IN_TIMEOUT_MS = 2_000;
 
@@ -70,43 +63,25 @@ public final class CatalogClient {
   /** Above the time after which the nodes return an incomplete preview. */
   private static final long PREVIEW_TIMEOUT_MS = 7_000;
 
-  /** How long a read is retried, so that it finds a leader that has moved during its first pass. */
-  private static final long TRANSFER_MS = 300;
-
-  private static final long ELECTION_PAUSE_MS = 100;
-
   private static final long SHOWN_WITHIN_MS = 2_000;
   private static final long SHOWN_CHECK_MS = 5;
 
   private static final int MAX_LISTED = 1_000;
 
-  /** The errors of a replica that is down, stalled or not the leader. */
-  private static final Set<ErrorCode> NO_SERVICE =
-      Set.of(
-          ErrorCode.NOT_LEADER,
-          ErrorCode.UNAVAILABLE,
-          ErrorCode.NODE_UNREACHABLE,
-          ErrorCode.REPLICA_FAILED,
-          ErrorCode.OUTCOME_UNKNOWN,
-          ErrorCode.DEADLINE_EXCEEDED);
-
   private final NodeClient nodes;
   private final CatalogSource catalogs;
-  private final long patienceMs;
-
-  /** The replica that replied last, usually the leader; it is tried first. */
-  private String preferred = "";
+  private final CatalogCalls calls;
 
   /**
    * Creates a client that calls the catalog's replicas.
    *
-   * @param patienceMs how long a sign-in, change or backup request is retried while the catalog
-   *     elects a leader; at least the timeout of key requests
+   * @param patienceMs how long a request waits for the catalog's leader; at least the timeout of
+   *     key requests
    */
   public CatalogClient(NodeClient nodes, CatalogSource catalogs, long patienceMs) {
     this.nodes = nodes;
     this.catalogs = catalogs;
-    this.patienceMs = patienceMs;
+    this.calls = new CatalogCalls(nodes, catalogs, patienceMs);
   }
 
   /**
@@ -117,20 +92,19 @@ public final class CatalogClient {
   public Future<Optional<UserRecord>> user(String tenant, String username) {
     LookupUserRequest request =
         LookupUserRequest.newBuilder().setTenant(tenant).setUsername(username).build();
-    return ask(new Asked<>(Methods.CATALOG_LOOKUP_USER, request, READ_TIMEOUT_MS, true))
+    return calls
+        .read(Methods.CATALOG_LOOKUP_USER, request)
         .map(Optional::of)
         .recover(Problems.on(ErrorCode.NOT_FOUND, Future.succeededFuture(Optional.empty())));
   }
 
-  /** Looks up an API key for a sign-in. Unlike {@link #get}, it waits for a leader election. */
   public Future<Optional<ApiKeyRecord>> apiKey(int tenantId, String keyId) {
-    String name = CatalogKeys.apiKey(tenantId, keyId);
-    return lookUp(name).map(page -> find(page, name, ApiKeyRecord.parser()));
+    return get(CatalogKeys.apiKey(tenantId, keyId), ApiKeyRecord.parser());
   }
 
-  /** Looks up a user's first session whose id has a prefix. It waits for a leader election. */
+  /** Looks up a user's first session whose id has a prefix. */
   public Future<Optional<SessionRecord>> session(int tenantId, String username, String idPrefix) {
-    return lookUp(CatalogKeys.session(tenantId, username, idPrefix))
+    return list(CatalogKeys.session(tenantId, username, idPrefix), "", 1)
         .map(
             page ->
                 page.getRowsList().stream()
@@ -138,15 +112,20 @@ public final class CatalogClient {
                     .map(row -> parse(row, SessionRecord.parser())));
   }
 
-  private Future<ListCatalogResponse> lookUp(String prefix) {
-    ListCatalogRequest request =
-        ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(1).build();
-    return ask(new Asked<>(Methods.CATALOG_LIST, request, READ_TIMEOUT_MS, true));
+  /** Checks whether the catalog has a leader now, without waiting for one. */
+  public Future<?> ping() {
+    return pollRecords(CatalogKeys.CLUSTER);
+  }
+
+  private Future<ListCatalogResponse> pollRecords(String prefix) {
+    return calls.poll(
+        Methods.CATALOG_LIST,
+        ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(MAX_LISTED).build());
   }
 
   /** Lists records by name prefix; see {@link CatalogKeys}. */
   public Future<ListCatalogResponse> list(String prefix, String after, int limit) {
-    return read(
+    return calls.read(
         Methods.CATALOG_LIST,
         ListCatalogRequest.newBuilder().setPrefix(prefix).setAfter(after).setLimit(limit).build());
   }
@@ -193,7 +172,8 @@ public final class CatalogClient {
 
   /** Starts or renews a session. This is safe to repeat, so it is retried at the next node. */
   public Future<CatalogChanged> signIn(Actor actor, IdentityChange change) {
-    return ask(new Asked<>(Methods.CATALOG_CHANGE, of(actor, change), SIGN_IN_TIMEOUT_MS, true));
+    return calls.ask(
+        new Asked<>(Methods.CATALOG_CHANGE, of(actor, change), SIGN_IN_TIMEOUT_MS, true));
   }
 
   private static CatalogChange of(Actor actor, IdentityChange change) {
@@ -211,23 +191,25 @@ public final class CatalogClient {
 
   /** Reports the demand of this gateway's tenants, and returns their rate limit shares. */
   public Future<ShareReply> share(ShareRequest request) {
-    return read(Methods.RATES_SHARE, request);
+    return calls.poll(Methods.RATES_SHARE, request);
   }
 
   /** Returns the autopilot's state, and a forecast of up to so many steps. */
   public Future<AutopilotReply> autopilot(int maxSteps) {
-    return read(
+    return calls.read(
         Methods.NODE_AUTOPILOT, AutopilotRequest.newBuilder().setMaxSteps(maxSteps).build());
   }
 
   /** Returns a tenant's traffic over all gateways. */
   public Future<TrafficReply> traffic(int tenantId) {
-    return read(Methods.RATES_TRAFFIC, TrafficRequest.newBuilder().setTenantId(tenantId).build());
+    return calls.read(
+        Methods.RATES_TRAFFIC, TrafficRequest.newBuilder().setTenantId(tenantId).build());
   }
 
   /** Returns a tenant's storage usage over all groups. */
   public Future<UsageTotals> usage(int tenantId) {
-    return read(Methods.USAGE_GET, TenantUsageRequest.newBuilder().setTenantId(tenantId).build());
+    return calls.read(
+        Methods.USAGE_GET, TenantUsageRequest.newBuilder().setTenantId(tenantId).build());
   }
 
   /**
@@ -254,7 +236,8 @@ public final class CatalogClient {
     boolean repeatable = !method.equals(Methods.NODE_VERIFY_BACKUP);
     long timeoutMs = repeatable ? BACKUP_TIMEOUT_MS : Limits.MAX_FULL_PASS_SECONDS * 1_000L;
     Asked<BackupRequest, BackupList> asked = new Asked<>(method, request, timeoutMs, repeatable);
-    return ask(asked)
+    return calls
+        .ask(asked)
         .recover(
             failure -> atOtherNodes(asked, failure, catalogs.current().getNodesList().iterator()))
         .map(CatalogClient::parse);
@@ -262,7 +245,7 @@ public final class CatalogClient {
 
   /** Compares a backup with the current keys. That is costly, so a timeout is not retried. */
   public Future<RestoreDifferences> previewRestore(PreviewRestoreRequest request) {
-    return atEachReplica(
+    return calls.atEachReplica(
         new Asked<>(Methods.NODE_PREVIEW_RESTORE, request, PREVIEW_TIMEOUT_MS, false));
   }
 
@@ -311,7 +294,7 @@ public final class CatalogClient {
   public Future<CatalogChanged> dryRun(Actor actor, CatalogChange.Builder change) {
     CatalogChange request =
         CatalogChange.newBuilder().setActor(actor).setDryRun(change.setActor(actor)).build();
-    return ask(new Asked<>(Methods.CATALOG_CHANGE, request, READ_TIMEOUT_MS, true));
+    return calls.read(Methods.CATALOG_CHANGE, request);
   }
 
   /**
@@ -332,7 +315,7 @@ public final class CatalogClient {
 
   /** The highest revision among the records with this name prefix. */
   private Future<Long> newest(String prefix) {
-    return list(prefix, "", MAX_LISTED)
+    return pollRecords(prefix)
         .map(
             page ->
                 page.getRowsList().stream()
@@ -377,93 +360,7 @@ public final class CatalogClient {
             .build());
   }
 
-  /**
-   * A request with its timeout and retry policy.
-   *
-   * @param repeatable whether it may be retried after an unknown outcome
-   */
-  private record Asked<Q, R>(Method<Q, R> method, Q request, long timeoutMs, boolean repeatable) {}
-
-  private <Q, R> Future<R> read(Method<Q, R> method, Q request) {
-    return ask(
-        new Asked<>(method, request, READ_TIMEOUT_MS, true),
-        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(patienceMs, TRANSFER_MS)));
-  }
-
   private Future<CatalogChanged> once(CatalogChange change) {
-    return ask(new Asked<>(Methods.CATALOG_CHANGE, change, CHANGE_TIMEOUT_MS, false));
-  }
-
-  /** Retries while the catalog has no leader, so that callers see no error from an election. */
-  private <Q, R> Future<R> ask(Asked<Q, R> asked) {
-    return ask(asked, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs));
-  }
-
-  private <Q, R> Future<R> ask(Asked<Q, R> asked, long patientUntilNanos) {
-    Context context = Vertx.currentContext();
-    return atEachReplica(asked)
-        .recover(
-            failure ->
-                context != null
-                        && (Problems.codeOf(failure) == ErrorCode.UNAVAILABLE
-                            || Problems.codeOf(failure) == ErrorCode.OVERLOADED)
-                        && System.nanoTime() - patientUntilNanos < 0
-                    ? context
-                        .owner()
-                        .timer(ELECTION_PAUSE_MS, TimeUnit.MILLISECONDS)
-                        .compose(over -> ask(asked, patientUntilNanos))
-                    : Future.failedFuture(failure));
-  }
-
-  /**
-   * Makes one pass over the replicas. Its order is fixed, since concurrent requests change the
-   * preferred one.
-   */
-  private <Q, R> Future<R> atEachReplica(Asked<Q, R> asked) {
-    List<String> replicas = new ArrayList<>(metaReplicas());
-    Collections.rotate(replicas, -Math.max(0, replicas.indexOf(preferred)));
-    return atNext(asked, replicas.iterator(), new ArrayList<>());
-  }
-
-  /** The error of a node that has rejected the request itself, or else why each replica failed. */
-  private static Throwable summary(List<Throwable> failures) {
-    return failures.stream()
-        .filter(failure -> !NO_SERVICE.contains(Problems.codeOf(failure)))
-        .findFirst()
-        .orElseGet(
-            () ->
-                ErrorCode.UNAVAILABLE.error(
-                    "no storage node serves the catalog to this gateway (%s); retry later"
-                        .formatted(
-                            failures.stream()
-                                .map(failure -> Problems.codeOf(failure).code())
-                                .distinct()
-                                .collect(Collectors.joining(", ")))));
-  }
-
-  private <Q, R> Future<R> atNext(
-      Asked<Q, R> asked, Iterator<String> replicas, List<Throwable> failures) {
-    if (!replicas.hasNext()) {
-      return Future.failedFuture(summary(failures));
-    }
-    String nodeId = replicas.next();
-    return nodes
-        .call(nodeId, asked.method(), asked.request(), asked.timeoutMs())
-        .onSuccess(answer -> preferred = nodeId)
-        .recover(
-            failure -> {
-              ErrorCode code = Problems.codeOf(failure);
-              boolean mayHaveBegun =
-                  code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.DEADLINE_EXCEEDED;
-              boolean another = mayHaveBegun ? asked.repeatable() : code.retryable();
-              failures.add(failure);
-              return another ? atNext(asked, replicas, failures) : Future.failedFuture(failure);
-            });
-  }
-
-  private List<String> metaReplicas() {
-    return Memberships.group(catalogs.current(), CatalogKeys.GROUP)
-        .<List<String>>map(GroupRecord::getReplicasList)
-        .orElse(List.of());
+    return calls.ask(new Asked<>(Methods.CATALOG_CHANGE, change, CHANGE_TIMEOUT_MS, false));
   }
 }

@@ -20,7 +20,6 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.gateway.upstream.NodeDirectory;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.audit.RangeDeletionJournal;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.clock.ClockPoll;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.guard.PortGuard;
@@ -277,7 +276,7 @@ final class GatewayVerticle extends VerticleBase {
   private void checkCatalog(CatalogClient client, boolean wasReached) {
     Future<?> reply =
         shared.catalog().loaded()
-            ? etcdOpened().compose(open -> client.list(CatalogKeys.CLUSTER, "", 1))
+            ? etcdOpened().compose(open -> client.ping())
             : Future.failedFuture("no catalog yet");
     reply.onComplete(
         done -> {
