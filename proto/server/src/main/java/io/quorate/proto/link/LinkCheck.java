@@ -1,6 +1,8 @@
 package io.quorate.proto.link;
 
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.tls.CertificateFault;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -10,10 +12,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
-import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 
 /**
  * Checks whether a node responds, directly or through a relay. It calls a method that no version
@@ -34,12 +33,19 @@ record LinkCheck(HttpClient client, String clusterKey) {
         .expecting(response -> response.headers().contains(Relays.HEADER));
   }
 
-  /** Whether a relay may bypass a failure. It must not bypass a rejected certificate. */
+  /**
+   * Whether a relay may bypass a failure. It must not hide a rejected certificate. Vert.x reports
+   * every failed handshake as a TLS error, also that of a dropped connection, so the root cause
+   * decides.
+   */
   static boolean isNetworkFailure(Throwable failure) {
-    return failure instanceof ConnectException
-        || failure instanceof NoRouteToHostException
-        || failure instanceof UnknownHostException
-        || failure instanceof TimeoutException;
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    boolean isTlsError =
+        root instanceof SSLException && !(root instanceof SslHandshakeTimeoutException);
+    return !isTlsError && CertificateFault.of(failure).isEmpty();
   }
 
   private Future<HttpClientRequest> open(SocketAddress node) {
