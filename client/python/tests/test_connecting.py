@@ -21,14 +21,32 @@ def test_an_invalid_token_is_not_quoted(scripted):
     assert "secret" not in str(raised.value)
 
 
-def test_only_the_given_authority_is_trusted(scripted, tmp_path, monkeypatch):
+@pytest.fixture
+def tls(tmp_path):
+    """A server's context, whose certificate is in the file `ca`."""
     command = (
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca"
         " -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
     )
     subprocess.run(command.split(), cwd=tmp_path, check=True)
-    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    tls.load_cert_chain(tmp_path / "ca", tmp_path / "key")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "ca", tmp_path / "key")
+    return context
+
+
+def test_a_rejected_certificate_is_not_retried(scripted, tls, monkeypatch):
+    monkeypatch.setattr("time.sleep", lambda _: pytest.fail("the call was retried"))
+    with pytest.raises(quorate.UnavailableError, match="certificate of https://"):
+        scripted(reply(1), tls=tls).client().increment("n")
+
+
+def test_another_gateway_is_tried_after_a_rejected_certificate(scripted, tls):
+    urls = [scripted(tls=tls).url, scripted(reply(1)).url]
+    with quorate.Client(urls, "token") as client:
+        assert client.increment("n") == 1
+
+
+def test_only_the_given_authority_is_trusted(scripted, tls, tmp_path, monkeypatch):
     gateway = scripted(reply(1), tls=tls)
     with pytest.raises(quorate.UnavailableError):
         gateway.client(timeout=0.5).increment("n")

@@ -33,6 +33,9 @@ class Gateways:
             else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         )
 
+    def __len__(self) -> int:
+        return len(self._urls)
+
     def failed(self, url: str) -> None:
         """Changes to the next gateway, unless another call has already done so."""
         if self.current == url:

@@ -3,6 +3,7 @@
 import itertools
 import json
 import math
+import ssl
 import time
 import uuid
 from collections.abc import Callable, Mapping
@@ -66,14 +67,17 @@ class Transport:
         deadline = time.monotonic() + self.timeout + request.poll_seconds
         last_start = deadline - min(_MAX_RESERVE_SECONDS, self.timeout / 10)
         failures = itertools.count()
+        gateways = len(self.gateways)
         unknown = False
+        untrusted: set[str] = set()
         last_resend = math.inf
         while True:
             if request.idempotency_key and not unknown:
                 last_resend = now() + _MAX_RESEND_SECONDS
             retry_after = 0.0
+            url = self.gateways.current
             try:
-                response = self._attempt(request, deadline)
+                response = self._attempt(request, url, deadline)
                 if response.is_success:
                     with decoding():
                         return decode(response)
@@ -82,7 +86,10 @@ class Transport:
             except QuorateError as error:
                 unknown = unknown or may_be_applied(error)
                 delay = max(retry_after, backoff(next(failures), _MAX_DELAY_SECONDS))
-                if isinstance(error, UnavailableError) and time.monotonic() + delay < last_start:
+                if _rejects_certificate(error):
+                    untrusted.add(url)
+                may_pass = isinstance(error, UnavailableError) and len(untrusted) < gateways
+                if may_pass and time.monotonic() + delay < last_start:
                     time.sleep(delay)
                     # A process that was paused must not write long after its deadline.
                     if time.monotonic() < deadline and not (unknown and now() > last_resend):
@@ -91,8 +98,7 @@ class Transport:
                     raise unknown_outcome(error, request.idempotency_key) from error
                 raise
 
-    def _attempt(self, request: Request, deadline: float) -> httpx.Response:
-        url = self.gateways.current
+    def _attempt(self, request: Request, url: str, deadline: float) -> httpx.Response:
         # Half of the timeout is kept for another gateway, in case this one is silent.
         seconds = min(deadline - time.monotonic(), self.timeout / 2 + request.poll_seconds)
         try:
@@ -106,6 +112,9 @@ class Transport:
             raise QuorateError("invalid_argument", f"invalid request: {cause}") from cause
         except httpx.RequestError as cause:
             self.gateways.failed(url)
+            if _rejects_certificate(cause):
+                detail = f"the certificate of {url} was rejected: {cause}"
+                raise UnavailableError("unavailable", detail) from cause
             if isinstance(cause, _NOT_SENT):
                 raise UnavailableError("unavailable", f"can't connect to {url}: {cause}") from cause
             raise UnavailableError("no_response", f"no response from {url}: {cause}") from cause
@@ -137,6 +146,17 @@ class Transport:
         except Exception as cause:
             # The application's function can fail between two attempts, or on a library's thread.
             raise AuthenticationError("unauthenticated", f"no usable token: {cause}") from cause
+
+
+def _rejects_certificate(error: BaseException | None) -> bool:
+    """Whether this client has rejected a gateway's certificate, which a retry does not change."""
+    if isinstance(error, QuorateError):
+        error = error.__cause__
+    # httpx chains the error of httpcore, whose argument is that of the TLS library.
+    origin = error.__cause__ if isinstance(error, httpx.ConnectError) else None
+    return origin is not None and any(
+        isinstance(reason, ssl.SSLCertVerificationError) for reason in origin.args
+    )
 
 
 def _header(name: str, value: str) -> str:

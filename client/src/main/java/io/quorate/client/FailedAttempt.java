@@ -128,7 +128,11 @@ record FailedAttempt(
     return ErrorCode.OUTCOME_UNKNOWN.error(message, cause);
   }
 
+  /** A certificate that was rejected would be rejected again. */
   boolean mayRepeat(HttpCall.Effect effect) {
+    if (CertificateFault.of(error).isPresent()) {
+      return false;
+    }
     return switch (effect) {
       case NONE -> error.code().retryable();
       case NOT_IDEMPOTENT -> error.code().retryable() && !applied;

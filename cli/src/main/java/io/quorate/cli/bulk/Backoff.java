@@ -1,6 +1,7 @@
 package io.quorate.cli.bulk;
 
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.tls.CertificateFault;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ final class Backoff {
       try {
         return request.get();
       } catch (QuorateException e) {
-        if (!e.code().isTransient()) {
+        if (!e.code().isTransient() || CertificateFault.of(e).isPresent()) {
           throw e;
         }
         pause(e);

@@ -13,6 +13,7 @@ import io.quorate.cli.certs.CertificateKind;
 import io.quorate.cli.fake.FakeGateway;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,8 @@ final class TlsErrorsTest {
             .sslProvider(SslProvider.JDK)
             .build();
 
+    Path records =
+        Files.writeString(home.resolve("keys.jsonl"), "{\"key\":\"a\",\"value\":\"b\"}\n");
     try (FakeGateway gateway = FakeGateway.withTls(((JdkSslContext) tls).context())) {
       Cli cli = Cli.signedIn(home, gateway);
       if (!trusted.equals("none")) {
@@ -55,12 +58,14 @@ final class TlsErrorsTest {
       for (Cli.Result result :
           List.of(
               cli.runWith("secret".getBytes(StandardCharsets.UTF_8), "login", "--password-stdin"),
-              cli.run("kv", "put", "a", "b"))) {
+              cli.run("kv", "put", "a", "b"),
+              cli.run("kv", "import", records.toString(), "--retry-for", "3"))) {
         assertThat(result.err())
             .contains("the certificate of " + gateway.url() + " " + fault, remedy)
             .doesNotContain("PKIX", "Is the cluster running");
         assertThat(result.code()).isEqualTo(ExitCode.UNAVAILABLE);
       }
+      assertThat(gateway.handshakes()).as("one for each command").isEqualTo(3);
     }
   }
 }

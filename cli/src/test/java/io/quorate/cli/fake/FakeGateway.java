@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,6 +46,7 @@ public final class FakeGateway implements AutoCloseable {
   private final FakeQueues queues = new FakeQueues(leases);
   private final FakePages pages = new FakePages(store);
   private final FakeBulk bulk = new FakeBulk(store);
+  private volatile AtomicInteger handshakes = new AtomicInteger();
   private volatile boolean hasBulk;
   private volatile String dataIdMember = "";
   private volatile IntPredicate losesResponse = number -> false;
@@ -77,8 +80,23 @@ public final class FakeGateway implements AutoCloseable {
 
   public static FakeGateway withTls(SSLContext tls) throws IOException {
     HttpsServer https = HttpsServer.create();
-    https.setHttpsConfigurator(new HttpsConfigurator(tls));
-    return new FakeGateway(https);
+    AtomicInteger handshakes = new AtomicInteger();
+    https.setHttpsConfigurator(
+        new HttpsConfigurator(tls) {
+          @Override
+          public void configure(HttpsParameters connection) {
+            handshakes.incrementAndGet();
+            super.configure(connection);
+          }
+        });
+    FakeGateway gateway = new FakeGateway(https);
+    gateway.handshakes = handshakes;
+    return gateway;
+  }
+
+  /** The number of TLS handshakes that clients have begun. */
+  public int handshakes() {
+    return handshakes.get();
   }
 
   private FakeGateway(HttpServer unbound) throws IOException {
