@@ -2,7 +2,7 @@
 // Access control of a tenant: users, grants of issuers, custom roles, API keys and sessions.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
+import { ifMatchKnown, request } from '../api/api.js';
 import { quoted } from '../api/commands.js';
 import { withName } from '../api/names.js';
 import { grantText } from '../api/rights.js';
@@ -161,6 +161,7 @@ class Access extends Page {
         `user update ${user.username} --role ROLE${this.of()}`,
         {
           done: `Roles of ${user.username} saved`,
+          headers: ifMatchKnown(user.etag),
           body: {},
           fields: [rolesField(this.tenant, this.roles, user.roles)],
           warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
@@ -180,7 +181,7 @@ class Access extends Page {
       return button('Password of', () => this.dispatchEvent(new Event('change-password', { bubbles: true })));
     }
     const turn = user.disabled ? 'Enable' : 'Disable';
-    const turning = button(turn, () => this.setDisabled(user.username, !user.disabled));
+    const turning = button(turn, () => this.setDisabled(user.username, !user.disabled, user.etag));
     if (isExternal(user.username)) return turning;
     const reset = () =>
       this.open(
@@ -202,15 +203,19 @@ class Access extends Page {
           'DELETE',
           this.path(path),
           `user delete ${user.username}${this.of()}`,
-          { done: `User ${user.username} deleted`, word: user.username },
+          { done: `User ${user.username} deleted`, word: user.username, headers: ifMatchKnown(user.etag) },
         ),
       );
     return html`${button('Roles of', () => this.changeUser(user))}
     ${user.service_account ? nothing : button('Password of', reset)} ${turning} ${button('Delete', remove)}`;
   }
 
-  /** @param {string} username @param {boolean} disabled */
-  setDisabled(username, disabled) {
+  /**
+   * A user is disabled whatever has changed, but enabled only with the rights that the page shows.
+   * @param {string} username @param {boolean} disabled @param {string | null} [etag]
+   */
+  setDisabled(username, disabled, etag) {
+    const headers = disabled ? {} : ifMatchKnown(etag);
     const turn = disabled ? 'Disable' : 'Enable';
     const copies = isExternal(username) ? '' : COPIES;
     this.open(
@@ -222,7 +227,7 @@ class Access extends Page {
         'PATCH',
         this.path(`users/${encodeURIComponent(username)}`),
         `user ${turn.toLowerCase()} ${quoted(username)}${this.of()}`,
-        { done: `User ${username} ${turn.toLowerCase()}d`, body: { disabled } },
+        { done: `User ${username} ${turn.toLowerCase()}d`, body: { disabled }, headers },
       ),
     );
   }
@@ -254,7 +259,7 @@ class Access extends Page {
   }
 
   /** @param {Role} role */
-  editRole({ name, grants }) {
+  editRole({ name, grants, etag }) {
     this.open(
       plainAction(
         `Edit the role ${name}`,
@@ -262,13 +267,19 @@ class Access extends Page {
         'PUT',
         this.path(`roles/${encodeURIComponent(name)}`),
         `role update ${name} --read PREFIX${this.of()}`,
-        { done: `Role ${name} saved`, body: {}, act: 'Save the role', fields: [grantsField(grants)] },
+        {
+          done: `Role ${name} saved`,
+          headers: ifMatchKnown(etag),
+          body: {},
+          act: 'Save the role',
+          fields: [grantsField(grants)],
+        },
       ),
     );
   }
 
   /** @param {Role} role */
-  deleteRole({ name }) {
+  deleteRole({ name, etag }) {
     this.open(
       plainAction(
         `Delete ${name}`,
@@ -276,7 +287,7 @@ class Access extends Page {
         'DELETE',
         this.path(`roles/${encodeURIComponent(name)}`),
         `role delete ${name}${this.of()}`,
-        { done: `Role ${name} deleted` },
+        { done: `Role ${name} deleted`, headers: ifMatchKnown(etag) },
       ),
     );
   }

@@ -1,7 +1,7 @@
 // @ts-check
 // The dialog that creates an API key, for an existing user or together with a new service account.
 
-import { request } from '../api/api.js';
+import { ifMatchKnown, request } from '../api/api.js';
 import { curl, quoted } from '../api/commands.js';
 
 /** Not the name of any user who can have a key. */
@@ -37,6 +37,9 @@ function bodies({ name = 'NAME', username = 'USER', account = 'ACCOUNT', roles =
   };
 }
 
+/** @param {unknown} user a response */
+const etagOf = (user) => /** @type {Api['User']} */ (user).etag;
+
 /**
  * @param {{path: (path: string) => string, of: () => string, load: () => Promise<void>}} page
  * @param {Api['User'][]} users those who can have a key
@@ -46,6 +49,8 @@ function bodies({ name = 'NAME', username = 'USER', account = 'ACCOUNT', roles =
 export function createKeyAction(page, users, rolesField) {
   /** The account of an attempt whose key was rejected, which the next attempt must not create again. */
   let created = '';
+  /** @type {string | null | undefined} */
+  let etag;
   return {
     title: 'Create an API key',
     act: 'Create an API key',
@@ -75,9 +80,10 @@ export function createKeyAction(page, users, rolesField) {
     send: async (members) => {
       const { account, key } = bodies(members);
       if (account?.username === created) {
-        await request('PATCH', page.path(`users/${encodeURIComponent(created)}`), { roles: account.roles });
+        const path = page.path(`users/${encodeURIComponent(created)}`);
+        etag = etagOf(await request('PATCH', path, { roles: account.roles }, ifMatchKnown(etag)));
       } else if (account) {
-        await request('POST', page.path('users'), account);
+        etag = etagOf(await request('POST', page.path('users'), account));
         created = account.username;
         await page.load();
       }

@@ -2,7 +2,7 @@
 // How clients of etcd's API reach a tenant, and the authorities whose certificates sign in to it.
 
 import { html, nothing } from '../vendor/lit/index.js';
-import { request } from '../api/api.js';
+import { asApiError, ifMatchKnown, request } from '../api/api.js';
 import { curl } from '../api/commands.js';
 import { plainAction } from '../components/actions.js';
 import { dateTime } from '../components/format.js';
@@ -13,6 +13,8 @@ import { copyButton, table } from '../components/parts.js';
  * @typedef {Api['ClientCa']} ClientCa
  * @typedef {Api['EtcdAccess']} EtcdAccess
  */
+
+const MAX_ATTEMPTS = 5;
 
 /** @param {ClientCa[]} authorities @param {ClientCa} [removed] */
 const pemWithout = (authorities, removed) =>
@@ -64,12 +66,26 @@ class Etcd extends Page {
   }
 
   /**
-   * The request replaces all authorities, so it starts from the current ones instead of those on the page.
+   * The request replaces all authorities, so it starts from the current ones instead of those on the page. It starts
+   * again if another request comes between.
    * @param {(current: ClientCa[]) => string} pemOf @param {object} [others]
    */
   async replaceAuthorities(pemOf, others) {
-    const pem = pemOf((await request('GET', this.path('etcd'))).client_cas);
-    return request('PUT', this.path('etcd/client-cas'), { ...others, ...(pem ? { pem } : {}) });
+    for (let attempt = 1; ; attempt++) {
+      const { client_cas: current, etag } = await request('GET', this.path('etcd'));
+      const pem = pemOf(current);
+      const body = { ...others, ...(pem ? { pem } : {}) };
+      try {
+        return await request('PUT', this.path('etcd/client-cas'), body, ifMatchKnown(etag));
+      } catch (failure) {
+        if (asApiError(failure).status !== 412 || attempt === MAX_ATTEMPTS) throw failure;
+      }
+    }
+  }
+
+  /** For the `curl` commands, which list the authorities that the page shows. */
+  condition() {
+    return ifMatchKnown(this.access?.etag);
   }
 
   /** @param {ClientCa[]} present */
@@ -102,7 +118,7 @@ class Etcd extends Page {
           ],
           commands: {
             cli: `quorate etcd trust --add FILE${this.of()}`,
-            curl: curl('PUT', this.path('etcd/client-cas'), { pem: `${pemWithout(present)}PEM` }),
+            curl: curl('PUT', this.path('etcd/client-cas'), { pem: `${pemWithout(present)}PEM` }, this.condition()),
           },
           send: ({ pem, ...others }) => this.replaceAuthorities((current) => pemWithout(current) + pem, others),
         },
@@ -119,9 +135,10 @@ class Etcd extends Page {
         `Clients with a certificate from ${removed.subject} lose their access at once.`,
         'PUT',
         this.path('etcd/client-cas'),
-        `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`,
+        `etcd distrust ${removed.fingerprint.slice(0, 16)}${this.of()}`,
         {
           done: 'Client CA removed',
+          headers: this.condition(),
           body: pem ? { pem } : {},
           send: () => this.replaceAuthorities((current) => pemWithout(current, removed)),
         },

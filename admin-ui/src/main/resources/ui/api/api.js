@@ -12,6 +12,13 @@ export const UI_HEADERS = { 'Quorate-UI': '1' };
  */
 export const ifMatch = (etag) => ({ 'If-Match': etag ?? '""' });
 
+/**
+ * The same condition for rights, which have no ETag during an upgrade and must remain changeable.
+ * @param {string | null | undefined} etag
+ * @returns {Record<string, string>}
+ */
+export const ifMatchKnown = (etag) => (etag ? ifMatch(etag) : {});
+
 /** A refusal or failure, with what a person needs to report it. */
 export class ApiError extends Error {
   /**

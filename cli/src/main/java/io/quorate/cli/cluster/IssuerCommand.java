@@ -1,6 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
@@ -77,7 +78,7 @@ public final class IssuerCommand extends CommandGroup {
     @Option(names = "--scope", paramLabel = "SCOPE", split = ",", description = SCOPES)
     List<String> scopes = new ArrayList<>();
 
-    PutIssuer request(String name, @Nullable String ifNoneMatch) {
+    PutIssuer request(String name, @Nullable String ifMatch, @Nullable String ifNoneMatch) {
       return new PutIssuer(
           name,
           url,
@@ -87,7 +88,7 @@ public final class IssuerCommand extends CommandGroup {
           singleSignOn,
           scopes,
           false,
-          null,
+          ifMatch,
           ifNoneMatch);
     }
   }
@@ -159,7 +160,7 @@ public final class IssuerCommand extends CommandGroup {
       @Parameters(paramLabel = "NAME", description = "The issuer.") String name,
       @Mixin Definition definition) {
     try {
-      print(options, options.admin().call(definition.request(name, "*")));
+      print(options, options.admin().call(definition.request(name, null, "*")));
     } catch (QuorateException e) {
       throw e.code() == ErrorCode.PRECONDITION_FAILED
           ? e.code()
@@ -242,10 +243,16 @@ public final class IssuerCommand extends CommandGroup {
       @Parameters(paramLabel = "NAME", description = "The issuer.") String name,
       @Mixin Definition definition) {
     Admin admin = options.admin();
+    print(options, ConditionalUpdate.retried(() -> replace(admin, name, definition)));
+  }
+
+  /** The condition makes the warnings cover what other requests have just added. */
+  private IssuerInfo replace(Admin admin, String name, Definition definition) {
     Optional<IssuerInfo> before = find(admin, name);
-    IssuerInfo after = admin.call(definition.request(name, null));
-    print(options, after);
+    IssuerInfo after =
+        admin.call(definition.request(name, before.map(IssuerInfo::etag).orElse(null), null));
     before.ifPresent(old -> warnOfLosses(old, after));
+    return after;
   }
 
   private void warnOfLosses(IssuerInfo before, IssuerInfo after) {

@@ -3,6 +3,7 @@ package io.quorate.cli.etcd;
 import static io.quorate.cli.ExpectedError.emptyIf;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
@@ -163,13 +164,7 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     if (isNew) {
       try {
         var unused =
-            admin.call(
-                new SetClientCas(
-                    trustedPem(access) + signing.pem(),
-                    tenant,
-                    new ProofOptions()
-                        .pem(access, List.of(signing), List.of(authority.certificateFile())),
-                    null));
+            ConditionalUpdate.retried(() -> add(admin, signing, authority.certificateFile()));
       } catch (QuorateException e) {
         // The next attempt would take the authority for one that was removed.
         if (e.code() != ErrorCode.OUTCOME_UNKNOWN) {
@@ -189,6 +184,17 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
                   tenant == null ? "" : " --tenant " + tenant));
     }
     return authority;
+  }
+
+  private EtcdAccess add(Admin admin, ClientCa authority, Path file) throws IOException {
+    EtcdAccess current = admin.call(new GetEtcdAccess(tenant));
+    return admin.call(
+        new SetClientCas(
+            trustedPem(current) + authority.pem(),
+            tenant,
+            new ProofOptions().pem(current, List.of(authority), List.of(file)),
+            null,
+            current.etag()));
   }
 
   static String trustedPem(EtcdAccess access) {

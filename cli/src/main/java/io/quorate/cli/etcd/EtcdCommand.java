@@ -3,6 +3,7 @@ package io.quorate.cli.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.UsageChecks;
@@ -132,7 +133,33 @@ public final class EtcdCommand extends CommandGroup {
     }
     EtcdClientSetup setup = setup(options, scope);
     Admin admin = setup.connection().client().admin();
-    EtcdAccess before = admin.call(new GetEtcdAccess(scope.tenant));
+    ConditionalUpdate<EtcdAccess, IOException> update =
+        () -> {
+          EtcdAccess before = admin.call(new GetEtcdAccess(scope.tenant));
+          confirmTrust(before, given, add, confirmation, dryRun);
+          String pem =
+              (add ? EtcdClientSetup.trustedPem(before) : "")
+                  + given.stream().map(ClientCa::pem).collect(Collectors.joining());
+          return admin.call(
+              new SetClientCas(
+                  none ? null : pem,
+                  scope.tenant,
+                  files == null ? null : proof.pem(before, given, files),
+                  takeOver ? true : null,
+                  before.etag()));
+        };
+    // A replacement that the user has confirmed holds only for the authorities of that time.
+    options.print(
+        add || confirmation.isSkipped() ? ConditionalUpdate.retried(update) : update.attempt(),
+        access -> describe(setup, access));
+  }
+
+  private void confirmTrust(
+      EtcdAccess before,
+      List<ClientCa> given,
+      boolean add,
+      Confirmation confirmation,
+      DryRun dryRun) {
     long trusted =
         Stream.concat(
                 given.stream().map(ClientCa::fingerprint),
@@ -156,22 +183,13 @@ public final class EtcdCommand extends CommandGroup {
           shell,
           confirmation,
           "This locks out all certificates from %s.%s"
-              .formatted(String.join(" and ", removed), none ? "" : " To keep them, give --add."),
+              .formatted(
+                  String.join(" and ", removed),
+                  given.isEmpty() ? "" : " To keep them, give --add."),
           before.tenant());
     } else if (dryRun.isRequested()) {
       throw new DryRun.End("This removes no authority.");
     }
-    String pem =
-        (add ? EtcdClientSetup.trustedPem(before) : "")
-            + given.stream().map(ClientCa::pem).collect(Collectors.joining());
-    options.print(
-        admin.call(
-            new SetClientCas(
-                none ? null : pem,
-                scope.tenant,
-                files == null ? null : proof.pem(before, given, files),
-                takeOver ? true : null)),
-        access -> describe(setup, access));
   }
 
   @Command(
@@ -200,14 +218,21 @@ public final class EtcdCommand extends CommandGroup {
         confirmation,
         "This locks out all certificates from " + named.get(0).subject() + ".",
         before.tenant());
+    options.print(
+        ConditionalUpdate.retried(() -> remove(admin, scope.tenant, named.get(0))),
+        access -> describe(setup, access));
+  }
+
+  /** Reads the authorities again, since they may have changed during the confirmation. */
+  private static EtcdAccess remove(Admin admin, @Nullable String tenant, ClientCaInfo removed) {
+    EtcdAccess current = admin.call(new GetEtcdAccess(tenant));
     String kept =
-        before.clientCas().stream()
-            .filter(ca -> !named.contains(ca))
+        current.clientCas().stream()
+            .filter(ca -> !ca.equals(removed))
             .map(ClientCaInfo::pem)
             .collect(Collectors.joining());
-    options.print(
-        admin.call(new SetClientCas(kept.isEmpty() ? null : kept, scope.tenant)),
-        access -> describe(setup, access));
+    return admin.call(
+        new SetClientCas(kept.isEmpty() ? null : kept, tenant, null, null, current.etag()));
   }
 
   private static EtcdClientSetup setup(ResultOptions options, TenantOption scope) {

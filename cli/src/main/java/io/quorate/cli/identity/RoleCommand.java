@@ -2,6 +2,7 @@ package io.quorate.cli.identity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.ConditionalUpdate;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.RecordFormatter;
@@ -10,6 +11,8 @@ import io.quorate.client.Admin;
 import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.RoleInfo;
+import io.quorate.client.admin.RoleRequests.GetRole;
+import io.quorate.client.admin.RoleRequests.ReplaceRole;
 import io.quorate.client.admin.RoleRequests.RoleDefinition;
 import io.quorate.proto.admin.ApiJson;
 import java.util.List;
@@ -64,18 +67,29 @@ public final class RoleCommand extends CommandGroup {
       @Option(names = "--add", description = "Keep the role's current grants.") boolean adds) {
     Admin admin = role.admin(options);
     List<GrantInfo> given = grants.grants(shell);
-    List<GrantInfo> before = admin.role(role.tenant, role.name).grants();
-    List<GrantInfo> after =
-        adds
-            ? Stream.concat(before.stream(), RoleGrants.missing(given, before).stream()).toList()
-            : given;
-    show(options, admin.updateRole(role.tenant, role.name, after));
+    List<GrantInfo> removed =
+        ConditionalUpdate.retried(() -> replace(options, admin, role, given, adds));
     shell.out().flush();
-    List<GrantInfo> removed = RoleGrants.missing(before, after);
     removed.forEach(grant -> shell.say("removed: " + RecordFormatter.grant(grant)));
     if (!removed.isEmpty()) {
       shell.say("note: an update replaces all grants of the role, unless you give --add");
     }
+  }
+
+  /** Changes the role unless another request does so first, and returns the removed rights. */
+  private static List<GrantInfo> replace(
+      ResultOptions options, Admin admin, RoleArgument role, List<GrantInfo> given, boolean adds) {
+    RoleDefinition current = admin.call(new GetRole(role.name, role.tenant));
+    List<GrantInfo> before = current.info().grants();
+    List<GrantInfo> after =
+        adds
+            ? Stream.concat(before.stream(), RoleGrants.missing(given, before).stream()).toList()
+            : given;
+    List<KeyGrant> grants = after.stream().map(KeyGrant::of).toList();
+    show(
+        options,
+        admin.call(new ReplaceRole(role.name, grants, role.tenant, current.etag())).info());
+    return RoleGrants.missing(before, after);
   }
 
   @Command(

@@ -11,12 +11,13 @@ import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.catalog.RightsTags;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.ClientCas;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
@@ -80,7 +81,9 @@ public record EtcdAccessRoutes(
                     .addAllProofs(KeyProof.parse(proofs).stream().map(KeyProof::der).toList())
                     .setTakeOver(Boolean.TRUE.equals(call.request().takeOver())));
     return client
-        .change(call.actor(), CatalogChange.newBuilder().setUpdateTenant(update))
+        .change(
+            call.actor(),
+            RightsTags.conditional(call.request().ifMatch(), catalogs).setUpdateTenant(update))
         .map(changed -> describe(changed.getTenant()));
   }
 
@@ -96,7 +99,8 @@ public record EtcdAccessRoutes(
             .map(EtcdAccessRoutes::describe)
             .toList(),
         EtcdTenants.isServed(tenant),
-        KeyProof.name(catalogs.current().getCluster().getClusterId(), tenant.getTenantId()));
+        KeyProof.name(catalogs.current().getCluster().getClusterId(), tenant.getTenantId()),
+        RightsTags.of(DefinitionTags.clientCas(tenant), catalogs));
   }
 
   private static ClientCaInfo describe(ClientCa ca) {

@@ -29,6 +29,7 @@ import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -157,7 +158,9 @@ record RoleService(CatalogClient catalog, UserService users) {
     return changeable(call, name)
         .compose(found -> users.all(call))
         .map(all -> all.stream().filter(user -> user.getRolesList().contains(name)).toList())
-        .compose(holders -> Loops.forEach(holders, user -> users.revoke(call, user, name)))
+        .compose(
+            holders ->
+                Loops.forEach(holders, user -> users.withdraw(call, user.getUsername(), name)))
         .compose(
             unused ->
                 catalog.change(
@@ -182,27 +185,27 @@ record RoleService(CatalogClient catalog, UserService users) {
             .setRead(wanted.getPermType() != KeyPermission.Type.WRITE)
             .setWrite(wanted.getPermType() != KeyPermission.Type.READ)
             .build();
-    return changeable(call, request.getName())
-        .compose(
-            role ->
-                replace(
-                    call,
-                    role,
-                    Stream.concat(without(role, range).stream(), Stream.of(grant))
-                        .sorted(BY_START)
-                        .toList()));
+    return update(
+        call,
+        request.getName(),
+        role ->
+            Stream.concat(without(role, range).stream(), Stream.of(grant))
+                .sorted(BY_START)
+                .toList());
   }
 
   private Future<HeaderResponse> revoke(EtcdCall call, RoleRevokePermissionRequest request) {
     KeyRange range = Messages.range(request.getKey(), request.getRangeEnd());
-    return changeable(call, request.getRole())
-        .compose(
-            role -> {
-              List<GrantRecord> left = without(role, range);
-              return left.size() == role.getGrantsCount()
-                  ? EtcdError.PERMISSION_NOT_GRANTED.failure()
-                  : replace(call, role, left);
-            });
+    return update(
+        call,
+        request.getRole(),
+        role -> {
+          List<GrantRecord> left = without(role, range);
+          if (left.size() == role.getGrantsCount()) {
+            throw EtcdError.PERMISSION_NOT_GRANTED.exception();
+          }
+          return left;
+        });
   }
 
   private static List<GrantRecord> without(RoleRecord role, KeyRange range) {
@@ -212,6 +215,12 @@ record RoleService(CatalogClient catalog, UserService users) {
                 !grant.getStart().equals(Messages.wrap(range.start()))
                     || !grant.getEnd().equals(Messages.wrap(range.end())))
         .toList();
+  }
+
+  private Future<HeaderResponse> update(
+      EtcdCall call, String name, Function<RoleRecord, List<GrantRecord>> grants) {
+    return ConflictRetry.run(
+        () -> changeable(call, name).compose(role -> replace(call, role, grants.apply(role))));
   }
 
   private Future<HeaderResponse> replace(EtcdCall call, RoleRecord role, List<GrantRecord> grants) {

@@ -40,6 +40,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -236,34 +237,46 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
   private Future<HeaderResponse> grant(EtcdCall call, UserGrantRoleRequest request) {
     int tenantId = call.require(Permission.USERS_MANAGE).tenantId();
     String role = roleName(request.getRole());
-    return user(call, request.getUser())
-        .compose(
-            user ->
-                catalog
-                    .get(CatalogKeys.role(tenantId, role), RoleRecord.parser())
-                    .compose(
-                        custom ->
-                            custom.isEmpty() && RoleService.builtIn(role).isEmpty()
-                                ? EtcdError.ROLE_NOT_FOUND.failure()
-                                : setRoles(
-                                    call,
-                                    user,
-                                    Stream.concat(user.getRolesList().stream(), Stream.of(role))
-                                        .distinct())));
+    return update(
+        call,
+        request.getUser(),
+        user ->
+            catalog
+                .get(CatalogKeys.role(tenantId, role), RoleRecord.parser())
+                .compose(
+                    custom ->
+                        custom.isEmpty() && RoleService.builtIn(role).isEmpty()
+                            ? EtcdError.ROLE_NOT_FOUND.failure()
+                            : setRoles(
+                                call,
+                                user,
+                                Stream.concat(user.getRolesList().stream(), Stream.of(role))
+                                    .distinct())));
   }
 
   private Future<HeaderResponse> revoke(EtcdCall call, UserRevokeRoleRequest request) {
     var unused = call.require(Permission.USERS_MANAGE);
     String role = roleName(request.getRole());
-    return user(call, request.getName())
-        .compose(
-            user ->
-                user.getRolesList().contains(role)
-                    ? revoke(call, user, role)
-                    : EtcdError.ROLE_NOT_GRANTED.failure());
+    return update(
+        call,
+        request.getName(),
+        user ->
+            user.getRolesList().contains(role)
+                ? remove(call, user, role)
+                : EtcdError.ROLE_NOT_GRANTED.failure());
   }
 
-  Future<HeaderResponse> revoke(EtcdCall call, UserRecord user, String role) {
+  /** Takes a role from a user. It succeeds also if another request has just done so. */
+  Future<HeaderResponse> withdraw(EtcdCall call, String username, String role) {
+    return update(call, username, user -> remove(call, user, role));
+  }
+
+  private Future<HeaderResponse> update(
+      EtcdCall call, String name, Function<UserRecord, Future<HeaderResponse>> change) {
+    return ConflictRetry.run(() -> user(call, name).compose(change));
+  }
+
+  private Future<HeaderResponse> remove(EtcdCall call, UserRecord user, String role) {
     return setRoles(call, user, user.getRolesList().stream().filter(held -> !held.equals(role)));
   }
 

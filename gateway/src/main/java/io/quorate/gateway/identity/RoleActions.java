@@ -11,8 +11,8 @@ import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.GrantRecords;
+import io.quorate.gateway.catalog.RightsTags;
 import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.DeleteRoleRequest;
 import io.quorate.internal.v1.PutRoleRequest;
 import io.quorate.internal.v1.RoleRecord;
@@ -36,13 +36,14 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
         CreateRole.class,
         call -> {
           CreateRole request = call.request();
-          return put(call, request.tenant(), request.name(), request.grants(), true);
+          return put(call, request.tenant(), request.name(), request.grants(), true, null);
         });
     routes.serve(
         ReplaceRole.class,
         call -> {
           ReplaceRole request = call.request();
-          return put(call, request.tenant(), request.role(), request.grants(), false);
+          return put(
+              call, request.tenant(), request.role(), request.grants(), false, request.ifMatch());
         });
     routes.serve(DeleteRole.class, this::delete);
   }
@@ -52,7 +53,7 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
     // The catalog's limit on a tenant's roles keeps them within one listing.
     return client
         .all(prefix, RoleRecord.parser())
-        .map(roles -> roles.stream().map(RoleActions::definition).toList());
+        .map(roles -> roles.stream().map(this::definition).toList());
   }
 
   private Future<RoleDefinition> get(Call<GetRole> call) {
@@ -66,7 +67,12 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   private Future<RoleDefinition> put(
-      Call<?> call, @Nullable String tenant, String name, List<KeyGrant> grants, boolean isNew) {
+      Call<?> call,
+      @Nullable String tenant,
+      String name,
+      List<KeyGrant> grants,
+      boolean isNew,
+      @Nullable String ifMatch) {
     TenantRecord owner = catalogs.tenantOf(call.caller(), tenant);
     PutRoleRequest.Builder role =
         PutRoleRequest.newBuilder()
@@ -76,7 +82,7 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
             .setIsNew(isNew)
             .addAllGrants(GrantRecords.of(grants));
     return client
-        .change(call.actor(), CatalogChange.newBuilder().setPutRole(role))
+        .change(call.actor(), RightsTags.conditional(ifMatch, catalogs).setPutRole(role))
         .map(changed -> definition(changed.getRole()));
   }
 
@@ -87,11 +93,18 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
             .setTenant(owner.getName())
             .setTenantId(owner.getTenantId())
             .setName(call.request().role());
-    return client.change(call.actor(), CatalogChange.newBuilder().setDeleteRole(role)).mapEmpty();
+    return client
+        .change(
+            call.actor(),
+            RightsTags.conditional(call.request().ifMatch(), catalogs).setDeleteRole(role))
+        .mapEmpty();
   }
 
-  private static RoleDefinition definition(RoleRecord role) {
+  private RoleDefinition definition(RoleRecord role) {
     return new RoleDefinition(
-        role.getName(), GrantRecords.grantsOf(role), Timestamps.of(role.getCreatedAtMs()));
+        role.getName(),
+        GrantRecords.grantsOf(role),
+        Timestamps.of(role.getCreatedAtMs()),
+        RightsTags.of(role, catalogs));
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Parser;
 import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.catalog.RightsTags;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.IdentityChange;
@@ -25,8 +26,15 @@ record TenantRecords(CatalogSource catalogs, CatalogClient client) {
   }
 
   Future<CatalogChanged> change(Call<?> call, TenantRecord tenant, IdentityChange.Builder change) {
+    return change(call, tenant, change, null);
+  }
+
+  /** Changes a user on the condition of an {@code If-Match}, if there is one. */
+  Future<CatalogChanged> change(
+      Call<?> call, TenantRecord tenant, IdentityChange.Builder change, @Nullable String ifMatch) {
+    change.setTenant(tenant.getName()).setTenantId(tenant.getTenantId());
     return client.change(
-        call.actor(), change.setTenant(tenant.getName()).setTenantId(tenant.getTenantId()).build());
+        call.actor(), RightsTags.conditional(ifMatch, catalogs).setIdentity(change));
   }
 
   /**

@@ -17,6 +17,7 @@ import io.quorate.gateway.admin.action.ActionRoutes.Call;
 import io.quorate.gateway.auth.NewPassword;
 import io.quorate.gateway.auth.PasswordVerifier;
 import io.quorate.gateway.catalog.DisplayNameReader;
+import io.quorate.gateway.catalog.RightsTags;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteUserRequest;
 import io.quorate.internal.v1.IdentityChange;
@@ -26,6 +27,7 @@ import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.secret.Passwords;
@@ -54,7 +56,11 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
     TenantRecord tenant = records.tenantOf(call, call.request().tenant());
     var delete = DeleteUserRequest.newBuilder().setUsername(call.request().user());
     return records
-        .change(call, tenant, IdentityChange.newBuilder().setDeleteUser(delete))
+        .change(
+            call,
+            tenant,
+            IdentityChange.newBuilder().setDeleteUser(delete),
+            call.request().ifMatch())
         .mapEmpty();
   }
 
@@ -153,7 +159,11 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
     return checked.compose(
         check ->
             records
-                .change(call, tenant, IdentityChange.newBuilder().setUpdateUser(update))
+                .change(
+                    call,
+                    tenant,
+                    IdentityChange.newBuilder().setUpdateUser(update),
+                    request.ifMatch())
                 .map(
                     changed ->
                         info(
@@ -179,11 +189,11 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
   /**
    * Converts a user without its hash. Only the response that creates a one-time password has it.
    */
-  private static UserInfo info(TenantRecord tenant, UserRecord user, @Nullable String oneTime) {
+  private UserInfo info(TenantRecord tenant, UserRecord user, @Nullable String oneTime) {
     return info(tenant, user, oneTime, null, null);
   }
 
-  private static UserInfo info(
+  private UserInfo info(
       TenantRecord tenant,
       UserRecord user,
       @Nullable String oneTime,
@@ -200,6 +210,7 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         Timestamps.orNull(user.getOneTimeUntilMs()),
         oneTime,
         displayName,
-        warning);
+        warning,
+        RightsTags.of(DefinitionTags.rights(user), records.catalogs()));
   }
 }

@@ -114,6 +114,23 @@ final class IdentityRoutesTest {
   }
 
   @Test
+  void duringAnUpgradeNoTagIsOfferedAndNoConditionIsIgnored() throws Exception {
+    assertThat(get("owner", "/admin/v1/users/boss").body()).contains("boss").doesNotContain("etag");
+
+    HttpResponse<String> conditional =
+        http.send(
+            HttpRequest.newBuilder(
+                    URI.create("http://127.0.0.1:" + server.actualPort() + "/admin/v1/users/boss"))
+                .headers("Authorization", "Bearer owner", "If-Match", "\"1\"")
+                .DELETE()
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+
+    assertThat(conditional.body()).contains("upgrade all storage nodes");
+    assertThat(identity.changes()).isEmpty();
+  }
+
+  @Test
   void othersMayNothing() {
     for (String role : List.of("writer", "reader", "operator", "viewer", "backup")) {
       assertThat(get(role, "/admin/v1/users").statusCode()).as(role).isEqualTo(403);

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,22 @@ public interface EtcdRequests {
       @Schema("The tenant's setting `etcd`; null from an older gateway") @Nullable Boolean enabled,
       @Schema(
               "The common name of a certificate that proves an authority's key; null from an older gateway")
-          @Nullable String proofName) {
+          @Nullable String proofName,
+      @Schema(Schema.RIGHTS_TAG) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String etag)
+      implements Tagged {
+    /** Without an entity tag. */
+    public EtcdAccess(
+        String tenant,
+        int shards,
+        @Nullable Integer port,
+        boolean tls,
+        List<String> advertiseUrls,
+        List<ClientCaInfo> clientCas,
+        @Nullable Boolean enabled,
+        @Nullable String proofName) {
+      this(tenant, shards, port, tls, advertiseUrls, clientCas, enabled, proofName, null);
+    }
+
     /** As an older gateway reports it. */
     public EtcdAccess(
         String tenant,
@@ -68,8 +84,18 @@ public interface EtcdRequests {
               maxLength = 24_000)
           @Nullable String proof,
       @Schema("For staff: whether to end another tenant's reservation of an authority")
-          @Nullable Boolean takeOver)
+          @Nullable Boolean takeOver,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
       implements AdminRequest<EtcdAccess> {
+    /** Creates an unconditional request. */
+    public SetClientCas(
+        @Nullable String pem,
+        @Nullable String tenant,
+        @Nullable String proof,
+        @Nullable Boolean takeOver) {
+      this(pem, tenant, proof, takeOver, null);
+    }
+
     /** Without proofs. */
     public SetClientCas(@Nullable String pem, @Nullable String tenant) {
       this(pem, tenant, null, null);

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,18 @@ import org.jspecify.annotations.Nullable;
 public interface RoleRequests {
   /** The API form of a role. */
   record RoleDefinition(
-      String name, List<KeyGrant> grants, @Schema(format = "date-time") String createdAt) {
+      String name,
+      List<KeyGrant> grants,
+      @Schema(format = "date-time") String createdAt,
+      @Schema(Schema.RIGHTS_TAG) @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String etag)
+      implements Tagged {
     public RoleDefinition {
       grants = Lists.copyOrEmpty(grants);
+    }
+
+    /** Creates a role without an entity tag. */
+    public RoleDefinition(String name, List<KeyGrant> grants, String createdAt) {
+      this(name, grants, createdAt, null);
     }
 
     public RoleInfo info() {
@@ -55,10 +65,16 @@ public interface RoleRequests {
       @Schema(example = "billing") String role,
       @Schema(example = "{\"verbs\": [\"read\", \"write\"], \"prefix\": \"billing/\"}")
           List<KeyGrant> grants,
-      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
+      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
       implements AdminRequest<RoleDefinition> {
     public ReplaceRole {
       grants = Lists.copyOrEmpty(grants);
+    }
+
+    /** Creates an unconditional request. */
+    public ReplaceRole(String role, List<KeyGrant> grants, @Nullable String tenant) {
+      this(role, grants, tenant, null);
     }
   }
 
@@ -68,6 +84,12 @@ public interface RoleRequests {
       status = 204)
   record DeleteRole(
       @Schema(example = "billing") String role,
-      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
-      implements AdminRequest<Void> {}
+      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
+      implements AdminRequest<Void> {
+    /** Creates an unconditional request. */
+    public DeleteRole(String role, @Nullable String tenant) {
+      this(role, tenant, null);
+    }
+  }
 }

@@ -24,6 +24,9 @@ public @interface Schema {
   /** The description of the header {@code If-Match}. */
   String IF_MATCH = "Change it only if it still has this ETag";
 
+  /** The description of the entity tag of a role, a user or a tenant's client CAs. */
+  String RIGHTS_TAG = "For `If-Match`; absent until all servers are upgraded";
+
   /** The description of the header {@code If-None-Match}. */
   String IF_NONE_MATCH = "Only create it";
 

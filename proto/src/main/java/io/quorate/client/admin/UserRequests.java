@@ -64,8 +64,18 @@ public interface UserRequests {
       @Schema(example = "ada", maxLength = Limits.MAX_USERNAME_LENGTH) String user,
       @Schema(example = "writer") @Nullable List<String> roles,
       @Nullable Boolean disabled,
-      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
-      implements AdminRequest<UserInfo> {}
+      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
+      implements AdminRequest<UserInfo> {
+    /** Creates an unconditional request. */
+    public UpdateUser(
+        String user,
+        @Nullable List<String> roles,
+        @Nullable Boolean disabled,
+        @Nullable String tenant) {
+      this(user, roles, disabled, tenant, null);
+    }
+  }
 
   @AdminRoute(
       value = "POST /admin/v1/users/{user}/password",
@@ -82,8 +92,14 @@ public interface UserRequests {
       status = 204)
   record DeleteUser(
       @Schema(example = "ada", maxLength = Limits.MAX_USERNAME_LENGTH) String user,
-      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
-      implements AdminRequest<Void> {}
+      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
+      implements AdminRequest<Void> {
+    /** Creates an unconditional request. */
+    public DeleteUser(String user, @Nullable String tenant) {
+      this(user, tenant, null);
+    }
+  }
 
   @AdminRoute(
       value = "GET /admin/v1/grants",

@@ -3,13 +3,15 @@ package io.quorate.proto.catalog;
 import com.google.protobuf.MessageLite;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Entity tags of tenants' definitions, issuers and schedules: hashes of their content. Pure. */
+/** Entity tags of definitions, issuers, schedules and rights: hashes of their content. Pure. */
 public final class DefinitionTags {
   private static final int TAG_BYTES = 16;
 
@@ -30,6 +32,25 @@ public final class DefinitionTags {
   /** The content of a schedule, without what changes when it runs. */
   public static BackupSchedule settings(BackupSchedule schedule) {
     return schedule.toBuilder().clearNextAtMs().clearLastAtMs().clearFailed().build();
+  }
+
+  /** The identity and the rights of a user, without what a sign-in or a new password changes. */
+  public static UserRecord rights(UserRecord user) {
+    return UserRecord.newBuilder()
+        .setTenantId(user.getTenantId())
+        .setUsername(user.getUsername())
+        .setCreatedAtMs(user.getCreatedAtMs())
+        .addAllRoles(user.getRolesList())
+        .setDisabled(user.getDisabled())
+        .build();
+  }
+
+  /** The identity and the client CAs of a tenant. */
+  public static TenantRecord clientCas(TenantRecord tenant) {
+    return TenantRecord.newBuilder()
+        .setTenantId(tenant.getTenantId())
+        .addAllClientCas(tenant.getClientCasList())
+        .build();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.control.admin.access.ConditionalRights;
 import io.quorate.storage.control.admin.access.DisplayNames;
 import io.quorate.storage.control.admin.access.IdentityChanges;
 import io.quorate.storage.control.admin.access.Issuers;
@@ -69,7 +70,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
     AuditRecord.Builder audit =
         catalog.audit().setActor(DisplayNames.named(change.getActor(), reader));
     try {
-      CatalogChanged answer = apply(change, catalog);
+      CatalogChanged answer =
+          ConditionalRights.apply(change, catalog, () -> apply(change, catalog));
       AuditLog.append(catalog, audit.getResult().isEmpty() ? audit.setResult("ok") : audit);
       return new Decision(catalog.toCommand(), answer, Optional.empty());
     } catch (QuorateException refused) {

@@ -1,8 +1,10 @@
 package io.quorate.system.acceptance.ui;
 
+import static com.microsoft.playwright.options.WaitForSelectorState.DETACHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Locator.WaitForOptions;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
@@ -193,6 +195,33 @@ final class NoOverwriteUiIT {
 
     screen.button("Edit billing").click();
     assertThat(screen.page.locator(".grant :checked[type=checkbox]").count()).isEqualTo(1);
+  }
+
+  @Test
+  void staleFormsOfARoleAndAUserUndoNoRevocation() throws IOException {
+    staff("role create audit --read open/ --read secret/ --tenant default");
+    staff("user create ada --role audit --role writer --service-account --tenant default");
+    open("default", "/ui/access").button("Edit audit").click();
+    staff("role update audit --read open/ --tenant default");
+    screen.button("Save the role").click();
+    screen.waitForText("since it was read");
+    assertThat(prefixes()).contains("open/").doesNotContain("secret/");
+
+    screen.button("Roles of ada").click();
+    staff("user update ada --role audit --tenant default");
+    screen.page.locator("[value=reader]").check();
+    screen.button("Change the roles of ada").click();
+    screen.page.locator("dialog").waitFor(new WaitForOptions().setState(DETACHED));
+    assertThat(rolesOfAda()).containsExactly("audit");
+
+    screen.waitForText("since it was read");
+    staff("user delete ada --yes --tenant default");
+    staff("role delete audit --tenant default");
+  }
+
+  private static List<String> rolesOfAda() throws IOException {
+    JsonNode roles = cluster.admin().get("/admin/v1/users/ada?tenant=default").required("roles");
+    return StreamSupport.stream(roles.spliterator(), false).map(JsonNode::asText).toList();
   }
 
   @Test
