@@ -51,7 +51,16 @@ public final class ReplicaDisks {
   private long ticks;
 
   private record Report(
-      long tick, Set<String> groups, DeletionSpace space, long aboveReserveBytes) {}
+      long tick,
+      Set<String> groups,
+      DeletionSpace space,
+      long aboveReserveBytes,
+      long ownFreeBytes) {
+    /** The space above the reserve, less what this node has written since the report. */
+    long leftBytes(long ownFreeBytesNow) {
+      return aboveReserveBytes - Math.max(0, ownFreeBytes - ownFreeBytesNow);
+    }
+  }
 
   /**
    * @param quorumBytes how much the followers that a quorum needs can store above their reserves
@@ -139,23 +148,24 @@ public final class ReplicaDisks {
         Memberships.group(view, groupId)
             .map(record -> List.copyOf(Memberships.of(record).getVotersList()))
             .orElse(List.of());
+    long ownFreeBytes = disk.data().freeBytes();
     return new Measured(
         storeBytes,
         reports.values().stream()
             .filter(report -> report.groups().contains(groupId))
             .map(Report::space)
             .reduce(DeletionSpace.UNLIMITED, DeletionSpace::min),
-        quorumBytes(groupId, voters),
-        disk.data().freeBytes());
+        quorumBytes(groupId, voters, ownFreeBytes),
+        ownFreeBytes);
   }
 
   /** The space of the emptiest followers that make a majority together with this node. */
-  private long quorumBytes(String groupId, List<String> voters) {
+  private long quorumBytes(String groupId, List<String> voters, long ownFreeBytes) {
     return voters.stream()
         .map(reports::get)
         .filter(report -> report != null && report.groups().contains(groupId))
         .filter(report -> ticks - report.tick() <= RECENT_TICKS || report.aboveReserveBytes() < 0)
-        .map(Report::aboveReserveBytes)
+        .map(report -> report.leftBytes(ownFreeBytes))
         .sorted(Comparator.reverseOrder())
         .limit(voters.size() / 2)
         .reduce(Long.MAX_VALUE, Math::min);
@@ -175,7 +185,7 @@ public final class ReplicaDisks {
                 });
   }
 
-  private static Report reportOf(NodeStatus status, long tick) {
+  private Report reportOf(NodeStatus status, long tick) {
     Set<String> groups =
         status.getReplicasList().stream()
             .map(ReplicaStatus::getGroupId)
@@ -186,6 +196,7 @@ public final class ReplicaDisks {
         groups,
         DiskSpace.spaceForDeletions(
             status.getDiskFreeBytes(), status.getDiskTotalBytes(), groups.size()),
-        status.getDiskFreeBytes() - DiskSpace.reserveBytes(status.getDiskTotalBytes()));
+        status.getDiskFreeBytes() - DiskSpace.reserveBytes(status.getDiskTotalBytes()),
+        disk.data().freeBytes());
   }
 }

@@ -85,5 +85,7 @@ final class ReplicaDisksTest {
     assertThat(isFullAfterSeconds(2)).isFalse();
     own.update(880 * MIB, TOTAL);
     assertThat(disks.isFull("g1")).isTrue();
+    disks.tick(Map.of("g1", 0L));
+    assertThat(disks.isFull("g1")).as("before the next reports are used").isTrue();
   }
 }
