@@ -25,8 +25,9 @@ start_test() {
 # Prints and counts the result of job $1, which has ended. A test that its deadline has stopped has failed.
 report() {
   local name=${running[$1]##*.} log=$logs/${running[$1]}.log took=$((SECONDS - began[$1])) count
-  if wait "${pids[$1]}"; then
-    count=$(sed -nE 's/^\[ +([0-9]+) tests successful.*/\1/p' "$log")
+  count=$(sed -nE 's/^\[ +([0-9]+) tests successful.*/\1/p' "$log")
+  # A JVM that exits before JUnit's summary has not run all its tests.
+  if wait "${pids[$1]}" && [ -n "$count" ]; then
     passed=$((passed + count))
     if ((count > 0)); then echo "$name: $count passed in $took s"; else echo "$name: SKIPPED"; fi
     sed -n 's/.*TestAbortedException: /  skipped: /p' "$log" | sort -u
@@ -71,4 +72,4 @@ run_batch() {
 }
 
 # Prints the options that give the randomized tests the seed $1.
-seed_options() { printf -- "-D%s.seed=$1\n" access damage etcd fault increments lock members planted recovery; }
+seed_options() { printf -- "-D%s.seed=$1\n" access damage etcd fault increments lock members planted raft recovery; }

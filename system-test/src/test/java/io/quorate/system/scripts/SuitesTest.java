@@ -67,6 +67,11 @@ final class SuitesTest {
   }
 
   @Test
+  void aJvmThatExitsWithoutAResultFailsTheBatch() throws Exception {
+    assertThat(batch("exits", "passes").out()).contains("exits: FAILED");
+  }
+
+  @Test
   void aBatchOfSkippedTestsFails() throws Exception {
     assertThat(batch("skips").exitCode()).isEqualTo(1);
   }
