@@ -63,14 +63,18 @@ public final class Limits {
   /** Bytes that the gets of a transaction with a request id return; they are kept for retries. */
   public static final int MAX_IDEMPOTENT_READ_BYTES = 64 << 10;
 
-  /** Retention of outcomes for retries, within {@link #MAX_DEDUPLICATION_BYTES}. */
+  /** How long a group keeps a request id, so that a retry is not applied again. */
   public static final long DEDUPLICATION_RETENTION_MS = 10 * 60_000L;
 
   /**
-   * Capacity of a group's deduplication table, in state and memory: some 100,000 puts. Above it,
-   * the tenant with the most bytes is evicted first.
+   * Bytes of large responses that a group keeps for one tenant's retries. Below the format level
+   * {@code OPERATIONS}, it is the capacity of the whole deduplication table. Replicas must agree on
+   * it.
    */
   public static final int MAX_DEDUPLICATION_BYTES = 16 << 20;
+
+  /** An encoded response up to this size is kept as long as its id. Replicas must agree on it. */
+  public static final int MAX_SMALL_RESPONSE_BYTES = 128;
 
   /** Characters of an idempotency key. */
   public static final int MAX_IDEMPOTENCY_KEY = 255;

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.group.Admission;
 import io.quorate.storage.data.group.Expirer;
 import io.quorate.storage.data.group.FixedHost;
 import io.quorate.storage.data.group.Group;
@@ -68,9 +69,16 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
     Group group =
         new Group(raft, machine, LIMITS, MemoryBudget.ofHeap(), reads, clock, node::isDiskFull);
     new Expirer(group, clock.timer()).start();
-    // Odd seeds compact single tenants, and even ones only whole groups, as during an upgrade.
-    // Runs with a mistake do the latter, so that rare mistakes show at their known seeds.
+    // Odd seeds compact single tenants and keep request ids. Even ones don't, as during an upgrade.
+    // Nor do runs with a mistake, so that rare mistakes show at their known seeds.
     boolean isByTenant = site.mistake() == Mistake.NONE && world.seed() % 2 != 0;
+    group.admitBy(
+        new Admission() {
+          @Override
+          public boolean keepsRequestIds() {
+            return isByTenant;
+          }
+        });
     Housekeeping housekeeping =
         new Housekeeping(
             group,

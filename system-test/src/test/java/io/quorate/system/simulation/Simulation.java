@@ -212,7 +212,9 @@ final class Simulation {
     }
     // What ends by itself has ended by then: clients make no key and no lease of more than seconds.
     SimulatedReplica leader = cluster.leaderOf(groupId);
-    return leader != null && leader.group().machine().nextExpiryMs() == Long.MAX_VALUE;
+    // Only request ids last longer.
+    return leader != null
+        && leader.group().machine().nextExpiryMs() > leader.group().nowMs() + 60_000;
   }
 
   private static void delete(Path directory) {

@@ -158,7 +158,8 @@ final class Applier {
 
   /** The group time of the next expiration, {@link ExpirationIndex#NEVER} when there is none. */
   long nextExpiryMs() {
-    return Math.min(writer.expirations().firstMs(), leases.firstMs());
+    return Math.min(
+        requests.nextExpiryMs(), Math.min(writer.expirations().firstMs(), leases.firstMs()));
   }
 
   /** The number of leases that a tenant has. For any thread. */
@@ -218,8 +219,8 @@ final class Applier {
         ownership = ownership.withMoves(moves.written());
       }
     }
-    if (requests.hasAdded()) {
-      requests.write(index, stampMs, ++revision);
+    if (requests.hasChanges()) {
+      requests.write(index, stampMs, entry.keepsRequestIds(), ++revision);
     }
     if (entry.wallMs() != 0) {
       revision = marks.endEntry(entry.wallMs(), term, revisionBefore, revision);
@@ -304,10 +305,8 @@ final class Applier {
     return apply(operation, false);
   }
 
-  /** Whether the operation is a retry of an applied idempotent write. For any thread. */
-  boolean hasApplied(Operation operation) {
-    return operation instanceof Operation.Idempotent idempotent
-        && requests.has(idempotent.requestId());
+  DeduplicationTable requests() {
+    return requests;
   }
 
   /** A retry of an applied request returns its first outcome. */
@@ -496,6 +495,7 @@ final class Applier {
 
   private CommandResult expire(Command.Expire expire) {
     long upToMs = Math.min(expire.upToMs(), stampMs);
+    requests.expire(expire.limit(), stampMs);
     long next = revision + 1;
     List<byte[]> due = writer.expirations().due(upToMs, expire.limit());
     int deleted = 0;

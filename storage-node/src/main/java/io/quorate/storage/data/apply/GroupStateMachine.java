@@ -18,6 +18,7 @@ import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.DroppedParts;
 import io.quorate.storage.data.apply.state.OpenTransactions;
 import io.quorate.storage.data.apply.state.Ownership;
+import io.quorate.storage.data.apply.state.RequestRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.StoredHolds;
@@ -26,12 +27,15 @@ import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.apply.state.Usage;
 import io.quorate.storage.data.apply.state.UsageShare;
 import io.quorate.storage.data.apply.state.UsageShares;
+import io.quorate.storage.data.apply.write.DeduplicationTable;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.command.EntryCodec;
 import io.quorate.storage.data.command.LogEntry;
+import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStores;
 import io.quorate.storage.data.mvcc.Position;
+import io.quorate.storage.data.mvcc.RevisionException;
 import io.quorate.storage.data.mvcc.StoreFailedException;
 import io.quorate.storage.data.raft.RaftReplica.Proposal;
 import io.quorate.storage.data.raft.StateMachine;
@@ -229,9 +233,34 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return applier.leases();
   }
 
-  /** Whether the operation is a retry of an applied idempotent write. */
+  /** Other threads may call only those of its methods that say so. */
+  public DeduplicationTable requests() {
+    return applier.requests();
+  }
+
+  /** Whether the operation is a retry of an idempotent write in the published state. */
   public boolean hasApplied(Operation operation) {
-    return applier.hasApplied(operation);
+    if (!(operation instanceof Operation.Idempotent write)) {
+      return false;
+    }
+    for (MvccStore.KeyRange rows : requests().candidates(write.tenantId(), write.requestId())) {
+      try (StateView view = view()) {
+        if (RequestRow.find(write.requestId(), rows, (range, limit) -> scan(view, range, limit))
+            != null) {
+          return true;
+        }
+      } catch (RevisionException e) {
+        // The caller then rejects the write, which says nothing about an earlier attempt.
+        LOG.debug("a compaction overtook the search for a request id group={}", groupId, e);
+      }
+    }
+    return false;
+  }
+
+  private static List<MvccStore.KeyVersion> scan(
+      StateView view, MvccStore.KeyRange range, int limit) {
+    MvccStore.ScanBudget budget = new MvccStore.ScanBudget(limit, Integer.MAX_VALUE, false, false);
+    return view.scan(range.start(), range.end(), view.position().revision(), budget);
   }
 
   /** The {@link #usage} of every tenant that has keys in this group. */
@@ -421,6 +450,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     @Override
     public void replaceBy(StoreHandle loaded) {
       StoreHandle old = published.handle();
+      applier.requests().close();
       applier = new Applier(loaded, droppedParts, GroupStateMachine.this::changed);
       published = PublishedState.of(loaded, applier);
       old.retire(() -> opener.discard(old));
@@ -503,6 +533,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
     closed = true;
     saver.close(failure instanceof DivergenceException);
+    applier.requests().close();
     StoreHandle handle = published.handle();
     // After a failure, a clean close would mark files as trusted that may hold a partial batch.
     boolean isSound = failure == null && !handle.mayBeAheadOfLog();

@@ -45,13 +45,20 @@ public final class EntryBuilder {
    * @param wallMs the leader's Unix time; 0 for format 1, which replicas of all versions can read
    */
   public Built build(long stampMs, long wallMs) {
+    return build(stampMs, wallMs, false);
+  }
+
+  /** Encodes the entry, in format 3 if it {@linkplain LogEntry#keepsRequestIds keeps ids}. */
+  public Built build(long stampMs, long wallMs, boolean keepsRequestIds) {
     // Allocate the exact size to avoid copying: an entry may have megabytes.
-    long size = bytes() + (wallMs == 0 ? 0 : Long.BYTES);
+    long size = bytes() + (wallMs == 0 && !keepsRequestIds ? 0 : Long.BYTES);
     for (byte[] body : bodies) {
       size += ByteWriter.varintBytes(body.length + 1) + 1;
     }
     ByteWriter out = new ByteWriter(Math.toIntExact(size));
-    if (wallMs == 0) {
+    if (keepsRequestIds) {
+      out.u8(EntryCodec.FORMAT_KEEPING_REQUEST_IDS).i64(stampMs).i64(wallMs);
+    } else if (wallMs == 0) {
       out.u8(EntryCodec.FORMAT).i64(stampMs);
     } else {
       out.u8(EntryCodec.FORMAT_WITH_WALL_TIME).i64(stampMs).i64(wallMs);
@@ -61,7 +68,7 @@ public final class EntryBuilder {
       byte[] body = bodies.get(i);
       out.varint(body.length + 1L).u8(commands.get(i).kind().code).raw(body);
     }
-    return new Built(out.finish(), new LogEntry(stampMs, wallMs, commands));
+    return new Built(out.finish(), new LogEntry(stampMs, wallMs, commands, keepsRequestIds));
   }
 
   /** An encoded entry with its decoded form, as {@link EntryCodec#read} would return it. */

@@ -17,6 +17,7 @@ import java.util.List;
  * <pre>
  * entry          = format:u8=1 stampMs:i64 count:i32 (length:varint command){count}
  *                | format:u8=2 stampMs:i64 wallMs:i64 count:i32 (length:varint command){count}
+ *                | format:u8=3 and the rest of format 2; it keeps request ids, and wallMs may be 0
  * command        = kind:u8 body
  * data       (1) = the bytes of OperationCodec, as the gateway made them
  * assign     (2) = tenant:varint first:varint last:varint epoch:varint owned:u8
@@ -41,6 +42,7 @@ import java.util.List;
 public final class EntryCodec {
   static final int FORMAT = 1;
   static final int FORMAT_WITH_WALL_TIME = 2;
+  static final int FORMAT_KEEPING_REQUEST_IDS = 3;
   static final int HEADER_BYTES = 13;
 
   private EntryCodec() {}
@@ -48,12 +50,12 @@ public final class EntryCodec {
   public static LogEntry read(byte[] entry) {
     ByteReader in = new ByteReader(entry);
     int format = in.u8();
-    if (format != FORMAT && format != FORMAT_WITH_WALL_TIME) {
+    if (format < FORMAT || format > FORMAT_KEEPING_REQUEST_IDS) {
       throw new MalformedException("entry format " + format + " is not known");
     }
     long stampMs = in.i64();
     long wallMs = format == FORMAT ? 0 : in.i64();
-    if (format == FORMAT_WITH_WALL_TIME && wallMs < 1) {
+    if (wallMs < (format == FORMAT_WITH_WALL_TIME ? 1 : 0)) {
       throw new MalformedException("an entry with wall-clock time " + wallMs);
     }
     int count = in.i32();
@@ -66,7 +68,7 @@ public final class EntryCodec {
       commands.add(command(in.slice(in.boundedVarint("length of command", in.remaining()))));
     }
     in.end();
-    return new LogEntry(stampMs, wallMs, commands);
+    return new LogEntry(stampMs, wallMs, commands, format == FORMAT_KEEPING_REQUEST_IDS);
   }
 
   /** The command's bytes after its kind. */

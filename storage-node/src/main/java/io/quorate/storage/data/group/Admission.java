@@ -20,6 +20,11 @@ public interface Admission {
     return false;
   }
 
+  /** Whether all replicas can keep every request id until it expires. */
+  default boolean keepsRequestIds() {
+    return false;
+  }
+
   /** Why a tenant may not read; null: it may. */
   default @Nullable ErrorCode refusalOfRead(int tenantId) {
     return null;

@@ -108,15 +108,17 @@ public final class Group implements AutoCloseable {
             clock,
             deletions,
             work,
-            () -> marksTime || machine.lastTimeMark() != null);
+            () -> marksTime || machine.lastTimeMark() != null,
+            () -> admission.keepsRequestIds());
     this.reader = new ReadExecutor(machine, limits, clock);
     this.hold = new RevisionHold(machine);
     this.historyHolds = new HistoryHolds(machine);
     this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold, load);
     MemoryAccount leases = memory.account(MemoryUse.LEASES, replica.groupId());
+    RequestIdAdmission requestIds = new RequestIdAdmission(machine, memory.requestIds());
     this.writes =
         new WriteService(
-            replica.groupId(), machine, proposer, reads, clock, work, leases, diskFull);
+            replica.groupId(), machine, proposer, reads, clock, work, leases, requestIds, diskFull);
     this.watches =
         new Watches(
             machine,
@@ -135,7 +137,7 @@ public final class Group implements AutoCloseable {
             memory.account(MemoryUse.WRITES, replica.groupId()));
     this.steps = new StepPacer(work, clock, machine::transactions, this::propose);
     machine.listen(new Events());
-    writes.countLeases();
+    writes.countMemory();
   }
 
   public String groupId() {
@@ -449,6 +451,10 @@ public final class Group implements AutoCloseable {
     deletions.measureBy(space);
   }
 
+  public RequestIdAdmission requestIds() {
+    return writes.requestIds();
+  }
+
   public boolean isDiskFull() {
     return writes.diskFull().getAsBoolean();
   }
@@ -512,6 +518,7 @@ public final class Group implements AutoCloseable {
     replica.close();
     machine.close();
     writes.leaseMemory().close();
+    writes.requestIds().close();
     locks.close();
     work.close();
   }
@@ -541,7 +548,7 @@ public final class Group implements AutoCloseable {
     public void published(Position position) {
       watches.published(position);
       locks.published();
-      writes.countLeases();
+      writes.countMemory();
       for (Consumer<Position> listener : publishedListeners) {
         try {
           listener.accept(position);

@@ -41,6 +41,7 @@ final class Proposer {
   private final GroupLimits limits;
   private final GroupClock clock;
   private final BooleanSupplier writesWallTime;
+  private final BooleanSupplier keepsRequestIds;
   private volatile EntryObserver observer = EntryObserver.NONE;
 
   // Guarded by this.
@@ -64,6 +65,7 @@ final class Proposer {
   /**
    * @param clock timestamps entries; the only clock that affects the replicated state
    * @param writesWallTime whether all replicas can read entries with a wall-clock time
+   * @param keepsRequestIds whether all replicas can read entries that keep request ids
    */
   Proposer(
       RaftReplica replica,
@@ -72,7 +74,9 @@ final class Proposer {
       GroupClock clock,
       DeletionBudget deletions,
       GroupWork work,
-      BooleanSupplier writesWallTime) {
+      BooleanSupplier writesWallTime,
+      BooleanSupplier keepsRequestIds) {
+    this.keepsRequestIds = keepsRequestIds;
     this.writesWallTime = writesWallTime;
     this.replica = replica;
     this.work = work;
@@ -221,7 +225,10 @@ final class Proposer {
     if (batch.limit().limits()) {
       builder.add(batch.limit());
     }
-    return builder.build(stampMs, writesWallTime.getAsBoolean() ? clock.wallMs() : 0);
+    return builder.build(
+        stampMs,
+        writesWallTime.getAsBoolean() ? clock.wallMs() : 0,
+        keepsRequestIds.getAsBoolean());
   }
 
   private void answered(EntryInFlight entry) {

@@ -23,6 +23,7 @@ record WriteService(
     GroupClock clock,
     GroupWork work,
     MemoryAccount leaseMemory,
+    RequestIdAdmission requestIds,
     BooleanSupplier diskFull) {
   private static final String DISK_FULL = "disk full";
   private static final String NO_MEMORY_FOR_LEASES =
@@ -31,9 +32,10 @@ record WriteService(
   /** The heap that a lease takes in the lease table. */
   private static final int LEASE_BYTES = 160;
 
-  /** Charges the group's current leases and open transactions to the node's memory. */
-  void countLeases() {
+  /** Charges the group's leases, open transactions and request ids to the node's memory. */
+  void countMemory() {
     leaseMemory.resize((long) LEASE_BYTES * machine.leases() + machine.transactions().bytes());
+    requestIds.measure();
   }
 
   /** Why a part of a transaction over several groups is not admitted; null if it is. */
@@ -119,18 +121,30 @@ record WriteService(
       if (ofFormat != null) {
         return new Outcome.Refused(ofFormat);
       }
-      if (machine.hasApplied(operation)) {
+      Outcome.Refused refused = refusalOfNew(operation, rules, isDiskFull);
+      Outcome.Refused ofId = refused == null && !isOfJob ? requestIds.refusalOf(operation) : null;
+      if ((refused != null || ofId != null) && machine.hasApplied(operation)) {
         // A retry only gets its first outcome, even if the first attempt used up a quota.
         ErrorCode ofRead = rules.refusalOfRead(operation.tenantId());
         return ofRead == null ? null : new Outcome.Refused(ofRead);
       }
-      if (isDiskFull && operation.adds()) {
-        return new Outcome.Refused(ErrorCode.OVERLOADED, DISK_FULL);
+      if (ofId != null) {
+        requestIds.countRejection();
+        return ofId;
       }
-      return grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false)
-          ? new Outcome.Refused(ErrorCode.OVERLOADED)
-          : rules.refusalOfWrite(groupId, operation, machine);
+      return refused;
     };
+  }
+
+  /** Why an operation is rejected unless it is a retry; null if it is admitted. */
+  private Outcome.@Nullable Refused refusalOfNew(
+      Operation operation, Admission rules, boolean isDiskFull) {
+    if (isDiskFull && operation.adds()) {
+      return new Outcome.Refused(ErrorCode.OVERLOADED, DISK_FULL);
+    }
+    return grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false)
+        ? new Outcome.Refused(ErrorCode.OVERLOADED)
+        : rules.refusalOfWrite(groupId, operation, machine);
   }
 
   private static boolean grantsLease(Operation operation) {

@@ -46,6 +46,7 @@ public final class TenantRules implements Admission {
   private volatile boolean hasTransactions;
   private volatile boolean hasAuthors;
   private volatile boolean hasKeyPurges;
+  private volatile boolean keepsRequestIds;
 
   public TenantRules(UsageLedger ledger) {
     this.ledger = ledger;
@@ -57,6 +58,12 @@ public final class TenantRules implements Admission {
     hasTransactions = FormatLevel.TRANSACTIONS.isActiveIn(learned.view());
     hasAuthors = FormatLevel.AUTHORS.isActiveIn(learned.view());
     hasKeyPurges = FormatLevel.LONG_RUNNING.isActiveIn(learned.view());
+    keepsRequestIds = FormatLevel.OPERATIONS.isActiveIn(learned.view());
+  }
+
+  @Override
+  public boolean keepsRequestIds() {
+    return keepsRequestIds;
   }
 
   @Override

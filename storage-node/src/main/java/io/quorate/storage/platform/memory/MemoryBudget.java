@@ -25,12 +25,14 @@ public final class MemoryBudget {
   private static final long THREAD_BYTES = 16L << 20;
 
   private final long limitBytes;
+  private final RequestIdBudget requestIds;
   private final AtomicLong totalBytes = new AtomicLong();
   private final AtomicLongArray usedBytes = new AtomicLongArray(MemoryUse.values().length);
   private final AtomicLongArray rejections = new AtomicLongArray(MemoryUse.values().length);
 
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.requestIds = new RequestIdBudget(limitBytes);
   }
 
   /** The default budget: half of the heap. The rest is for idle groups and short-lived copies. */
@@ -51,6 +53,11 @@ public final class MemoryBudget {
   /** Whether a group must progress whatever the other groups hold. */
   public static boolean isExempt(String groupId) {
     return groupId.equals(CatalogKeys.GROUP);
+  }
+
+  /** A separate budget of the same size, for memory outside the heap. */
+  public RequestIdBudget requestIds() {
+    return requestIds;
   }
 
   public long limitBytes() {

@@ -37,6 +37,9 @@ public final class MachineFixture {
   /** Of the next entries. */
   public long term = 1;
 
+  /** Of the next entries. */
+  public boolean keepsRequestIds;
+
   public MachineFixture(Path directory) {
     this.directory = directory;
     this.machine = open(Runnable::run);
@@ -74,7 +77,8 @@ public final class MachineFixture {
 
   /** Applies the commands as one entry and one run at the next index; gives their results. */
   public List<CommandResult> apply(Command... commands) {
-    Recorder recorder = new Recorder(new LogEntry(stampMs, wallMs, List.of(commands)));
+    Recorder recorder =
+        new Recorder(new LogEntry(stampMs, wallMs, List.of(commands), keepsRequestIds));
     machine.apply(new ListRun(List.of(new Indexed(nextIndex++, recorder.entry(), recorder)), term));
     return recorder.results();
   }
@@ -90,7 +94,7 @@ public final class MachineFixture {
   private static EntryBuilder.Built encoded(LogEntry entry) {
     EntryBuilder builder = new EntryBuilder();
     entry.commands().forEach(builder::add);
-    return builder.build(entry.stampMs(), entry.wallMs());
+    return builder.build(entry.stampMs(), entry.wallMs(), entry.keepsRequestIds());
   }
 
   /** The whole store as readers see it, with all history. */

@@ -21,6 +21,7 @@ class EntryCodecFuzzTest {
     }
     EntryBuilder again = new EntryBuilder();
     entry.commands().forEach(again::add);
-    assertThat(again.build(entry.stampMs(), entry.wallMs()).bytes()).isEqualTo(bytes);
+    assertThat(again.build(entry.stampMs(), entry.wallMs(), entry.keepsRequestIds()).bytes())
+        .isEqualTo(bytes);
   }
 }

@@ -149,6 +149,20 @@ class EntryCodecTest {
   }
 
   @Test
+  void anEntryThatKeepsRequestIdsHasFormat3() {
+    byte[] golden =
+        HexFormat.of()
+            .parseHex(
+                "03 0000018bcfe5687b 0000000000000000 00000001 04 03 a08d06".replace(" ", ""));
+    LogEntry entry = new LogEntry(STAMP_MS, 0, List.of(new Command.Compact(100_000)), true);
+    EntryBuilder builder = new EntryBuilder();
+    entry.commands().forEach(builder::add);
+
+    assertThat(builder.build(STAMP_MS, 0, true).bytes()).isEqualTo(golden);
+    assertThat(EntryCodec.read(golden)).isEqualTo(entry);
+  }
+
+  @Test
   void anEntryWithWallClockTimeHasFormat2() {
     byte[] golden =
         HexFormat.of()
@@ -243,7 +257,7 @@ class EntryCodecTest {
     // that changes a key twice.
     for (String hex :
         List.of(
-            "03 0000000000000000 00000000",
+            "04 0000000000000000 0000000000000000 00000000",
             "02 0000000000000000 0000000000000000 00000000",
             "01 0000000000000000 00000001 01 09",
             "01 0000000000000000 00000001 06 02 07 00 0f 02 02",

@@ -62,6 +62,12 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
           ErrorCode.CONFLICT.error(
               "the disk of the leader of group " + group.groupId() + " is full"));
     }
+    if (call.getCommand().getStage().getRequestsCount() > 0 && !group.requestIds().admitsMove()) {
+      return CompletableFuture.failedStage(
+          ErrorCode.CONFLICT.error(
+              "the leader of group %s has no memory for the tenant's idempotency keys; give the nodes more memory, or lower the tenant's rate limit"
+                  .formatted(group.groupId())));
+    }
     MoveReply.Builder reply = MoveReply.newBuilder();
     return switch (call.getCallCase()) {
       case COMMAND ->

@@ -45,6 +45,11 @@ public final class ShardExport {
   private static final int CURSOR_FORMAT = 1;
   private static final int PAGE_BYTES = 512 << 10;
 
+  /**
+   * Requests are small, and a busy tenant has millions, so a page has more of them than of keys.
+   */
+  private static final int REQUESTS_PER_ROW = 4;
+
   /** Both groups truncate their times, and nothing may expire early. */
   private static final int ROUNDING_MS = 1;
 
@@ -130,7 +135,7 @@ public final class ShardExport {
     return page.setCursor(cursor)
         .setNextCursor(ByteString.copyFrom(next.toByteArray()))
         .setSourceRevision(current())
-        .setBacklog(current() - revision)
+        .setBacklog(current() - revision + requestBacklog())
         .build();
   }
 
@@ -226,7 +231,7 @@ public final class ShardExport {
     int owner = StoreKeys.tenantOf(StoreKeys.keyOf(nextRequest));
     byte[] end = KeyPrefix.end(requestsOf(owner));
     for (MvccStore.KeyVersion row : scan(nextRequest, end, current())) {
-      if (page.getRequestsCount() >= maxRows) {
+      if (page.getRequestsCount() >= (long) REQUESTS_PER_ROW * maxRows) {
         return false;
       }
       for (RequestRow.AppliedRequest request :
@@ -248,6 +253,25 @@ public final class ShardExport {
     }
     nextRequest = requestsOf(state.tenantId());
     return addRequests();
+  }
+
+  /**
+   * The log entries since the next request, and since the group's oldest own one if those are still
+   * to come. Without it, a copy of many requests would seem to make no progress.
+   */
+  private long requestBacklog() {
+    int owner = StoreKeys.tenantOf(StoreKeys.keyOf(nextRequest));
+    return entriesSince(nextRequest, owner)
+        + (owner == state.tenantId()
+            ? 0
+            : entriesSince(requestsOf(state.tenantId()), state.tenantId()));
+  }
+
+  private long entriesSince(byte[] start, int owner) {
+    MvccStore.ScanBudget first = new MvccStore.ScanBudget(1, 1, false, false);
+    return view.scan(start, RequestRow.range(owner).end(), current(), first).stream()
+        .mapToLong(row -> view.position().appliedIndex() - RequestRow.read(row).key().index())
+        .sum();
   }
 
   /**

@@ -3,14 +3,21 @@ package io.quorate.storage.data.apply.state;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Outcomes;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record of the {@link DeduplicationTable}: one tenant's idempotent writes of one log entry. One
@@ -18,16 +25,27 @@ import java.util.List;
  *
  * <pre>
  * key   = tenant:u32 index:u64 part:u32          (of tenant 0, shard {@link StoreKeys#REQUESTS})
- * value = version:u8=1 stampMs:i64 steadyMs:i64 count:varint (high:i64 low:i64 fingerprint:i64 outcome:bytes){count}
+ * value = (version:u8=2 stampMs:i64 | version:u8=1 stampMs:i64 steadyMs:i64)
+ *         count:varint (high:i64 low:i64 fingerprint:i64 outcome:bytes){count}
  * </pre>
  *
  * @param stampMs the group's time
- * @param steadyMs the table's own time, by which the record expires
+ * @param steadyMs the time by which a record of version 1 is evicted; {@link #NO_STEADY_TIME} in
+ *     version 2, which needs the format level {@code OPERATIONS}
  */
 public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedRequest> requests) {
-  private static final int VERSION = 1;
+  public static final long NO_STEADY_TIME = -1;
+
+  private static final int VERSION = 2;
+  private static final int VERSION_WITH_STEADY_TIME = 1;
   private static final int KEY_BYTES = 16;
   private static final int OVERHEAD_BYTES = 160;
+
+  /** Size at which an entry's requests are split into another record. */
+  private static final int ROW_BYTES = 256 << 10;
+
+  /** The records that a search holds in memory at a time. */
+  private static final int READ_STEP = 16;
 
   public RequestRow {
     requests = List.copyOf(requests);
@@ -44,6 +62,11 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
       byte[] key = new byte[KEY_BYTES];
       ByteBuffer.wrap(key).putInt(tenantId).putLong(index).putInt(part);
       return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.REQUESTS, key);
+    }
+
+    /** Whether it is older than another key of the same tenant. */
+    public boolean isBefore(Key other) {
+      return index < other.index || (index == other.index && part < other.part);
     }
   }
 
@@ -71,6 +94,11 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     public int bytes() {
       return OVERHEAD_BYTES + encodedOutcome.length;
     }
+
+    /** Whether the outcome can be dropped before the id expires. */
+    public boolean isLarge() {
+      return encodedOutcome.length > Limits.MAX_SMALL_RESPONSE_BYTES;
+    }
   }
 
   /** The size that eviction goes by. */
@@ -78,14 +106,99 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     return requests.stream().mapToInt(AppliedRequest::bytes).sum();
   }
 
+  /** The size of the large outcomes. */
+  public int largeBytes() {
+    int bytes = 0;
+    for (AppliedRequest request : requests) {
+      bytes += request.isLarge() ? request.encodedOutcome().length : 0;
+    }
+    return bytes;
+  }
+
+  /** A copy in which the chosen requests have the outcome {@code OUTCOME_UNKNOWN}. */
+  public RequestRow withoutOutcomes(Predicate<AppliedRequest> isChosen) {
+    Outcome unknown = new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
+    List<AppliedRequest> changed =
+        requests.stream()
+            .map(
+                request ->
+                    isChosen.test(request)
+                        ? AppliedRequest.of(request.requestId(), request.fingerprint(), unknown)
+                        : request)
+            .toList();
+    return new RequestRow(key, stampMs, steadyMs, changed);
+  }
+
+  /** Divides the requests of one entry and tenant into records, of which there is usually one. */
+  public static List<List<AppliedRequest>> parts(List<AppliedRequest> requests) {
+    List<List<AppliedRequest>> parts = new ArrayList<>();
+    List<AppliedRequest> part = new ArrayList<>();
+    int bytes = 0;
+    for (AppliedRequest request : requests) {
+      int size = request.bytes();
+      if (bytes + size > ROW_BYTES && !part.isEmpty()) {
+        parts.add(part);
+        part = new ArrayList<>();
+        bytes = 0;
+      }
+      part.add(request);
+      bytes += size;
+    }
+    parts.add(part);
+    return parts;
+  }
+
+  /** The store keys of all records of a tenant. */
+  public static KeyRange range(int tenantId) {
+    return range(tenantId, 0, Long.MAX_VALUE - 1);
+  }
+
+  /** The store keys of a tenant's records from one log index to another, both included. */
+  public static KeyRange range(int tenantId, long firstIndex, long lastIndex) {
+    return new KeyRange(
+        new Key(tenantId, firstIndex, 0).storeKey(),
+        new Key(tenantId, lastIndex + 1, 0).storeKey());
+  }
+
+  /**
+   * Searches the records of a range for a request; null if none has it.
+   *
+   * @param reader returns the first records of a range, up to a limit; none only at its end
+   */
+  public static @Nullable AppliedRequest find(
+      RequestId requestId, KeyRange range, BiFunction<KeyRange, Integer, List<KeyVersion>> reader) {
+    List<KeyVersion> step = reader.apply(range, READ_STEP);
+    while (!step.isEmpty()) {
+      for (KeyVersion stored : step) {
+        for (AppliedRequest request : read(stored).requests()) {
+          if (request.requestId().equals(requestId)) {
+            return request;
+          }
+        }
+      }
+      byte[] next = Keys.successor(step.get(step.size() - 1).key());
+      step = reader.apply(new KeyRange(next, range.end()), READ_STEP);
+    }
+    return null;
+  }
+
   public byte[] value() {
     ByteWriter out = new ByteWriter(64 * requests.size() + 16);
-    out.u8(VERSION).i64(stampMs).i64(steadyMs).varint(requests.size());
+    if (steadyMs == NO_STEADY_TIME) {
+      out.u8(VERSION).i64(stampMs);
+    } else {
+      out.u8(VERSION_WITH_STEADY_TIME).i64(stampMs).i64(steadyMs);
+    }
+    out.varint(requests.size());
     for (AppliedRequest request : requests) {
       out.i64(request.requestId().high()).i64(request.requestId().low());
       out.i64(request.fingerprint()).bytes(request.encodedOutcome());
     }
     return out.toByteArray();
+  }
+
+  public static RequestRow read(KeyVersion stored) {
+    return read(stored.key(), stored.version().value());
   }
 
   /**
@@ -101,11 +214,14 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     Key key = new Key(name.getInt(), name.getLong(), name.getInt());
     ByteReader in = new ByteReader(value);
     int version = in.u8();
-    if (version != VERSION) {
+    if (version != VERSION && version != VERSION_WITH_STEADY_TIME) {
       throw new MalformedException("deduplication record of version " + version);
     }
     long stampMs = in.i64();
-    long steadyMs = in.i64();
+    long steadyMs = version == VERSION ? NO_STEADY_TIME : in.i64();
+    if (version != VERSION && steadyMs == NO_STEADY_TIME) {
+      throw new MalformedException("deduplication record of version 1 without its time");
+    }
     int count = in.boundedVarint("requests", in.remaining());
     List<AppliedRequest> requests = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

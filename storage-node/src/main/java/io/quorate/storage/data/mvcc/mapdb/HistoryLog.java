@@ -5,6 +5,7 @@ import io.quorate.storage.data.mvcc.Stamp;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
 import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.file.WriteBehind;
+import io.quorate.storage.platform.memory.DirectBuffers;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -92,7 +93,7 @@ final class HistoryLog {
     this.file = file;
     this.channel = channel;
     this.map = map;
-    this.mapping = new ReferenceCount(() -> MappedFile.unmap(map));
+    this.mapping = new ReferenceCount(() -> DirectBuffers.free(map));
 
     this.used = used;
   }

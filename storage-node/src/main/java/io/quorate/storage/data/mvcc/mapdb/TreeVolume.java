@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorate.storage.platform.memory.DirectBuffers;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -259,7 +260,7 @@ final class TreeVolume extends Volume {
     }
     slices = new ByteBuffer[0];
     while (!mappings.isEmpty()) {
-      MappedFile.unmap(mappings.remove());
+      DirectBuffers.free(mappings.remove());
     }
     try {
       channel.close();

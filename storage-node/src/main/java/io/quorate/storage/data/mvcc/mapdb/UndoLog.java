@@ -9,6 +9,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.memory.DirectBuffers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.VarHandle;
@@ -161,7 +162,7 @@ final class UndoLog {
 
   void close() {
     slot = NO_SLOT;
-    MappedFile.unmap(map);
+    DirectBuffers.free(map);
   }
 
   /**

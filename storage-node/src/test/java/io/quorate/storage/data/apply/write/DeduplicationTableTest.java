@@ -3,9 +3,11 @@ package io.quorate.storage.data.apply.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.StepResult;
 import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.RequestRow;
 import io.quorate.storage.data.apply.state.RequestRow.AppliedRequest;
@@ -32,6 +34,7 @@ class DeduplicationTableTest {
   private KeyWriter writer;
   private DeduplicationTable requests;
   private long index;
+  private boolean keepsIds;
 
   @BeforeEach
   void open() {
@@ -52,7 +55,7 @@ class DeduplicationTableTest {
 
   private void write(long stampMs) {
     index++;
-    requests.write(index, stampMs, index);
+    requests.write(index, stampMs, keepsIds, index);
     store.publish(new Position(index, 1, index, 0, stampMs, 0, writer.checksum()));
   }
 
@@ -129,6 +132,61 @@ class DeduplicationTableTest {
       checksums = 31 * checksums + writer.checksum();
     }
     assertThat(checksums).isEqualTo(4070649814196004007L);
+  }
+
+  /** Runs random entries, and returns a hash of the state after each. */
+  private long runWithLargeResponses(int reloadEvery) {
+    open();
+    index = 0;
+    keepsIds = true;
+    java.util.Random random = new java.util.Random(2);
+    Outcome large =
+        new Outcome.Committed(
+            true, 1, List.of(new StepResult.Got(new Entry(new byte[1], new byte[300], 1, 1, 1))));
+    long checksums = 0;
+    for (int entry = 1, number = 0; entry <= 6_000; entry++) {
+      int rarity = entry / 1_500 % 2 == 0 ? 3 : 400;
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        int tenantId = 1 + random.nextInt(2);
+        Outcome outcome = random.nextInt(rarity) == 0 ? large : ANSWER;
+        requests.add(tenantId, id(tenantId, ++number), number, outcome);
+      }
+      write(entry * 400L);
+      if (entry % 2_900 == 0) {
+        requests.removeTenant(1, 200, ++index);
+      } else if (entry % 1_100 == 0) {
+        requests.forgetOutcomesAfter(index - 2, ++index);
+      } else if (entry % reloadEvery == 0) {
+        requests = new DeduplicationTable(store, writer, TEN);
+      }
+      checksums = 31 * checksums + writer.checksum();
+    }
+    return checksums;
+  }
+
+  /** A change of this checksum would make replicas of different releases diverge. */
+  @Test
+  void responsesAreDroppedAlikeWithAndWithoutReloads() {
+    assertThat(runWithLargeResponses(97))
+        .isEqualTo(runWithLargeResponses(Integer.MAX_VALUE))
+        .isEqualTo(-1349707305534804310L);
+  }
+
+  @Test
+  void aRowOfVersion2HasTheseBytes() {
+    RequestRow row =
+        new RequestRow(
+            new RequestRow.Key(7, 41, 1),
+            1_000,
+            RequestRow.NO_STEADY_TIME,
+            List.of(AppliedRequest.of(new RequestId(4, 5), 6, ANSWER)));
+    assertThat(HexFormat.of().formatHex(row.value()))
+        .isEqualTo(
+            "02 00000000000003e8 01 0000000000000004 0000000000000005 0000000000000006 0400070701"
+                .replace(" ", ""));
+    assertThat(RequestRow.read(row.key().storeKey(), row.value()))
+        .usingRecursiveComparison()
+        .isEqualTo(row);
   }
 
   @Test
@@ -235,10 +293,10 @@ class DeduplicationTableTest {
   @Test
   void largeAnswersAreSplitOverRows() {
     String key = "k".repeat(1_000);
-    List<io.quorate.proto.op.StepResult> results =
+    List<StepResult> results =
         List.of(
-            new io.quorate.proto.op.StepResult.Got(
-                new io.quorate.proto.op.Entry(
+            new StepResult.Got(
+                new Entry(
                     key.getBytes(java.nio.charset.StandardCharsets.UTF_8),
                     new byte[Limits.MAX_IDEMPOTENT_READ_BYTES - 1_000],
                     1,

@@ -3,46 +3,77 @@ package io.quorate.storage.data.apply.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.op.RequestId;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RequestIndexTest {
-  private final RequestIndex index = new RequestIndex();
+  private static final int PER_ENTRY = 50;
+
+  private final RequestIndex index = new RequestIndex(7);
+
+  @AfterEach
+  void free() {
+    index.clear();
+  }
 
   private static RequestId id(int number) {
     return new RequestId(number % 7, number);
   }
 
-  private void assertHasExactly(int from, int to) {
-    for (int number = 0; number < to + 100; number++) {
-      boolean isKept = number >= from && number < to;
-      assertThat(index.contains(id(number))).isEqualTo(isKept);
-      assertThat(index.<Integer>find(id(number), bits -> bits)).isEqualTo(isKept ? number : null);
-    }
-    assertThat(index.size()).isEqualTo(to - from);
+  private void addEntry(int entry) {
+    index.add(
+        IntStream.range(entry * PER_ENTRY, (entry + 1) * PER_ENTRY)
+            .mapToObj(RequestIndexTest::id)
+            .toList(),
+        entry);
+  }
+
+  private boolean leadsToItsEntry(int number) {
+    int entry = number / PER_ENTRY;
+    return index.candidates(id(number)).stream()
+        .anyMatch(found -> found.firstIndex() <= entry && entry <= found.lastIndex());
   }
 
   @Test
-  void idsSurviveGrowthRemovalsAndShrinking() {
-    int window = 3_400;
-    for (int number = 0; number < 20_000; number++) {
-      index.add(id(number), number);
-      if (number >= window) {
-        index.remove(id(number - window), number - window);
+  void aWindowOfIdsIsFoundInBoundedMemory() {
+    int window = 4_000;
+    int entries = 5 * window;
+    for (int entry = 0; entry < entries; entry++) {
+      addEntry(entry);
+      if (entry >= window) {
+        index.expire(PER_ENTRY, entry - window + 1);
       }
     }
-    assertHasExactly(20_000 - window, 20_000);
-    for (int number = 20_000 - window; number < 19_990; number++) {
-      index.remove(id(number), number);
-    }
-    assertHasExactly(19_990, 20_000);
+
+    assertThat(index.size()).isEqualTo(window * PER_ENTRY);
+    assertThat(index.bytes()).isLessThan(9 * index.size());
+    assertThat(
+            IntStream.range((entries - window) * PER_ENTRY, entries * PER_ENTRY)
+                .filter(number -> !leadsToItsEntry(number)))
+        .isEmpty();
   }
 
   @Test
-  void everyCandidateWithTheSameHashIsChecked() {
-    index.add(id(1), 5);
-    index.add(id(1), 6);
-    assertThat(index.<Integer>find(id(1), bits -> bits == 6 ? bits : null)).isEqualTo(6);
-    index.remove(id(1), 6);
-    assertThat(index.<Integer>find(id(1), bits -> bits)).isEqualTo(5);
+  void fewNewIdsHaveACandidate() {
+    IntStream.range(0, 10_000).forEach(this::addEntry);
+
+    long candidates =
+        IntStream.range(-100_000, 0).filter(n -> !index.candidates(id(n)).isEmpty()).count();
+
+    assertThat(candidates).isLessThan(100);
+  }
+
+  @Test
+  void anIdThatWasAddedTwiceHasBothEntriesInOrder() {
+    index.add(List.of(id(-1)), 0);
+    IntStream.range(1, 100).forEach(this::addEntry);
+    index.add(List.of(id(-1)), 100);
+
+    List<RequestIndex.Candidate> found = index.candidates(id(-1));
+
+    assertThat(found.get(0).firstIndex()).isZero();
+    assertThat(found.get(found.size() - 1).lastIndex()).isEqualTo(100);
   }
 }

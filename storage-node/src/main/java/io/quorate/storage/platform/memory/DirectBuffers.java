@@ -1,12 +1,11 @@
-package io.quorate.storage.data.mvcc.mapdb;
+package io.quorate.storage.platform.memory;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 
-/** Unmaps files immediately instead of waiting for garbage collection. */
-final class MappedFile {
+/** Frees direct memory and unmaps files immediately instead of waiting for garbage collection. */
+public final class DirectBuffers {
   private static final Object UNSAFE;
   private static final Method INVOKE_CLEANER;
 
@@ -22,14 +21,14 @@ final class MappedFile {
     }
   }
 
-  private MappedFile() {}
+  private DirectBuffers() {}
 
   /** The caller guarantees that nobody touches the buffer any more. */
-  static void unmap(MappedByteBuffer buffer) {
+  public static void free(ByteBuffer buffer) {
     try {
       INVOKE_CLEANER.invoke(UNSAFE, buffer);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("can't unmap", e);
+      throw new IllegalStateException("can't free a direct buffer", e);
     }
   }
 }

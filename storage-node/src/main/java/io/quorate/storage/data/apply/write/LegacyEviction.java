@@ -1,0 +1,51 @@
+package io.quorate.storage.data.apply.write;
+
+import io.quorate.proto.op.Limits;
+import io.quorate.storage.data.apply.write.RequestRows.Header;
+import io.quorate.storage.data.apply.write.RequestRows.TenantQueue;
+import java.util.Collections;
+import java.util.Comparator;
+
+/**
+ * Evicts rows of the {@link DeduplicationTable} exactly as replicas below the format level {@code
+ * OPERATIONS} do, for mixed clusters and for the replay of their logs. Above the capacity, the
+ * tenant with the most bytes loses its oldest row, ids included.
+ *
+ * <p>Rows expire by a time of their own, which advances by at most a second from one entry with
+ * requests to the next. On the apply thread.
+ */
+record LegacyEviction(RequestRows rows, int capacityBytes) {
+  private static final long MAX_STEP_MS = 1_000;
+  private static final Comparator<TenantQueue> LARGEST_FIRST =
+      Comparator.comparingLong((TenantQueue queue) -> -queue.bytes)
+          .thenComparingInt(queue -> queue.tenantId);
+
+  /** The time of the rows that an entry is about to write. */
+  long steadyMs(long stampMs) {
+    Header before = rows.newest();
+    return before == null
+        ? 0
+        : before.steadyMs() + Math.min(MAX_STEP_MS, stampMs - before.stampMs());
+  }
+
+  void expire(int mostRows, long steadyMs, long revision) {
+    for (int i = 0; i < mostRows; i++) {
+      TenantQueue queue = rows.oldestQueue();
+      if (queue == null || queue.oldest.steadyMs() + Limits.DEDUPLICATION_RETENTION_MS > steadyMs) {
+        return;
+      }
+      var unusedBytes = rows.removeOldest(queue, revision);
+    }
+  }
+
+  /** The rows of the entry with this log index stay. */
+  void evict(long index, long revision) {
+    while (rows.bytes() > capacityBytes) {
+      TenantQueue largest = Collections.min(rows.queues(), LARGEST_FIRST);
+      if (largest.oldest.key().index() == index) {
+        return;
+      }
+      var unusedBytes = rows.removeOldest(largest, revision);
+    }
+  }
+}

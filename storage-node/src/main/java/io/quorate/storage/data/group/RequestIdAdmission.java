@@ -1,0 +1,72 @@
+package io.quorate.storage.data.group;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.write.DeduplicationTable;
+import io.quorate.storage.platform.memory.RequestIdBudget;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admission control for request ids. It charges a replica's ids to the node's {@link
+ * RequestIdBudget}, and rejects the new ids of a tenant that has used up its share. Thread-safe.
+ */
+public final class RequestIdAdmission implements AutoCloseable {
+  private static final Outcome.Refused REJECTION =
+      new Outcome.Refused(
+          ErrorCode.TOO_MANY_REQUESTS,
+          "the tenant has sent more writes with idempotency keys in ten minutes than a storage node has memory for; retry later, or ask an operator to give the nodes more memory");
+
+  private final GroupStateMachine machine;
+  private final RequestIdBudget budget;
+  private final LongAdder rejections = new LongAdder();
+
+  // Guarded by this.
+  private long chargedBytes;
+  private boolean isClosed;
+
+  RequestIdAdmission(GroupStateMachine machine, RequestIdBudget budget) {
+    this.machine = machine;
+    this.budget = budget;
+  }
+
+  /** Charges the current size of the index. */
+  synchronized void measure() {
+    long bytes = isClosed ? 0 : machine.requests().indexBytes();
+    if (bytes != chargedBytes) {
+      budget.add(bytes - chargedBytes);
+      chargedBytes = bytes;
+    }
+  }
+
+  /** Why an operation can't have its id kept; null if it can, or has none. */
+  Outcome.@Nullable Refused refusalOf(Operation operation) {
+    if (!(operation instanceof Operation.Idempotent)) {
+      return null;
+    }
+    DeduplicationTable.Size size = machine.requests().sizeOf(operation.tenantId());
+    return budget.admits(size.ids(), size.indexBytes()) ? null : REJECTION;
+  }
+
+  /** Whether a move may copy more ids to this group. */
+  public boolean admitsMove() {
+    return budget.admitsMove();
+  }
+
+  void countRejection() {
+    rejections.increment();
+  }
+
+  /** The writes that were rejected since the replica was opened. */
+  public long rejections() {
+    return rejections.sum();
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    measure();
+  }
+}
