@@ -18,6 +18,11 @@ enum ComparedLoad {
   HTTP_PUT_256("HTTP put, 256 connections", LoadSpec.http(Mix.PUTS, 256)),
   HTTP_GET_64("HTTP get, 64 connections", LoadSpec.http(Mix.GETS, 64)),
   GRPC_PUT("gRPC put, 8 connections × 32 streams", LoadSpec.grpc(Mix.PUTS, 8, 32)),
+  HTTP_PUT_KEYED(
+      "HTTP put with an idempotency key, 64 connections", keyed(LoadSpec.http(Mix.PUTS, 64))),
+  GRPC_PUT_KEYED(
+      "gRPC put with a request id, 8 connections × 32 streams",
+      keyed(LoadSpec.grpc(Mix.PUTS, 8, 32))),
   GRPC_GET("gRPC get, 8 connections × 32 streams", LoadSpec.grpc(Mix.GETS, 8, 32)),
   SCAN_100("HTTP scan of 100 keys, 16 connections", LoadSpec.http(Mix.SCANS, 16)),
   PUT_1("HTTP put, 1 connection", LoadSpec.http(Mix.PUTS, 1)),
@@ -47,6 +52,10 @@ enum ComparedLoad {
   ComparedLoad(String title, LoadSpec spec) {
     this.title = title;
     this.spec = spec;
+  }
+
+  private static LoadSpec keyed(LoadSpec spec) {
+    return spec.of(spec.workload().withRequestIds(true));
   }
 
   private static LoadSpec etcdApi(LoadSpec.Wire wire, Mix mix) {

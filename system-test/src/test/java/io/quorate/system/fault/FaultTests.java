@@ -1,6 +1,7 @@
 package io.quorate.system.fault;
 
 import io.quorate.system.fault.increments.Increments;
+import io.quorate.system.fault.retries.LateRetries;
 import io.quorate.system.harness.CommandGroup;
 import picocli.CommandLine;
 
@@ -16,6 +17,7 @@ import picocli.CommandLine;
       Soak.class,
       LeaderKills.class,
       Increments.class,
+      LateRetries.class,
       Upgrade.class,
     })
 public final class FaultTests extends CommandGroup {
