@@ -70,12 +70,18 @@ final class IndexSegment {
     table.putInt(slot * Integer.BYTES, tag(hash) | (block + 1));
   }
 
+  /** The content of the first slot that a search reads; 0 if it is empty. */
+  int peek(long hash) {
+    return at(firstSlot(hash));
+  }
+
   /** Adds the log entries of each block that may have an id with this hash. */
   void addCandidates(long hash, List<RequestIndex.Candidate> candidates) {
     int tag = tag(hash);
-    for (int slot = firstSlot(hash); at(slot) != EMPTY; slot = after(slot)) {
-      if ((at(slot) & ~BLOCK_MASK) == tag) {
-        int next = at(slot) & BLOCK_MASK;
+    int slot = firstSlot(hash);
+    for (int found = at(slot); found != EMPTY; slot = after(slot), found = at(slot)) {
+      if ((found & ~BLOCK_MASK) == tag) {
+        int next = found & BLOCK_MASK;
         long last = next * blockIds < size ? blockStarts[next] : lastIndex;
         candidates.add(new RequestIndex.Candidate(blockStarts[next - 1], last));
       }

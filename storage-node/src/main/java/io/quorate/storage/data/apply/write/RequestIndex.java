@@ -70,7 +70,7 @@ final class RequestIndex {
     size = count;
   }
 
-  private IndexSegment writableSegment(long ids) {
+  private synchronized IndexSegment writableSegment(long ids) {
     if (segments.isEmpty() || segments.get(segments.size() - 1).isFull()) {
       long wanted = Math.max(Math.min(2 * ids, SMALL_SEGMENT_IDS), ids / 2);
       IndexSegment next =
@@ -84,6 +84,14 @@ final class RequestIndex {
   /** The log entries that may have an id, oldest first. */
   synchronized List<Candidate> candidates(RequestId id) {
     long hash = hash(id);
+    // This pass has no branch on what it reads, so the cache misses of all segments overlap.
+    int occupied = 0;
+    for (IndexSegment segment : segments) {
+      occupied |= segment.peek(hash);
+    }
+    if (occupied == 0) {
+      return List.of();
+    }
     List<Candidate> candidates = new ArrayList<>(0);
     for (IndexSegment segment : segments) {
       segment.addCandidates(hash, candidates);
