@@ -64,6 +64,26 @@ public final class GroupMetrics implements AutoCloseable {
         "Requests that wait for a log entry",
         Group::queuedOperations);
     addTransactions();
+    addDeduplication();
+  }
+
+  private void addDeduplication() {
+    gauge(
+        "quorate_group_request_ids",
+        "Request ids that are kept, so that retries are not applied again",
+        g -> g.machine().requests().count());
+    gauge(
+        "quorate_group_request_index_bytes",
+        "Memory of the index of request ids, outside the heap",
+        g -> g.machine().requests().indexBytes());
+    gauge(
+        "quorate_group_response_retention_seconds",
+        "Lowest age at which a large response was recently dropped; 600 if none was",
+        g -> g.machine().requests().responseRetentionMs(g.nowMs()) / 1e3);
+    counter(
+        "quorate_group_request_id_rejections",
+        "Writes that were rejected because their tenant's share of the memory for request ids was used up",
+        g -> g.requestIds().rejections());
   }
 
   private void addTransactions() {
