@@ -7,6 +7,7 @@ import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +45,15 @@ public interface CatalogSource {
     return tenants().find(tenantId);
   }
 
-  /** Throws UNAVAILABLE if the catalog is older than the operator allows. */
+  /**
+   * Throws UNAVAILABLE if the catalog is older than the operator allows, or its cluster is gone.
+   */
   default void requireUnexpired() {}
+
+  /** Why nodes have rejected this gateway since one last served the catalog; with addresses. */
+  default List<String> refusals() {
+    return List.of();
+  }
 
   /** The catalog's age, if this source tracks it. */
   default Optional<CatalogAge> age() {

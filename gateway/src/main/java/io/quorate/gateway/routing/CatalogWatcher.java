@@ -6,10 +6,12 @@ import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.catalog.CatalogOrder;
+import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.catalog.SourceRotation;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.ServiceRecords;
@@ -66,6 +68,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private final Context context;
   private final GrpcClient client;
   private final CatalogAge age;
+  private final NodeRefusals refusals = new NodeRefusals();
   private volatile @Nullable Published published;
   private volatile boolean streaming;
 
@@ -114,6 +117,16 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     return now != null && age.isExpired(now.view());
   }
 
+  /** Present, with a remedy, while the only nodes that respond belong to another cluster. */
+  public Optional<String> orphaned() {
+    return refusals.isOrphaned() ? Optional.of(NodeRefusals.ORPHANED) : Optional.empty();
+  }
+
+  @Override
+  public List<String> refusals() {
+    return refusals.reasons();
+  }
+
   @Override
   public Optional<CatalogAge> age() {
     return Optional.of(age);
@@ -121,6 +134,9 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   @Override
   public void requireUnexpired() {
+    if (refusals.isOrphaned()) {
+      throw ErrorCode.UNAVAILABLE.error(NodeRefusals.ORPHANED);
+    }
     Published now = published;
     if (now != null) {
       age.requireUnexpired(now.view());
@@ -181,7 +197,10 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private Published require() {
     Published now = published;
     if (now == null) {
-      throw ErrorCode.UNAVAILABLE.error("this gateway has not reached a storage node yet");
+      throw ErrorCode.UNAVAILABLE.error(
+          refusals.reasons().isEmpty()
+              ? "this gateway has not reached a storage node yet"
+              : "this gateway has no catalog, because storage nodes reject it; /readyz on its metrics port says why");
     }
     return now;
   }
@@ -213,6 +232,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       connectLater(MIN_BACKOFF_MS); // The seeds are still being resolved.
       return;
     }
+    refusals.connecting(candidates);
     HostPort address = candidates.get(Math.floorMod(next++, candidates.size()));
     Attempt begun = new Attempt(address);
     attempt = begun;
@@ -276,12 +296,18 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       }
       stream = request;
       streaming = true;
-      request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
+      options.identify(request.headers());
       requestedAtNanos = System.nanoTime();
       return request.send(deltas.request());
     }
 
     private void receive(GrpcClientResponse<WatchCatalogRequest, CatalogView> response) {
+      String nodesCluster = response.headers().get(ClusterIds.HEADER);
+      if (nodesCluster != null) {
+        GrpcTrailers rejection = new GrpcTrailers(response.headers(), response.headers());
+        refused(
+            rejection.error(ErrorCode.UNAVAILABLE).detail(), !nodesCluster.equals(ClusterIds.NONE));
+      }
       response.errorHandler(error -> lost("stream reset: " + error));
       response.exceptionHandler(failure -> lost(failure.getMessage()));
       response.endHandler(
@@ -293,6 +319,16 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       if (attempt != this) {
         return;
       }
+      Published known = published;
+      String clusterId = message.getCluster().getClusterId();
+      if (known != null
+          && message.hasCluster()
+          && !clusterId.equals(known.view().getCluster().getClusterId())) {
+        // Nodes of releases up to 0.6.0 serve any gateway that has the credentials.
+        refused("this node belongs to cluster " + clusterId, true);
+        return;
+      }
+      refusals.served();
       if (message.hasConfirmation()) {
         failures = 0;
         rotation.replied();
@@ -316,6 +352,13 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       isPublished = now != null && CatalogOrder.haveSameContent(view, now.view());
     }
 
+    private void refused(String reason, boolean isOfAnotherCluster) {
+      if (attempt == this) {
+        refusals.refused(address, reason, isOfAnotherCluster);
+        lost(reason);
+      }
+    }
+
     private void lost(@Nullable String reason) {
       if (attempt == this) {
         log.info("no catalog stream from {}: {}", address, reason);
@@ -327,24 +370,15 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   private void publish(CatalogView view, HostPort from) {
     Published before = published;
-    if (before != null) {
-      String ours = before.view().getCluster().getClusterId();
-      if (!ours.equals(view.getCluster().getClusterId())) {
-        log.error(
-            "catalog of another cluster ignored node={} cluster={} expected={}",
-            from,
-            view.getCluster().getClusterId(),
-            ours);
-        return;
-      }
-      if (!CatalogOrder.isNewer(view, before.view())) {
-        return;
-      }
+    if (before != null && !CatalogOrder.isNewer(view, before.view())) {
+      return;
     }
     try {
       TenantDirectory tenants =
           (before == null ? TenantDirectory.EMPTY : before.tenants()).next(view);
-      published = new Published(view, tenants, RoutingTable.of(tenants));
+      RoutingTable table = RoutingTable.of(tenants);
+      options.cluster().bind(view.getCluster().getClusterId());
+      published = new Published(view, tenants, table);
     } catch (IllegalArgumentException e) {
       log.error("node {} sent a catalog that can't be used; the old one stays", from, e);
       return;

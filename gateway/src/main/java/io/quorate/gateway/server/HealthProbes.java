@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Storage nodes that go down later don't make a gateway unready: all gateways would be at once,
  * and a load balancer would then hide the responses that say what is wrong. {@code ?verbose} shows
- * it. The exception is a catalog that is older than the operator allows.
+ * it. The exceptions are a catalog that is older than the operator allows, and nodes that belong to
+ * another cluster.
  */
 final class HealthProbes {
   private final CatalogWatcher catalog;
@@ -54,7 +55,11 @@ final class HealthProbes {
   }
 
   boolean ready() {
-    return catalog.loaded() && !catalog.expired() && loopsWithoutSignIn.get() == 0 && !leaving;
+    return catalog.loaded()
+        && !catalog.expired()
+        && catalog.orphaned().isEmpty()
+        && loopsWithoutSignIn.get() == 0
+        && !leaving;
   }
 
   boolean handles(String path) {
@@ -91,6 +96,14 @@ final class HealthProbes {
                   line(text, use + "_certificate", credentials.state().refusal() == null));
     }
     if (isVerbose || !ready) {
+      catalog
+          .orphaned()
+          .ifPresent(why -> text.append("[-] cluster failed: ").append(why).append('\n'));
+      if (showsAddresses) {
+        catalog
+            .refusals()
+            .forEach(why -> text.append("[-] node failed: ").append(why).append('\n'));
+      }
       certificates.upstream().stream()
           .flatMap(credentials -> credentials.rejectedServers().stream())
           .map(rejection -> showsAddresses ? rejection.detail() : summary(rejection))

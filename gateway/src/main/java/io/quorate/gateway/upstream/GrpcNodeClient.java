@@ -68,7 +68,7 @@ public final class GrpcNodeClient implements NodeClient {
                             + stream.cause().getMessage(),
                         stream.cause()));
               }
-              stream.result().putHeader(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
+              options.identify(stream.result().headers());
               return new UnaryCall<>(nodeId, method).send(stream.result(), request, deadlineNanos);
             });
   }

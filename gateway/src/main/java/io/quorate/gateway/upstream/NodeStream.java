@@ -113,7 +113,7 @@ final class NodeStream {
       request.cancel();
       return;
     }
-    request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
+    options.identify(request.headers());
     request.headers().set(DataFrame.TIMES_HEADER, "1");
     request.headers().set(DataFrame.DETAILS_HEADER, "1");
     request.headers().set(DataFrame.WORK_HEADER, "1");

@@ -1,5 +1,6 @@
 package io.quorate.gateway.upstream;
 
+import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
@@ -7,6 +8,7 @@ import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.link.RelayingClient;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -26,23 +28,30 @@ import java.util.function.Supplier;
  * @param pingIntervalMs how often each connection is probed; a ping without a response for two
  *     intervals closes it and fails its calls in flight
  * @param relays for the nodes that this gateway can't reach directly
+ * @param cluster stated with every call; all options that are derived from these share it
  */
 public record UpstreamOptions(
     String clusterKey,
     Optional<LiveCredentials> tls,
     int connectTimeoutMs,
     int pingIntervalMs,
-    Relays relays) {
+    Relays relays,
+    ClusterBinding cluster) {
 
   /** The metadata key of the cluster's credential. */
-  public static final String CLUSTER_KEY_HEADER = "quorate-cluster-key";
+  private static final String CLUSTER_KEY_HEADER = "quorate-cluster-key";
 
   /** Fits a large message into one frame: several frames are joined in a growing buffer. */
   private static final int MAX_HTTP_FRAME_BYTES = 2 << 20;
 
   public UpstreamOptions(
       String clusterKey, Optional<LiveCredentials> tls, int connectTimeoutMs, int pingIntervalMs) {
-    this(clusterKey, tls, connectTimeoutMs, pingIntervalMs, Relays.NONE);
+    this(clusterKey, tls, connectTimeoutMs, pingIntervalMs, Relays.NONE, new ClusterBinding());
+  }
+
+  /** Adds the headers by which a node admits a call of this gateway. */
+  public void identify(MultiMap headers) {
+    headers.set(CLUSTER_KEY_HEADER, clusterKey).set(ClusterIds.HEADER, cluster.stated());
   }
 
   public HttpClientOptions toHttpClientOptions() {
@@ -74,11 +83,12 @@ public record UpstreamOptions(
   }
 
   public UpstreamOptions withRelays(Relays others) {
-    return new UpstreamOptions(clusterKey, tls, connectTimeoutMs, pingIntervalMs, others);
+    return new UpstreamOptions(clusterKey, tls, connectTimeoutMs, pingIntervalMs, others, cluster);
   }
 
   public UpstreamOptions withTls(Optional<LiveCredentials> credentials) {
-    return new UpstreamOptions(clusterKey, credentials, connectTimeoutMs, pingIntervalMs, relays);
+    return new UpstreamOptions(
+        clusterKey, credentials, connectTimeoutMs, pingIntervalMs, relays, cluster);
   }
 
   @Override

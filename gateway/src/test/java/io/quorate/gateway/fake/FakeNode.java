@@ -6,6 +6,7 @@ import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
@@ -17,6 +18,7 @@ import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -24,6 +26,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
@@ -32,6 +35,7 @@ import io.vertx.grpc.server.GrpcServerResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,6 +73,12 @@ public final class FakeNode {
 
   /** The age that this node reports for its catalog. */
   public volatile long catalogAgeMs;
+
+  /** If set, the node rejects all calls as a member of this other cluster. */
+  public volatile String otherClusterId = "";
+
+  /** The cluster id that the last call of each path has stated. */
+  public final Map<String, String> statedClusters = new ConcurrentHashMap<>();
 
   public final AtomicInteger writeFrames = new AtomicInteger();
   public final AtomicInteger readFrames = new AtomicInteger();
@@ -108,12 +118,23 @@ public final class FakeNode {
                             .setMaxConcurrentStreams(10_000)
                             .setInitialWindowSize(8 << 20))
                     .setHttp2ConnectionWindowSize(32 << 20))
-            .requestHandler(grpc)
+            .requestHandler(request -> admit(request, grpc))
             .listen(wantedPort, "127.0.0.1")
             .toCompletionStage()
             .toCompletableFuture()
             .join();
     port = server.actualPort();
+  }
+
+  private void admit(HttpServerRequest request, GrpcServer grpc) {
+    statedClusters.put(request.path(), String.valueOf(request.getHeader(ClusterIds.HEADER)));
+    if (otherClusterId.isEmpty()) {
+      grpc.handle(request);
+    } else {
+      ErrorCode code = ErrorCode.UNAVAILABLE;
+      request.response().putHeader(ClusterIds.HEADER, otherClusterId);
+      GrpcRequests.reject(request, code.grpcStatus(), code.code(), "belongs to " + otherClusterId);
+    }
   }
 
   private <Q, R> void serve(GrpcServer grpc, Method<Q, R> method) {

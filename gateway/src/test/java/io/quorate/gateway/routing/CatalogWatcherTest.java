@@ -1,6 +1,7 @@
 package io.quorate.gateway.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.gateway.fake.Eventually;
@@ -127,6 +128,30 @@ final class CatalogWatcherTest {
 
       Eventually.until(() -> !watcher.stale());
       assertThat(watcher.current()).isEqualTo(cluster.view());
+    } finally {
+      vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void noticesAnotherClusterWhoseNodesDoNotCheckTheId() throws Exception {
+    Vertx vertx = Vertx.vertx();
+    AtomicInteger streams = new AtomicInteger();
+    try (FakeCluster cluster = FakeCluster.start(vertx, 1, 1, 8)) {
+      CatalogView own = cluster.view().toBuilder().clearNodes().build();
+      CatalogView.Builder other = own.toBuilder().setRevision(99);
+      other.getClusterBuilder().setClusterId("c-2");
+      GrpcServer node = GrpcServer.server(vertx);
+      node.callHandler(
+          Methods.CATALOG_WATCH.server(),
+          request -> request.response().end(streams.incrementAndGet() == 1 ? own : other.build()));
+      CatalogWatcher watcher = watcher(vertx, node, "127.0.0.1");
+
+      watcher.start();
+
+      Eventually.until(() -> watcher.orphaned().isPresent());
+      assertThat(watcher.current()).isEqualTo(own);
+      assertThatThrownBy(watcher::requireUnexpired).hasMessageContaining("another cluster");
     } finally {
       vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
     }

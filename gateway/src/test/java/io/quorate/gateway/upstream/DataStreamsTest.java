@@ -89,7 +89,7 @@ final class DataStreamsTest {
         };
     return new DataStreams(
         vertx,
-        new UpstreamOptions("key", Optional.empty(), 1_000, 300, node -> relay),
+        new UpstreamOptions("key", Optional.empty(), 1_000, 300).withRelays(node -> relay),
         id -> id.equals("n1") ? new HostPort(host, port) : null,
         unary);
   }

@@ -55,7 +55,15 @@ final class NodeAssessment {
     status
         .getFindingsList()
         .forEach(f -> findings.add(GroupMembers.finding(f, record.getNodeId())));
-    if (observation.isOfAnotherCluster(status)) {
+    if (status.getClusterId().isEmpty()) {
+      findings.add(
+          new Finding(
+              FindingCollector.ERROR,
+              "data_directory_empty",
+              record.getNodeId(),
+              record.getNodeId() + " runs with a data directory that belongs to no cluster",
+              new Remedies(observation).empty(record.getNodeId())));
+    } else if (observation.isOfAnotherCluster(status)) {
       findings.add(
           new Finding(
               FindingCollector.ERROR,
@@ -64,7 +72,7 @@ final class NodeAssessment {
               record.getNodeId() + " belongs to another cluster",
               "Check which process listens at "
                   + record.getAddress()
-                  + " and its data directory."));
+                  + " and its data directory. If the whole cluster was installed again, restart this gateway."));
     }
     disk(record.getNodeId(), status, findings);
     return findings;

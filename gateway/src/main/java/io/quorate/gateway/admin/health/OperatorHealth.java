@@ -11,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -35,8 +36,18 @@ public final class OperatorHealth implements RouteModule {
         () -> {
           Promise<ClusterView> view = Promise.promise();
           loop.runOnContext(here -> probe.view(catalogs, nodes).onComplete(view));
-          return view.future();
+          return view.future()
+              .recover(failure -> Future.failedFuture(explained(failure, catalogs)));
         };
+  }
+
+  /** Without a catalog, the nodes' own reasons are all that is known about the cluster. */
+  private static Throwable explained(Throwable failure, CatalogSource catalogs) {
+    List<String> refusals = catalogs.refusals();
+    return refusals.isEmpty()
+        ? failure
+        : ErrorCode.UNAVAILABLE.error(
+            "this gateway has no catalog. " + String.join(". ", refusals), failure);
   }
 
   @Override

@@ -44,6 +44,12 @@ record Remedies(ClusterObservation observation) {
         .formatted(context, nodeId, removal(nodeId));
   }
 
+  /** For a node that responds, but has no cluster. */
+  String empty(String nodeId) {
+    return "Unless %s is just joining, check its mounts and node.data_dir, and start it with its data. If that is lost, %s"
+        .formatted(nodeId, removal(nodeId));
+  }
+
   /** Whether the autopilot has a node for a replica of the group, and no job is changing it. */
   private boolean isReplaceable(GroupRecord group) {
     return !group.hasChange()
@@ -146,7 +152,10 @@ record Remedies(ClusterObservation observation) {
         group.hasChange()
             ? group.getChange().getBefore().getVotersList()
             : Memberships.of(group).getVotersList();
-    return 2 * voters.stream().filter(node -> observation.statusOf(node).isPresent()).count()
+    return 2
+            * voters.stream()
+                .filter(node -> observation.statusOf(node).filter(this::isAccepted).isPresent())
+                .count()
         <= voters.size();
   }
 

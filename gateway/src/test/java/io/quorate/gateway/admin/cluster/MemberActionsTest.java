@@ -45,7 +45,7 @@ final class MemberActionsTest {
     g1.getMembersBuilderList().subList(1, 5).forEach(member -> member.setHeard(true));
     g1.getMembersBuilder(1).setCaughtUp(true);
     g1.getMembersBuilder(0).setCopyProgress(98);
-    g1.getMembersBuilderList().subList(1, 4).forEach(member -> member.setCopyProgress(100));
+    g1.getMembersBuilderList().subList(1, 3).forEach(member -> member.setCopyProgress(100));
 
     ObservedCluster observed = cluster.view().observation().observed();
 

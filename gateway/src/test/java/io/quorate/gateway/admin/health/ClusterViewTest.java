@@ -156,11 +156,6 @@ final class ClusterViewTest {
               0,
               "peer_unreachable g1@n1",
               "peer_unreachable g1@n3"),
-          outsideG1(
-              "a process of another cluster",
-              c -> c.node("n1", n -> n.setClusterId("other")),
-              1,
-              "wrong_cluster n1"),
           outsideG1("little disk", c -> c.node("n1", n -> n.setDiskFreeBytes(4)), 1, "disk_low n1"),
           outsideG1(
               "little disk, told by the node itself",

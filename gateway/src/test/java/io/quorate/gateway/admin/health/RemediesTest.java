@@ -58,6 +58,28 @@ final class RemediesTest {
     assertThat(namesAutopilot(withSpare().silence("n2"), catalog -> {})).as("no quorum").isFalse();
   }
 
+  @Test
+  void theReplicasOfAnotherClusterDoNotCount() {
+    ClusterView view = new TestCluster(3).node("n3", node -> node.setClusterId("other")).view();
+
+    assertThat(view.health().findings()).extracting(Finding::code).containsExactly("wrong_cluster");
+    assertThat(view.cluster().failuresTolerated()).isZero();
+  }
+
+  @Test
+  void emptyNodesAreBlamedAndTheNodeWithDataIsNotDrained() {
+    TestCluster cluster = new TestCluster(3);
+    for (String nodeId : List.of("n1", "n2")) {
+      cluster.node(nodeId, node -> node.clearClusterId().clearReplicas());
+    }
+
+    assertThat(cluster.view().health().findings())
+        .filteredOn(finding -> finding.subject().matches("n[0-9]"))
+        .extracting(finding -> finding.code() + " " + finding.subject())
+        .containsExactlyInAnyOrder("data_directory_empty n1", "data_directory_empty n2");
+    assertThat(remedies(cluster.silence("n3").view())).noneMatch(text -> text.contains("drain"));
+  }
+
   /** With the autopilot on, and n3 down. */
   private static boolean namesAutopilot(TestCluster cluster, Consumer<CatalogView.Builder> change) {
     ClusterView view =

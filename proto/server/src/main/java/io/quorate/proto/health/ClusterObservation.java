@@ -28,12 +28,14 @@ public record ClusterObservation(
     Map<String, SortedMap<String, ReplicaStatus>> replicas) {
 
   /** The findings by which peers reject a node, so that it can't host replicas. */
-  public static final Set<String> REJECTIONS = Set.of("data_directory_replaced", "wrong_cluster");
+  public static final Set<String> REJECTIONS =
+      Set.of("data_directory_empty", "data_directory_replaced", "wrong_cluster");
 
   public ClusterObservation(Instant at, CatalogView catalog, Map<String, NodeAnswer> nodes) {
     this(at, catalog, Map.copyOf(nodes), new HashMap<>());
     for (String nodeId : nodes.keySet()) {
       statusOf(nodeId).stream()
+          .filter(status -> !isOfAnotherCluster(status))
           .flatMap(status -> status.getReplicasList().stream())
           .forEach(
               replica ->
@@ -106,6 +108,7 @@ public record ClusterObservation(
     return cluster.build();
   }
 
+  /** Whether a node belongs to another cluster, or to none. */
   public boolean isOfAnotherCluster(NodeStatus status) {
     return !status.getClusterId().equals(catalog.getCluster().getClusterId());
   }
