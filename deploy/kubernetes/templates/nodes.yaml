@@ -72,7 +72,7 @@ metadata:
 spec:
   serviceName: {{ $node }}
   replicas: {{ .Values.nodes.replicas }}
-  # No node is ready before a majority runs.
+  # A new cluster is founded only when all initial nodes run, and no node is ever ready without a majority.
   podManagementPolicy: Parallel
   # A RollingUpdate would delete a ready pod while another one is down. The job in rollout.yaml restarts the pods instead.
   updateStrategy: {type: OnDelete, rollingUpdate: null}

@@ -20,6 +20,7 @@ import io.quorate.storage.cluster.client.ClusterJoin;
 import io.quorate.storage.cluster.client.MetaCalls;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.cluster.client.UsageReporter;
+import io.quorate.storage.cluster.founding.Founding;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.catalog.CatalogService;
@@ -52,7 +53,6 @@ import io.quorate.storage.platform.config.SharedSettings;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.service.internal.AutopilotService;
 import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -73,6 +73,7 @@ final class ControllerWiring {
   final AutopilotService autopilot;
   final NodeBackups backups;
   final RangeDeletionJournal deletions;
+  final Founding founding;
 
   private final ProcessWiring process;
   private final NetworkWiring network;
@@ -107,6 +108,13 @@ final class ControllerWiring {
             network.addresses::catalogNodes);
 
     this.peerCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    this.founding =
+        new Founding(
+            config,
+            process.directory,
+            network.peers,
+            peerCalls,
+            () -> replicas.open(CatalogKeys.GROUP, config.metaMembers(), 0));
     CutParticipant participant = new CutParticipant(replicas);
     CutCoordinator coordinator =
         new CutCoordinator(
@@ -301,11 +309,6 @@ final class ControllerWiring {
   /** Opens the known replicas at once; they are reconciled with the catalog when they run. */
   void start() {
     NodeIdentity known = process.directory.identity();
-    List<String> metaMembers = process.config.metaMembers();
-    // After bootstrap, only the data directory or the catalog says whether this node hosts meta.
-    if (metaMembers.contains(process.nodeId) && known.clusterId().isEmpty()) {
-      replicas.open(CatalogKeys.GROUP, metaMembers, 0);
-    }
     known.replicas().entrySet().stream()
         // Open meta first: restarting gateways wait for the catalog, not for large groups.
         .sorted(Comparator.comparing(replica -> !replica.getKey().equals(CatalogKeys.GROUP)))
@@ -315,6 +318,7 @@ final class ControllerWiring {
                     replica.getKey(),
                     replica.getValue(),
                     known.joined().getOrDefault(replica.getKey(), 0L)));
+    founding.start(process.scheduler);
     reconciler.start();
     follower.start();
   }

@@ -59,6 +59,7 @@ final class NetworkWiring {
         process.vertx,
         new RelayingClient(newDirectClient(), links),
         process.config.cluster().secret().reveal(),
+        process::clusterId,
         "node " + process.nodeId);
   }
 

@@ -58,7 +58,9 @@ final class ProcessWiring {
     this.directory = directory;
     this.storeLocation = storeLocation;
     this.feed =
-        new CatalogFeed(new CatalogAge(config.cluster().maxCatalogAgeMs(), System::nanoTime));
+        new CatalogFeed(
+            new CatalogAge(config.cluster().maxCatalogAgeMs(), System::nanoTime),
+            view -> directory.identity().mayFollow(view));
     this.clockFile = new ClockFile(directory.path());
     this.clock =
         new ClusterClock(System::currentTimeMillis, MonotonicClock::nowMs, clockFile.read());
@@ -74,6 +76,12 @@ final class ProcessWiring {
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
                 .setEventLoopPoolSize(config.node().eventLoops()));
     this.tls = config.tls().map(files -> LiveCredentials.ofSection(vertx, "tls", files));
+  }
+
+  /** Empty until the first catalog, which is published a moment before its id is recorded. */
+  String clusterId() {
+    String recorded = directory.identity().clusterId();
+    return recorded.isEmpty() ? feed.tenants().view().getCluster().getClusterId() : recorded;
   }
 
   void everySecond(String what, long firstAfterSeconds, Runnable task) {

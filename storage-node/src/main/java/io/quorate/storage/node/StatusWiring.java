@@ -48,6 +48,7 @@ final class StatusWiring {
             replicas,
             process.tls,
             network.links::problems,
+            controller.founding::waitingFor,
             process.stopping::get);
     this.metricsServer =
         new MetricsServer(

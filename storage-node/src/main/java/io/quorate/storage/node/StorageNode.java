@@ -7,6 +7,7 @@ import io.quorate.proto.guard.PortGuard;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
+import io.quorate.storage.cluster.rpc.ClusterAdmission;
 import io.quorate.storage.cluster.rpc.RpcServer;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.control.job.revert.RevertService;
@@ -32,6 +33,7 @@ import io.quorate.storage.service.internal.ReplicaService;
 import io.quorate.storage.service.internal.ScrubService;
 import io.quorate.storage.service.internal.UsageService;
 import io.quorate.storage.service.rates.RateShares;
+import io.quorate.storage.service.status.IdentityService;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -111,7 +113,7 @@ public final class StorageNode {
     try {
       levels = new FormatLevelGuard(directory.path());
       config.requireSignIn(directory.identity().clusterId());
-      log = RocksDbImport.open(directory.path().resolve("log"));
+      log = RocksDbImport.open(directory.path().resolve(DataDirectory.RAFT_LOG));
       stores = openStores(config, directory, log);
     } catch (RuntimeException e) {
       directory.close();
@@ -155,7 +157,12 @@ public final class StorageNode {
   private void bind(NodeConfig config) {
     Future<?> bound =
         server
-            .start(internalServices(), publicServices())
+            .start(
+                new RpcServer.Services(
+                    new ClusterAdmission(process::clusterId, controller.founding::waitingFor),
+                    internalServices(),
+                    new IdentityService(process.directory::identity),
+                    publicServices()))
             .recover(e -> PortGuard.notBound("node.listen", config.node().listen(), e))
             .compose(port -> status.metricsServer.start())
             .recover(

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -103,14 +102,7 @@ class ClusterRestartTest {
                   .containsExactly("data_directory_replaced"));
       put(cluster, catalog, "a", "3");
       assertThat(get(cluster, catalog, "a")).isEqualTo("3");
-      NodeStatus wiped = cluster.status("n3");
-      assertThat(wiped.getReplicasList())
-          .isNotEmpty()
-          .allSatisfy(replica -> assertThat(replica.getLogLastIndex()).isZero())
-          .allSatisfy(replica -> assertThat(replica.getRole()).isEqualTo("failed"));
-      assertThat(wiped.getReplicasList())
-          .extracting(ReplicaStatus::getGroupId)
-          .doesNotContain("g1");
+      assertThat(cluster.status("n3").getReplicasList()).isEmpty();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.node;
 
+import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.tls.LiveCredentials;
@@ -153,7 +154,11 @@ public final class NodeCalls implements AutoCloseable {
     if (!secret.isEmpty()) {
       call.headers().set("quorate-cluster-key", secret);
     }
+    call.headers().set(ClusterIds.HEADER, ClusterIds.NONE);
     headers.forEach((name, value) -> call.headers().set(name, value));
+    if ("".equals(headers.get(ClusterIds.HEADER))) {
+      call.headers().remove(ClusterIds.HEADER); // As releases up to 0.6.0 do.
+    }
     call.end(request);
     return call.response();
   }

@@ -249,6 +249,14 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** The failed readiness checks of a node, as text. */
+  String whyNotReady(String nodeId) {
+    return running.get(nodeId).readiness().checks().stream()
+        .filter(check -> !check.passed())
+        .toList()
+        .toString();
+  }
+
   /** A node's part in a group, while it serves. */
   public Optional<Group> group(String nodeId, String groupId) {
     return Optional.ofNullable(running.get(nodeId))

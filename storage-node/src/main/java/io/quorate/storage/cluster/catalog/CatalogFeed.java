@@ -11,17 +11,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds the newest catalog that this node knows, and notifies subscribers of each newer one. It may
- * come from the local replica of {@code meta} or from another node; a stale one is ignored.
- * Thread-safe. Listeners are called on the publisher's thread, one at a time, and must not block.
+ * come from the local replica of {@code meta} or from another node; a stale one is ignored, and so
+ * is that of another cluster. Thread-safe. Listeners are called on the publisher's thread, one at a
+ * time, and must not block.
  */
 public final class CatalogFeed {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogFeed.class);
+
   private final List<Consumer<CatalogView>> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> ageListeners = new CopyOnWriteArrayList<>();
   private final CatalogAge age;
+  private final Predicate<CatalogView> mayFollow;
+  private String ignoredClusterId = "";
   private volatile @Nullable CatalogView current;
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile CatalogContent local = CatalogContent.EMPTY;
@@ -34,7 +42,17 @@ public final class CatalogFeed {
   }
 
   public CatalogFeed(CatalogAge age) {
+    this(age, view -> true);
+  }
+
+  /**
+   * Creates the feed of a node.
+   *
+   * @param mayFollow whether a catalog can be that of the node's data directory
+   */
+  public CatalogFeed(CatalogAge age, Predicate<CatalogView> mayFollow) {
     this.age = age;
+    this.mayFollow = mayFollow;
   }
 
   public CatalogAge age() {
@@ -149,7 +167,7 @@ public final class CatalogFeed {
   public synchronized void publish(TenantDirectory indexed) {
     CatalogView view = indexed.view();
     CatalogView known = current;
-    if (!view.hasCluster() || (known != null && !isUpdate(view, known))) {
+    if (!view.hasCluster() || !isOwn(view) || (known != null && !isUpdate(view, known))) {
       return;
     }
     tenants = indexed;
@@ -157,6 +175,21 @@ public final class CatalogFeed {
     for (Consumer<CatalogView> listener : listeners) {
       listener.accept(view);
     }
+  }
+
+  private boolean isOwn(CatalogView view) {
+    CatalogView known = current;
+    String clusterId = view.getCluster().getClusterId();
+    boolean isOwn =
+        known == null ? mayFollow.test(view) : clusterId.equals(known.getCluster().getClusterId());
+    if (!isOwn && !clusterId.equals(ignoredClusterId)) {
+      ignoredClusterId = clusterId;
+      LOG.error(
+          "catalog of another cluster ignored; check node.data_dir, and which nodes run at the"
+              + " configured addresses cluster={}",
+          clusterId);
+    }
+    return isOwn;
   }
 
   private static boolean isUpdate(CatalogView view, CatalogView known) {

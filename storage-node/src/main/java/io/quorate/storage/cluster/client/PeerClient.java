@@ -1,5 +1,6 @@
 package io.quorate.storage.cluster.client;
 
+import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
@@ -20,6 +21,7 @@ import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.client.impl.GrpcClientImpl;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * A gRPC client of other nodes' internal services, authenticated as a process of the cluster. Each
@@ -30,10 +32,11 @@ public final class PeerClient {
 
   private final GrpcClient client;
   private final String secret;
+  private final Supplier<String> clusterId;
   private final String caller;
 
   /**
-   * Creates a client that uses no relays.
+   * Creates a client that uses no relays, for a process that has no catalog.
    *
    * @param http has the node's certificate, if the cluster uses TLS
    */
@@ -42,17 +45,20 @@ public final class PeerClient {
         vertx,
         new ProbedClient(vertx, http, NodeConnections.PING_INTERVAL_MS),
         secret,
+        () -> "",
         "this process");
   }
 
   /** Creates a client that owns {@code http}. Errors name this process as {@code caller}. */
-  public PeerClient(Vertx vertx, HttpClient http, String secret, String caller) {
+  public PeerClient(
+      Vertx vertx, HttpClient http, String secret, Supplier<String> clusterId, String caller) {
     // Only this constructor takes both options and an HTTP client.
     this.client =
         new GrpcClientImpl(
             vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http, true) {};
     this.caller = caller;
     this.secret = secret;
+    this.clusterId = clusterId;
   }
 
   String caller() {
@@ -65,7 +71,11 @@ public final class PeerClient {
         .andThen(
             opened -> {
               if (opened.succeeded()) {
-                opened.result().headers().set(ClusterKey.HEADER, secret);
+                opened
+                    .result()
+                    .headers()
+                    .set(ClusterKey.HEADER, secret)
+                    .set(ClusterIds.HEADER, ClusterIds.stated(clusterId.get()));
               }
             });
   }

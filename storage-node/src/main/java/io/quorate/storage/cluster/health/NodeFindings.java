@@ -24,7 +24,6 @@ public record NodeFindings(
   public void addTo(NodeStatus.Builder status) {
     DiskSpace tightest = disk.tightest();
     status
-        .setClusterId(identity.get().clusterId())
         .setDiskFreeBytes(tightest.freeBytes())
         .setDiskTotalBytes(tightest.totalBytes())
         .setCertificateExpiresAtMs(

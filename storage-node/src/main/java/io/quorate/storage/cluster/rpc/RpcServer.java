@@ -88,12 +88,25 @@ public final class RpcServer {
             PortGuard.Bounds.of(MAX_CONNECTIONS, config.node().eventLoops(), REQUEST_TIMEOUT_MS));
   }
 
+  /**
+   * What the port serves.
+   *
+   * @param internal for the servers that {@code admission} admits
+   * @param identity for all other servers
+   * @param forUsers the public services
+   */
+  public record Services(
+      ClusterAdmission admission,
+      List<Service> internal,
+      Service identity,
+      List<Service> forUsers) {}
+
   /** Binds the port; the result is the port's number. */
-  public Future<Integer> start(List<Service> internalServices, List<Service> publicServices) {
+  public Future<Integer> start(Services services) {
     Promise<Integer> port = Promise.promise();
     return vertx
         .deployVerticle(
-            () -> new Listener(internalServices, publicServices, port),
+            () -> new Listener(services, port),
             new DeploymentOptions().setInstances(config.node().eventLoops()))
         .onSuccess(id -> deployment = id)
         .compose(id -> port.future());
@@ -146,31 +159,30 @@ public final class RpcServer {
 
   /** The port's listener on one event loop. */
   private final class Listener extends VerticleBase {
-    private final List<Service> internalServices;
-    private final List<Service> publicServices;
+    private final Services services;
     private final Promise<Integer> boundPort;
     private @Nullable HttpServer server;
 
-    Listener(
-        List<Service> internalServices, List<Service> publicServices, Promise<Integer> boundPort) {
-      this.internalServices = internalServices;
-      this.publicServices = publicServices;
+    Listener(Services services, Promise<Integer> boundPort) {
+      this.services = services;
       this.boundPort = boundPort;
     }
 
     @Override
     public Future<?> start() {
-      GrpcServer internal = grpcServer(MAX_INTERNAL_MESSAGE_BYTES, internalServices);
+      GrpcServer internal = grpcServer(MAX_INTERNAL_MESSAGE_BYTES, services.internal());
+      CallRelay relay =
+          new CallRelay(
+              config.node().id(),
+              relayClients.get(),
+              links::reaches,
+              request -> internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES)));
+      GrpcServer identity = grpcServer(MAX_PUBLIC_MESSAGE_BYTES, List.of(services.identity()));
       RpcAuthenticator authenticator =
           new RpcAuthenticator(
               new ClusterKey(config.cluster().secret().reveal()),
-              new CallRelay(
-                  config.node().id(),
-                  relayClients.get(),
-                  links::reaches,
-                  request ->
-                      internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES))),
-              grpcServer(MAX_PUBLIC_MESSAGE_BYTES, publicServices));
+              new ClusterGate(services.admission(), relay, identity),
+              grpcServer(MAX_PUBLIC_MESSAGE_BYTES, services.forUsers()));
       HttpServerOptions httpOptions = httpOptions();
       HttpServer http = vertx.createHttpServer(httpOptions);
       server = http;

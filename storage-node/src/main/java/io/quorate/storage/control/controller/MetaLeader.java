@@ -5,6 +5,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.clock.ClusterTime;
 import io.quorate.proto.config.HostPort;
@@ -37,7 +38,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -292,7 +292,7 @@ public final class MetaLeader {
               .build());
     }
     return new BootstrapPlan(
-        UUID.randomUUID().toString(),
+        ClusterIds.random(),
         config.cluster().name(),
         nodes,
         config.metaMembers(),

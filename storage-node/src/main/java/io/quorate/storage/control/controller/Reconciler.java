@@ -13,7 +13,6 @@ import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotSchedule;
 import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.identity.DataDirectory;
-import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.PeerIdentities;
 import java.util.List;
 import java.util.SortedMap;
@@ -137,9 +136,8 @@ public final class Reconciler {
       }
       learnedRevision = view.getRevision();
     }
-    // A node that the others reject must not create new logs under its old name.
-    NodeIdentity self = directory.identity();
-    boolean accepted = self.isListedIn(view) && !self.isReplacedIn(view);
+    // A node votes only once the catalog has its incarnation, so the loss of its votes is noticed.
+    boolean accepted = directory.identity().isRecordedIn(view);
     for (GroupRecord group : view.getGroupsList()) {
       if (accepted) {
         openOrDelete(group, view.getEpoch());

@@ -111,7 +111,7 @@ public final class GroupSnapshots implements SnapshotFiles {
 
   @Override
   public Position position(Path directory) {
-    try (Contents contents = new OpenParts(read(() -> SnapshotParts.open(directory)), cancelled)) {
+    try (Contents contents = own(read(() -> SnapshotParts.open(directory)))) {
       return contents.position();
     }
   }
@@ -128,11 +128,23 @@ public final class GroupSnapshots implements SnapshotFiles {
   @Override
   public Contents open(Path directory) {
     SnapshotParts parts = read(() -> SnapshotParts.open(directory));
-    Contents contents = new OpenParts(parts, cancelled);
+    Contents contents = own(parts);
     try {
       verify(parts, BackgroundThrottle.unlimited());
       return contents;
     } catch (RuntimeException e) {
+      contents.close();
+      throw e;
+    }
+  }
+
+  /** Takes over the parts, and closes them if they are not this group's. */
+  private Contents own(SnapshotParts parts) {
+    Contents contents = new OpenParts(parts, cancelled);
+    try {
+      parts.requireOf(clusterId.get(), groupId);
+      return contents;
+    } catch (SnapshotDamagedException e) {
       contents.close();
       throw e;
     }
@@ -145,6 +157,7 @@ public final class GroupSnapshots implements SnapshotFiles {
 
   private void verifyAndClose(SnapshotParts parts) {
     try (parts) {
+      parts.requireOf(clusterId.get(), groupId);
       verify(parts, throttle);
     } catch (IOException e) {
       throw unreadable(e);
@@ -253,7 +266,7 @@ public final class GroupSnapshots implements SnapshotFiles {
 
     @Override
     public Contents open() {
-      return new OpenParts(read(chain::open), cancelled);
+      return own(read(chain::open));
     }
 
     @Override

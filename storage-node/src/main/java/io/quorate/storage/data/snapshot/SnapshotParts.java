@@ -91,6 +91,24 @@ public final class SnapshotParts implements Closeable {
     return readers.get(readers.size() - 1).info();
   }
 
+  /**
+   * Fails if a part was written in another cluster or group. A cluster id is empty, and matches any
+   * other, until its node has seen a catalog.
+   */
+  public void requireOf(String clusterId, String groupId) {
+    for (SnapshotReader reader : readers) {
+      SnapshotMetadata info = reader.info();
+      if (!info.groupId().equals(groupId)
+          || !(clusterId.isEmpty()
+              || info.clusterId().isEmpty()
+              || info.clusterId().equals(clusterId))) {
+        throw new SnapshotDamagedException(
+            "the snapshot belongs to group %s of cluster %s, and not to group %s of cluster %s"
+                .formatted(info.groupId(), info.clusterId(), groupId, clusterId));
+      }
+    }
+  }
+
   /** Whether the snapshot is a single file without a manifest. */
   boolean isFull() {
     return isFull;

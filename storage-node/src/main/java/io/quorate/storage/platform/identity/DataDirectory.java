@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,11 @@ public final class DataDirectory implements AutoCloseable {
   /** The subdirectory that has a directory for each replica. */
   public static final String GROUPS = "groups";
 
+  /** The subdirectory of the log that all replicas share. */
+  public static final String RAFT_LOG = "log";
+
   private final Path path;
+  private final ClusterMarkers markers;
   private final FileChannel lock;
   private final IdentityFile file;
   private final Path recoverMeta;
@@ -35,6 +40,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private DataDirectory(Path path, FileChannel lock, IdentityFile file, NodeIdentity identity) {
     this.path = path;
+    this.markers = new ClusterMarkers(path);
     this.lock = lock;
     this.file = file;
     this.recoverMeta = path.resolve("recover-meta");
@@ -49,14 +55,22 @@ public final class DataDirectory implements AutoCloseable {
       NodeIdentity identity = file.read().orElseGet(() -> NodeIdentity.fresh(nodeId, clusterName));
       requireSame(path, "node", identity.nodeId(), nodeId);
       requireSame(path, "cluster", identity.clusterName(), clusterName);
+      ClusterMarkers markers = new ClusterMarkers(path);
+      markers.requireOwnedBy(identity);
       if (!file.holds(identity)) {
         file.write(identity);
       }
+      markers.markAll(identity.clusterId());
       return new DataDirectory(path, lock, file, identity);
     } catch (RuntimeException e) {
       release(lock);
       throw e;
     }
+  }
+
+  /** Reads the identity in a directory that another process may have locked; empty if it is new. */
+  public static Optional<NodeIdentity> peek(Path path) {
+    return new IdentityFile(path).read();
   }
 
   public Path path() {
@@ -72,6 +86,21 @@ public final class DataDirectory implements AutoCloseable {
     if (!identity.replicas().containsKey(groupId)) {
       store(identity.withReplica(groupId, voters, joinedEpoch));
     }
+    markers.mark(path.resolve(GROUPS).resolve(groupId), identity.clusterId());
+  }
+
+  /**
+   * Durably records the nodes that found a cluster, unless this directory has one already.
+   *
+   * @param incarnations by node id
+   * @return whether they were recorded
+   */
+  public synchronized boolean recordFounders(SortedMap<String, String> incarnations) {
+    if (!identity.isEmpty()) {
+      return false;
+    }
+    store(identity.withCatalog("", incarnations, identity.addresses()));
+    return true;
   }
 
   /** Durably records that a replica is about to be deleted, since it has left its group. */
@@ -108,6 +137,9 @@ public final class DataDirectory implements AutoCloseable {
               + clusterId);
     }
     store(present.withCatalog(clusterId, incarnations, addresses));
+    if (present.clusterId().isEmpty()) {
+      markers.markAll(clusterId);
+    }
   }
 
   /** Durably records which groups the catalog has removed. */

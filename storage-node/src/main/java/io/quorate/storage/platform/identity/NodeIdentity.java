@@ -17,8 +17,8 @@ import java.util.UUID;
  * @param replicas the groups with a replica created here, and their initial voters. A listed
  *     replica without a log has lost it, and must not start as if it were new
  * @param joined replicas that were added to an existing group, with the catalog's epoch then
- * @param peers incarnations of the other nodes as the catalog recorded them. Kept here since a
- *     wiped peer must not vote even before the catalog can be read
+ * @param peers incarnations of the nodes as the catalog recorded them, or of the founders before
+ *     there is one. Kept here since a wiped peer must not vote even before the catalog can be read
  * @param addresses of all nodes as the catalog last had them. The configuration may lack nodes that
  *     joined later and are needed for the quorum of the catalog
  * @param leftEpoch the catalog's epoch when a replica was last deleted here since it had left its
@@ -133,6 +133,25 @@ public record NodeIdentity(
    */
   public boolean mayOpen(String groupId, long epoch) {
     return epoch >= leftEpoch || replicas.containsKey(groupId);
+  }
+
+  /** Whether this directory has never taken part in a cluster, or in the founding of one. */
+  public boolean isEmpty() {
+    return clusterId.isEmpty() && peers.isEmpty() && replicas.isEmpty();
+  }
+
+  /** Whether a catalog can be that of this directory's cluster. An empty one can join any. */
+  public boolean mayFollow(CatalogView view) {
+    return clusterId.isEmpty()
+        ? isEmpty() || !isReplacedIn(view)
+        : clusterId.equals(view.getCluster().getClusterId());
+  }
+
+  /** Whether a catalog has this node with this data directory. */
+  public boolean isRecordedIn(CatalogView view) {
+    return view.getNodesList().stream()
+        .anyMatch(
+            node -> node.getNodeId().equals(nodeId) && node.getIncarnation().equals(incarnation));
   }
 
   /** Whether a catalog has a node with this id. */

@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies a peer's identity: it must belong to this cluster, be a known node, and have the same
@@ -16,9 +18,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * of this process; the leader of {@code meta} records the ones that it has seen. Thread-safe.
  */
 public final class PeerIdentities {
+  /** Longer than the pause after which a rejected node connects again. */
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final String clusterName;
   private final Map<String, String> firstSeen = new ConcurrentHashMap<>();
   private volatile Known known;
+  private volatile @Nullable UnknownMember unknownMember;
+
+  private record UnknownMember(RaftHello hello, long atNanos) {}
 
   /** The confirmed cluster id, node ids and recorded incarnations. */
   private record Known(String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {}
@@ -36,8 +44,23 @@ public final class PeerIdentities {
   }
 
   /** Replaces the known cluster id and nodes with the catalog's. */
-  public void learn(String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {
+  public synchronized void learn(
+      String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {
     known = new Known(clusterId, Set.copyOf(nodeIds), Map.copyOf(incarnations));
+  }
+
+  /** Accepts only the founders' data directories, until there is a catalog. */
+  public synchronized void learnFounders(Map<String, String> incarnations) {
+    if (known.clusterId().isEmpty()) {
+      learn("", known.nodeIds(), incarnations);
+    }
+  }
+
+  /** The hello of a node that is not known here, belongs to a cluster, and has called lately. */
+  public Optional<RaftHello> recentUnknownMember() {
+    return Optional.ofNullable(unknownMember)
+        .filter(caller -> System.nanoTime() - caller.atNanos() < RECENT_NANOS)
+        .map(UnknownMember::hello);
   }
 
   /** Returns why a peer is rejected; empty when it is accepted. */
@@ -53,6 +76,9 @@ public final class PeerIdentities {
     }
     String nodeId = peer.getNodeId();
     if (!now.nodeIds().contains(nodeId)) {
+      if (!clusterId.isEmpty()) {
+        unknownMember = new UnknownMember(peer, System.nanoTime());
+      }
       return Optional.of("no node \"" + nodeId + "\" is known here");
     }
     String incarnation = peer.getNodeIncarnation();
@@ -70,8 +96,10 @@ public final class PeerIdentities {
     return Optional.empty();
   }
 
-  /** Incarnations seen since the start, this node's own included. */
+  /** The incarnations that are recorded or were seen since the start, this node's own included. */
   public Map<String, String> firstSeen() {
-    return new TreeMap<>(firstSeen);
+    Map<String, String> all = new TreeMap<>(firstSeen);
+    all.putAll(known.incarnations());
+    return all;
   }
 }

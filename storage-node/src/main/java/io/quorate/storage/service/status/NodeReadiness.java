@@ -38,6 +38,7 @@ public final class NodeReadiness {
   private final Replicas replicas;
   private final Optional<LiveCredentials> tls;
   private final Supplier<List<String>> linkProblems;
+  private final Supplier<Optional<String>> founding;
   private volatile boolean started;
   private final BooleanSupplier stopping;
 
@@ -47,7 +48,9 @@ public final class NodeReadiness {
       Replicas replicas,
       Optional<LiveCredentials> tls,
       Supplier<List<String>> linkProblems,
+      Supplier<Optional<String>> founding,
       BooleanSupplier stopping) {
+    this.founding = founding;
     this.linkProblems = linkProblems;
     this.stopping = stopping;
     this.tls = tls;
@@ -60,6 +63,7 @@ public final class NodeReadiness {
     List<Check> checks = new ArrayList<>();
     boolean runs = !stopping.getAsBoolean();
     checks.add(new Check("running", runs, runs ? "running" : "the node is shutting down"));
+    founding.get().ifPresent(reason -> checks.add(new Check("founding", false, reason)));
     Optional<CatalogView> view = feed.current();
     checks.add(
         new Check(

@@ -8,7 +8,6 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.settings.SoftwareVersion;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.DiskSpace;
 import io.quorate.storage.cluster.health.NodeFindings;
@@ -70,12 +69,10 @@ public record StatusService(
       return disk();
     }
     NodeStatus.Builder status =
-        NodeStatus.newBuilder()
+        IdentityService.of(findings.identity().get())
             .setFormatLevel(FormatLevel.SUPPORTED.number())
-            .setNodeId(config.node().id())
             .setAddress(config.node().advertise().toString())
             .setMetricsAddress(config.node().metricsListen().toString())
-            .setVersion(SoftwareVersion.current())
             .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
             .setStartedAtMs(startedAtMs)
             .setTimeMs(System.currentTimeMillis())

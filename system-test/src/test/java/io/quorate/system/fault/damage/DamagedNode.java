@@ -169,14 +169,14 @@ final class DamagedNode {
     return awaitFindings(what, (finding, logged) -> logged.contains(finding.remedy()));
   }
 
-  /** The same for a node whose data directory is another one; its log has the others' refusal. */
+  /** The same for a node whose data directory is another one; its log says so too. */
   List<AdminApi.Finding> awaitReplaced(String what) throws InterruptedException {
     return awaitFindings(
         what,
         (finding, logged) ->
             finding.code().equals("data_directory_replaced")
                 && logged.contains("another data directory")
-                && logged.contains("Remove it from the cluster, then add it"));
+                && logged.contains("bring that directory back"));
   }
 
   private List<AdminApi.Finding> awaitFindings(

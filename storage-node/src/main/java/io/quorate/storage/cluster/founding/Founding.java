@@ -1,0 +1,145 @@
+package io.quorate.storage.cluster.founding;
+
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer;
+import io.quorate.proto.health.StatusPoll;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.cluster.client.PeerCalls;
+import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.platform.identity.DataDirectory;
+import io.quorate.storage.platform.identity.NodeIdentity;
+import io.quorate.storage.platform.identity.PeerIdentities;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Polls the other initial nodes while this node is empty, and applies {@link FoundingRule}. The
+ * founders are recorded before {@code meta} is opened, so a founding continues after a crash.
+ * Thread-safe.
+ */
+public final class Founding {
+  private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
+  private static final long TICK_MS = 100;
+  private static final long TIMEOUT_MS = 5_000;
+
+  /** Nodes that are started together wait less than this, and log no warning. */
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long INFO_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final NodeConfig config;
+  private final DataDirectory directory;
+  private final PeerIdentities peers;
+  private final StatusPoll poll;
+  private final FoundingOverride override;
+  private final Runnable openMeta;
+  private volatile String reason;
+  private @Nullable CompletableFuture<Map<String, NodeAnswer>> round;
+  private String logged = "";
+  private long loggedAtNanos = System.nanoTime() - INFO_INTERVAL_NANOS;
+  private @Nullable ScheduledFuture<?> ticks;
+
+  /**
+   * Creates the founding of one node.
+   *
+   * @param openMeta opens this node's replica of a new group {@code meta}
+   */
+  public Founding(
+      NodeConfig config,
+      DataDirectory directory,
+      PeerIdentities peers,
+      PeerCalls calls,
+      Runnable openMeta) {
+    this.config = config;
+    this.directory = directory;
+    this.peers = peers;
+    this.openMeta = openMeta;
+    this.override = new FoundingOverride(directory.path());
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    this.poll =
+        new StatusPoll(
+            Clock.systemUTC(),
+            TIMEOUT_MS,
+            nodeId -> calls.call(nodeId, Methods.NODE_STATUS, request, TIMEOUT_MS));
+    this.reason = config.node().id() + " has an empty data directory, and waits for its peers";
+  }
+
+  /** Why this initial node has not founded a cluster; empty once it has, or has found one. */
+  public Optional<String> waitingFor() {
+    return directory.identity().isEmpty() && config.peers().containsKey(config.node().id())
+        ? Optional.of(reason)
+        : Optional.empty();
+  }
+
+  /** Runs until the node is no longer empty. A step blocks while the founders are synced. */
+  public synchronized void start(ScheduledExecutorService scheduler) {
+    ticks =
+        scheduler.scheduleWithFixedDelay(
+            new RepeatedTask("founding the cluster", this::tick),
+            0,
+            TICK_MS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  private synchronized void tick() {
+    if (waitingFor().isPresent()) {
+      poll();
+    }
+    NodeIdentity self = directory.identity();
+    if (!self.isEmpty()) {
+      // With a cluster id, only the data directory or the catalog says whether this node has meta.
+      if (self.clusterId().isEmpty() && config.metaMembers().contains(self.nodeId())) {
+        openMeta.run();
+      }
+      Objects.requireNonNull(ticks).cancel(false);
+      override.delete();
+    }
+  }
+
+  private void poll() {
+    NodeIdentity self = directory.identity();
+    CompletableFuture<Map<String, NodeAnswer>> answers = round;
+    if (answers == null) {
+      List<String> others =
+          config.peers().keySet().stream().filter(id -> !id.equals(self.nodeId())).toList();
+      answers = poll.round(others);
+    }
+    round = answers.isDone() ? null : answers;
+    if (round != null) {
+      return;
+    }
+    FoundingRule.Decision decision =
+        new FoundingRule(self, config.metaMembers(), override.read())
+            .decide(answers.join(), peers.recentUnknownMember());
+    if (decision instanceof FoundingRule.Wait wait) {
+      report(wait.reason());
+    } else if (decision instanceof FoundingRule.Found found
+        && directory.recordFounders(found.founders())) {
+      peers.learnFounders(found.founders());
+      LOG.info("founding the cluster founders={}", found.founders().keySet());
+    }
+  }
+
+  private void report(String why) {
+    reason = why;
+    long sinceNanos = System.nanoTime() - loggedAtNanos;
+    boolean isNew = !why.equals(logged);
+    if (sinceNanos >= (isNew ? INFO_INTERVAL_NANOS : WARNING_INTERVAL_NANOS)) {
+      LOG.atLevel(isNew ? Level.INFO : Level.WARN).log("{}", why);
+      logged = why;
+      loggedAtNanos += sinceNanos;
+    }
+  }
+}

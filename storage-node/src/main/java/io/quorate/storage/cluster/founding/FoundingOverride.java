@@ -1,0 +1,39 @@
+package io.quorate.storage.cluster.founding;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.file.UncheckedIo;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Set;
+
+/**
+ * An operator's permission to found a cluster without some of the initial nodes: the file {@code
+ * found-without}, with one node id in each line. It is in the data directory and not in the
+ * configuration, so it does not apply again when that directory is lost. Methods block.
+ */
+public record FoundingOverride(Path dataDir) {
+
+  /** Replaces the permission. A node that is running reads it at its next poll. */
+  public void write(Collection<String> nodeIds) {
+    ByteBuffer lines = ByteBuffer.wrap((String.join("\n", nodeIds) + "\n").getBytes(UTF_8));
+    UncheckedIo.run(file() + " can't be written", () -> DurableFiles.replace(file(), lines));
+  }
+
+  Set<String> read() {
+    return Files.exists(file())
+        ? Set.copyOf(UncheckedIo.get(file() + " can't be read", () -> Files.readAllLines(file())))
+        : Set.of();
+  }
+
+  void delete() {
+    UncheckedIo.run(file() + " can't be deleted", () -> Files.deleteIfExists(file()));
+  }
+
+  private Path file() {
+    return dataDir.resolve("found-without");
+  }
+}

@@ -1,0 +1,136 @@
+package io.quorate.storage.node;
+
+import static io.quorate.storage.node.ClusterRestartTest.get;
+import static io.quorate.storage.node.ClusterRestartTest.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.storage.platform.file.DurableFiles;
+import io.quorate.storage.platform.identity.DataDirectory;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When empty nodes found a cluster, and when they don't. */
+@SlowTest
+@Tag(Suite.START)
+final class FoundingTest {
+  @TempDir Path directory;
+  private TestCluster cluster;
+
+  @BeforeEach
+  void create() {
+    cluster = new TestCluster(directory, "dev", 3, 1).patient();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void twoEmptyDisksFoundNothingAndTheDataSurvives() throws IOException {
+    cluster.startAndAwaitReady();
+    CatalogView catalog = cluster.catalog("n1");
+    put(cluster, catalog, "a", "1");
+    cluster.stopAll();
+    Files.move(cluster.directoryOf("n1"), directory.resolve("unmounted"));
+    DurableFiles.deleteTree(cluster.directoryOf("n2"));
+
+    cluster.start("n1");
+    cluster.start("n2");
+    awaitReason("waits for n3", "n1", "n2");
+    assertThatThrownBy(() -> cluster.catalog("n1")).hasMessageContaining("UNAVAILABLE");
+    cluster.start("n3");
+    awaitReason("n3 belongs to cluster " + catalog.getCluster().getClusterId(), "n1", "n2");
+    assertThat(cluster.replicas("n1").all()).isEmpty();
+
+    cluster.stop("n1");
+    DurableFiles.deleteTree(cluster.directoryOf("n1"));
+    Files.move(directory.resolve("unmounted"), cluster.directoryOf("n1"));
+    cluster.start("n1");
+    assertThat(get(cluster, catalog, "a")).isEqualTo("1");
+    awaitReason("with another data directory", "n2");
+    assertThat(cluster.replicas("n2").all()).isEmpty();
+  }
+
+  @Test
+  void nodesMayStartAndStopInAnyOrder() {
+    cluster.start("n3");
+    cluster.start("n2");
+    awaitReason("waits for n1", "n2", "n3");
+    cluster.stop("n3");
+    cluster.start("n1");
+    awaitReason("waits for n3", "n1");
+
+    cluster.start("n3");
+
+    cluster.awaitReady();
+    assertThat(cluster.catalog("n1").getNodesList())
+        .noneMatch(node -> node.getIncarnation().isEmpty());
+  }
+
+  @Test
+  void aFoundingContinuesAfterACrashEvenWithoutOneFounder() {
+    TreeMap<String, String> founders = new TreeMap<>();
+    for (String nodeId : List.of("n1", "n2", "n3")) {
+      try (DataDirectory data = DataDirectory.open(cluster.directoryOf(nodeId), nodeId, "dev")) {
+        founders.put(nodeId, data.identity().incarnation());
+      }
+    }
+    try (DataDirectory data = DataDirectory.open(cluster.directoryOf("n1"), "n1", "dev")) {
+      assertThat(data.recordFounders(founders)).isTrue();
+    }
+
+    cluster.start("n1");
+    cluster.start("n2");
+
+    cluster.awaitReady();
+    assertThat(cluster.status("n2").getRecordedIncarnationsMap()).isEqualTo(founders);
+    cluster.start("n3");
+    cluster.awaitReady();
+  }
+
+  @Test
+  void anOperatorFoundsWithoutANodeWhichJoinsLater() {
+    cluster.start("n1");
+    cluster.start("n2");
+    awaitReason("waits for n3", "n1", "n2");
+    assertThat(foundWithout("n9")).isEqualTo(2);
+
+    assertThat(foundWithout("n3")).isZero();
+
+    cluster.awaitReady();
+    assertThat(cluster.directoryOf("n1").resolve("found-without")).doesNotExist();
+    assertThat(foundWithout("n3")).as("a second time").isEqualTo(2);
+    cluster.start("n3");
+    cluster.awaitReady();
+    assertThat(cluster.replicas("n3").all()).hasSize(2);
+  }
+
+  private int foundWithout(String nodeId) {
+    String config = directory.resolve("n1.yaml").toString();
+    return FoundWithoutMain.run(
+        List.of("--config", config, "--found-without", nodeId), Map.of(), System.err);
+  }
+
+  private void awaitReason(String reason, String... nodeIds) {
+    for (String nodeId : nodeIds) {
+      TestCluster.eventually(
+          30_000,
+          reason + " at " + nodeId,
+          () -> assertThat(cluster.whyNotReady(nodeId)).contains(reason));
+    }
+  }
+}
