@@ -54,6 +54,13 @@ abstract sealed class ServerCommand implements Callable<Integer> {
         description =
             "Do not start the node. Enable a user of the tenant system, give it the role admin, and print its one-time password. The cluster must be running.")
     @Nullable String resetAdmin;
+
+    @Option(
+        names = "--found-without",
+        paramLabel = "NODES",
+        description =
+            "Do not start the node. Let the running, empty node found a new cluster without these peers, such as n4,n5. Use only if they have no data.")
+    @Nullable String foundWithout;
   }
 
   @Command(
