@@ -62,7 +62,7 @@ public interface RaftReplica extends AutoCloseable {
   /** Bytes received of the current or last snapshot transfer from a leader. */
   long copiedBytes();
 
-  /** Whether this replica downloads its leader's snapshot, or is about to retry that. */
+  /** Whether this replica downloads its leader's snapshot, or waits to start or retry that. */
   boolean isDownloading();
 
   /**

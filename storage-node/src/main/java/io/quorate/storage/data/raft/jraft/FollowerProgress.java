@@ -117,6 +117,18 @@ final class FollowerProgress {
                 index < old.rejectedIndex ? 1 : 0));
   }
 
+  /** Records that the follower takes no entries until it has stored or applied its backlog. */
+  void busy(String nodeId, long term) {
+    // A node whose replica is closing is busy too, so only other replies show that it is alive.
+    positions.computeIfPresent(
+        nodeId,
+        (id, old) ->
+            old.term == term
+                ? new Position(
+                    term, old.matchIndex, old.rejectedIndex, old.steps + 1, old.heardNanos)
+                : old);
+  }
+
   private void replied(String nodeId, long term, UnaryOperator<Position> change) {
     positions.compute(
         nodeId,

@@ -210,7 +210,13 @@ public final class JRaftEngine implements AutoCloseable {
             snapshots.snapshots(), self.getEndpoint(), options, raftOptions());
     ReplicationExecutor.serve(groupId);
     AtomicBoolean closed = new AtomicBoolean();
-    ReplicaNode node = new ReplicaNode(groupId, self.copy(), closed::get);
+    ReplicaNode node =
+        new ReplicaNode(
+            groupId,
+            self.copy(),
+            closed::get,
+            machine::appliedIndex,
+            () -> processors.isSnapshotQueued(groupId));
     AppliedWaiters waiters =
         new AppliedWaiters(node::getLastAppliedLogIndex, MAX_READ_INDEX_LAG, this::lookLater);
     ReplayLimit replay = memory.replayLimit(groupId, log.lastIndex());

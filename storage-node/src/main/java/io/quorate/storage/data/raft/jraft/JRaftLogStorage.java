@@ -3,11 +3,13 @@ package io.quorate.storage.data.raft.jraft;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.quorate.storage.data.raft.log.GroupLog;
 import java.io.IOException;
@@ -151,7 +153,7 @@ final class JRaftLogStorage implements LogStorage {
   private @Nullable LogEntry read(long index) {
     byte[] stored = log.get(index);
     if (stored == null) {
-      return null;
+      return index <= snapshotIndex.getAsLong() && isReadByReplicator() ? truncated(index) : null;
     }
     LogEntry entry = SealedEntries.open(stored);
     // JRaft reads a snapshot's last entry when it has saved or loaded the snapshot, and would never
@@ -160,6 +162,36 @@ final class JRaftLogStorage implements LogStorage {
       throw damaged(index);
     }
     return entry;
+  }
+
+  private static boolean isReadByReplicator() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    caller ->
+                        caller.getClassName().equals(Replicator.class.getName())
+                            && caller.getMethodName().equals("prepareEntry")));
+  }
+
+  /**
+   * Stands in for an entry that was truncated after JRaft had checked its index. JRaft would take a
+   * missing entry for damage, and stop the leader.
+   */
+  private static LogEntry truncated(long index) {
+    LogEntry placeholder = new LogEntry(EntryType.ENTRY_TYPE_UNKNOWN);
+    placeholder.setId(new LogId(index, 0));
+    return placeholder;
+  }
+
+  /** Whether a request must not be sent. After the failed call, JRaft sends the snapshot. */
+  static boolean hasTruncatedEntry(AppendEntriesRequest request) {
+    for (int i = 0; i < request.getEntriesCount(); i++) {
+      if (request.getEntries(i).getType() == EntryType.ENTRY_TYPE_UNKNOWN) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -320,7 +320,7 @@ final class JRaftReplica implements RaftReplica {
 
   @Override
   public boolean isDownloading() {
-    return !isLeader() && snapshots.download().isPending();
+    return !isLeader() && (node.isSnapshotQueued() || snapshots.download().isPending());
   }
 
   @Override

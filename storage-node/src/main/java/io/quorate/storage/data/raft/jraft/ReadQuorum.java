@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  * <p>Thread-safe. The result is reported once, on the thread of the deciding reply.
  */
 final class ReadQuorum {
+  private static final ThreadLocal<Boolean> IS_SENDING = ThreadLocal.withInitial(() -> false);
+
   private final PeerId self;
   private final List<PeerId> voters;
   private final List<PeerId> oldVoters;
@@ -44,14 +46,29 @@ final class ReadQuorum {
     replied(self, true);
     for (PeerId voter : voters) {
       if (!voter.equals(self)) {
-        sendHeartbeat.accept(voter, new Reply(voter));
+        ask(voter, sendHeartbeat);
       }
     }
     for (PeerId voter : oldVoters) {
       if (!voter.equals(self) && !voters.contains(voter)) {
-        sendHeartbeat.accept(voter, new Reply(voter));
+        ask(voter, sendHeartbeat);
       }
     }
+  }
+
+  private void ask(
+      PeerId voter, BiConsumer<PeerId, RpcResponseClosure<AppendEntriesResponse>> sendHeartbeat) {
+    IS_SENDING.set(true);
+    try {
+      sendHeartbeat.accept(voter, new Reply(voter));
+    } finally {
+      IS_SENDING.set(false);
+    }
+  }
+
+  /** Whether this thread is sending a read's heartbeat, whose reply no replicator sees. */
+  static boolean isSending() {
+    return IS_SENDING.get();
   }
 
   private void replied(PeerId voter, boolean confirms) {

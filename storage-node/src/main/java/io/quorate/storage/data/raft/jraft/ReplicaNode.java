@@ -26,6 +26,7 @@ import io.quorate.storage.platform.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,13 +36,16 @@ import org.slf4j.LoggerFactory;
  * JRaft's node, with what JRaft lacks: a follower knows when it last heard from a leader, its
  * heartbeat replies carry its applied index, its entries count against the memory budget, a
  * survivor can leave any configuration, and a shutdown can't deadlock. It also corrects how JRaft
- * confirms reads, starts its commit index and accepts snapshots. Thread-safe.
+ * confirms reads, starts its commit index, accepts snapshots and votes. Thread-safe.
  */
 final class ReplicaNode extends NodeImpl {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaNode.class);
 
   private final Object resetting = new Object();
   private final BooleanSupplier stopped;
+  private final LongSupplier machineAppliedIndex;
+  private final BooleanSupplier snapshotQueued;
+  private final VotingRules voting = new VotingRules(this, readLock);
   private final CatchUp catchUp = new CatchUp(System::nanoTime);
   private volatile long heardTerm;
   private volatile long leaderCommitIndex;
@@ -51,9 +55,20 @@ final class ReplicaNode extends NodeImpl {
   private volatile @Nullable InMemoryLog inMemory;
   private volatile Consumer<RequestVoteRequest> rejectedVotes = request -> {};
 
-  ReplicaNode(String groupId, PeerId self, BooleanSupplier stopped) {
+  /**
+   * @param machineAppliedIndex advances during a replay; JRaft's own index does so only at its end
+   * @param snapshotQueued tests whether a snapshot's download waits for those of other groups
+   */
+  ReplicaNode(
+      String groupId,
+      PeerId self,
+      BooleanSupplier stopped,
+      LongSupplier machineAppliedIndex,
+      BooleanSupplier snapshotQueued) {
     super(groupId, self);
     this.stopped = stopped;
+    this.machineAppliedIndex = machineAppliedIndex;
+    this.snapshotQueued = snapshotQueued;
   }
 
   /**
@@ -102,6 +117,10 @@ final class ReplicaNode extends NodeImpl {
     if (entries != null) {
       entries.close();
     }
+  }
+
+  boolean isSnapshotQueued() {
+    return snapshotQueued.getAsBoolean();
   }
 
   CatchUp catchUp() {
@@ -159,8 +178,34 @@ final class ReplicaNode extends NodeImpl {
   }
 
   @Override
+  public Message handlePreVoteRequest(RequestVoteRequest request) {
+    return judge(request, super::handlePreVoteRequest);
+  }
+
+  private Message judge(RequestVoteRequest request, Function<RequestVoteRequest, Message> jraft) {
+    if (!getNodeState().isActive()) {
+      return jraft.apply(request);
+    }
+    if (voting.mayVoteFor(request)) {
+      return jraft.apply(voting.forLeavingVoter(request));
+    }
+    return RpcFactoryHelper.responseFactory()
+        .newResponse(
+            RequestVoteResponse.getDefaultInstance(),
+            RaftError.EPERM,
+            "the replica has not caught up, and can't vote for this candidate");
+  }
+
+  @Override
+  public void handleRequestVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+    if (!response.getGranted() || voting.mayLead()) {
+      super.handleRequestVoteResponse(voter, term, response);
+    }
+  }
+
+  @Override
   public Message handleRequestVoteRequest(RequestVoteRequest request) {
-    Message reply = super.handleRequestVoteRequest(request);
+    Message reply = judge(request, super::handleRequestVoteRequest);
     if (reply instanceof RequestVoteResponse vote && !vote.getGranted()) {
       rejectedVotes.accept(request);
     }
@@ -173,6 +218,7 @@ final class ReplicaNode extends NodeImpl {
     if (request.getTerm() >= heardTerm) {
       heardTerm = request.getTerm();
       heardNanos = System.nanoTime();
+      voting.heard(request);
       if (RaftMessage.isHeartbeat(request)) {
         leaderCommitIndex = request.getCommittedIndex();
       }
@@ -193,9 +239,11 @@ final class ReplicaNode extends NodeImpl {
     if (entries != null) {
       entries.measure();
     }
-    return reply instanceof AppendEntriesResponse response && response.getSuccess()
-        ? AppliedIndexField.add(response, getLastAppliedLogIndex())
-        : reply;
+    if (reply instanceof AppendEntriesResponse response && response.getSuccess()) {
+      long applied = Math.max(getLastAppliedLogIndex(), machineAppliedIndex.getAsLong());
+      return AppliedIndexField.add(response, applied, isSnapshotQueued());
+    }
+    return reply;
   }
 
   /** A leader confirms its own reads, and those of its followers, by a {@link ReadQuorum}. */

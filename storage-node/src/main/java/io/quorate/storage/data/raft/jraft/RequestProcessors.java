@@ -56,6 +56,7 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
   // Downloads of data groups can take hours, and the catalog must not wait for them.
   private final ThreadPoolExecutor metaInstallers = pool("raft-meta-installs-");
   private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
+  private final Map<String, Integer> queuedSnapshots = new ConcurrentHashMap<>();
   private final Consumer<String> gone;
   private final CopyPace pace;
   private final Copier copier;
@@ -141,11 +142,34 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
       copier.execute(
           context.getRemoteAddress(), () -> processor.handleRequest(context, request), bytes);
     } else if (request instanceof InstallSnapshotRequest install) {
-      (install.getGroupId().equals(CatalogKeys.GROUP) ? metaInstallers : installers)
-          .execute(() -> processor.handleRequest(context, request));
+      queueSnapshot(install.getGroupId(), () -> processor.handleRequest(context, request));
     } else {
       workers.execute(() -> processor.handleRequest(context, request));
     }
+  }
+
+  private void queueSnapshot(String groupId, Runnable install) {
+    queuedSnapshots.merge(groupId, 1, Integer::sum);
+    try {
+      (groupId.equals(CatalogKeys.GROUP) ? metaInstallers : installers)
+          .execute(
+              () -> {
+                dequeueSnapshot(groupId);
+                install.run();
+              });
+    } catch (RejectedExecutionException e) {
+      dequeueSnapshot(groupId);
+      throw e;
+    }
+  }
+
+  private void dequeueSnapshot(String groupId) {
+    queuedSnapshots.computeIfPresent(groupId, (id, count) -> count == 1 ? null : count - 1);
+  }
+
+  /** Whether a group's InstallSnapshot request waits for the downloads of other groups. */
+  boolean isSnapshotQueued(String groupId) {
+    return queuedSnapshots.containsKey(groupId);
   }
 
   /** Notifies JRaft that a peer's stream has closed, so that it drops the pending replies. */

@@ -48,6 +48,11 @@ final class SnapshotUpload implements FileReader {
     return (System.nanoTime() - readNanos) / 1_000_000 < timeoutMs + loadMs;
   }
 
+  /** Restarts the idle timeout. */
+  synchronized void keepAlive() {
+    readNanos = System.nanoTime();
+  }
+
   @Override
   public String getPath() {
     return snapshot.getPath();

@@ -48,6 +48,14 @@ final class SnapshotUploads {
     return upload != null && upload.isProgressing(idleTimeoutMs);
   }
 
+  /** Keeps a transfer open whose follower still waits for its turn to download. */
+  void keepAlive(String uri) {
+    SnapshotUpload upload = byUri.get(uri);
+    if (upload != null) {
+      upload.keepAlive();
+    }
+  }
+
   /** Lets an InstallSnapshot call outlast its deadline while its follower makes progress. */
   ReplyHandler whileProgressing(String uri, ReplyHandler call) {
     return new ReplyHandler() {

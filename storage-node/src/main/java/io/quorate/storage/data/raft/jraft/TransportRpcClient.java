@@ -1,6 +1,7 @@
 package io.quorate.storage.data.raft.jraft;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
@@ -147,6 +148,9 @@ final class TransportRpcClient implements RpcClient {
     Message message = (Message) request;
     InvokeCallback observed = callback;
     if (request instanceof AppendEntriesRequest append) {
+      if (JRaftLogStorage.hasTruncatedEntry(append)) {
+        throw new RemotingException("the entries were truncated while they were read");
+      }
       observed = new Observed(nodeId, append, callback);
       CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
       message = batching.of(append, System.nanoTime());
@@ -205,6 +209,7 @@ final class TransportRpcClient implements RpcClient {
     private final long previousIndex;
     private final long lastIndex;
     private final boolean isHeartbeat;
+    private final boolean isForRead = ReadQuorum.isSending();
     private final long committedIndex;
     private final long sentNanos;
     private final Optional<String> lastSnapshot;
@@ -234,10 +239,14 @@ final class TransportRpcClient implements RpcClient {
           callback.complete(null, new RemotingException("rejected during a snapshot's transfer"));
           return;
         }
-        if (isHeartbeat && progress.takeProbe(nodeId)) {
+        if (isHeartbeat && !isForRead && progress.takeProbe(nodeId)) {
           // JRaft sends a probe to a follower that rejects a heartbeat.
           reply = response.toBuilder().setSuccess(false).setLastLogIndex(lastIndex).build();
         }
+      } else if (!isHeartbeat
+          && result instanceof ErrorResponse refusal
+          && refusal.getErrorCode() == RaftError.EBUSY.getNumber()) {
+        progress.busy(nodeId, term);
       }
       callback.complete(reply, error);
     }
@@ -253,6 +262,9 @@ final class TransportRpcClient implements RpcClient {
         // A follower of an earlier version does not say: its log counts as applied.
         long applied = AppliedIndexField.read(response).orElse(committedIndex);
         progress.applied(nodeId, term, committedIndex, sentNanos, applied);
+        if (AppliedIndexField.isSnapshotQueued(response)) {
+          lastSnapshot.ifPresent(uploads::keepAlive);
+        }
       }
     }
 

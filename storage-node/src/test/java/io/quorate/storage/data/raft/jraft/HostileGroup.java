@@ -46,6 +46,10 @@ final class HostileGroup implements AutoCloseable {
   private Set<String> learners = Set.of();
 
   HostileGroup(Path directory, int founders, long seed) {
+    this(directory, founders, seed, HostileNode.OPTIONS);
+  }
+
+  HostileGroup(Path directory, int founders, long seed, ReplicaOptions options) {
     random = new Random(seed);
     network = new HostileNetwork(new Random(random.nextLong()), this::violated);
     history = new AppendHistory(this::violated);
@@ -54,7 +58,7 @@ final class HostileGroup implements AutoCloseable {
     List<String> first = ids.subList(0, founders);
     for (String id : ids) {
       List<String> known = first.contains(id) ? first : List.of();
-      nodes.add(new HostileNode(id, directory.resolve(id), network, history, known));
+      nodes.add(new HostileNode(id, directory.resolve(id), network, history, known, options));
     }
     want(Set.copyOf(first), Set.of());
   }

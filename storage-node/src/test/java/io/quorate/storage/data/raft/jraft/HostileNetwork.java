@@ -88,6 +88,10 @@ final class HostileNetwork implements AutoCloseable {
     updateStreams();
   }
 
+  synchronized RequestProcessors processors(String nodeId) {
+    return nodes.get(nodeId);
+  }
+
   synchronized void setQuality(Quality next) {
     quality = next;
   }

@@ -23,15 +23,16 @@ import java.util.concurrent.CompletableFuture;
 final class HostileNode {
   static final int ELECTION_TIMEOUT_MS = 150;
 
-  private static final String GROUP = "hostile";
-  private static final ReplicaOptions OPTIONS =
+  static final String GROUP = "hostile";
+  static final ReplicaOptions OPTIONS =
       new ReplicaOptions(ELECTION_TIMEOUT_MS, 64L << 20, 3_000, 1_000);
 
   final String id;
   private final Path directory;
   private final HostileNetwork network;
   private final AppendHistory history;
-  private final List<Member> founders;
+  private final ReplicaOptions options;
+  private List<Member> founders;
   private JRaftEngine engine;
   private RaftReplica replica;
   private ToyMachine machine;
@@ -46,7 +47,9 @@ final class HostileNode {
       Path directory,
       HostileNetwork network,
       AppendHistory history,
-      List<String> founders) {
+      List<String> founders,
+      ReplicaOptions options) {
+    this.options = options;
     this.id = id;
     this.directory = directory;
     this.network = network;
@@ -96,7 +99,7 @@ final class HostileNode {
             id,
             processors -> network.join(id, processors),
             log,
-            OPTIONS,
+            options,
             MemoryBudget.ofHeap(),
             (to, bytes) -> {});
     openReplica();
@@ -135,6 +138,12 @@ final class HostileNode {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Deletes the replica, as after its removal. The next one is not a founder. */
+  void deleteReplica() {
+    loseDisk();
+    founders = List.of();
   }
 
   /** Starts the next step, as the controller does: a leader that is to leave hands over first. */

@@ -3,16 +3,17 @@ package io.quorate.storage.data.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import io.quorate.storage.Await;
+import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.jraft.HostileNetwork.Blockage;
 import io.quorate.storage.data.raft.jraft.HostileNetwork.Route;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,56 +24,113 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SlowTest
 @Tag(Suite.RAFT)
 class StalledFollowerTest {
-  private static final int PATIENCE_MS = 60_000;
-
   @TempDir Path directory;
 
   /** With two voters, no successor is up to date, and the group commits nothing meanwhile. */
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void aStallThatNoRestartEndsLeadsToANewTerm(int voters) {
-    try (HostileGroup group = settled(voters)) {
-      HostileNode leader = leader(group);
-      long term = leader.replica().status().term();
-      failEntries(group, followers(group, leader).get(0), term);
+    DirectedRun.run(
+        directory,
+        voters,
+        run -> {
+          long earlierActions = run.leader().followerStalls();
+          run.failEntries(run.follower(), run.term());
 
-      await(group, () -> leader.replica().status().term() > term);
+          run.serveUntil(() -> run.leader().replica().status().term() > run.term());
 
-      group.finish();
-    }
+          // The watchdog restarts the replicator twice before it gives up the leadership.
+          DirectedRun.require(run.leader().followerStalls() >= earlierActions + 3);
+          run.group().finish();
+        });
   }
 
   @Test
   void aFollowerReportsAStallUntilItEnds() {
-    try (HostileGroup group = settled(3)) {
-      HostileNode follower = followers(group, leader(group)).get(0);
-      failEntries(group, follower, Long.MAX_VALUE);
+    DirectedRun.run(
+        directory,
+        3,
+        run -> {
+          RaftReplica follower = run.follower().replica();
+          run.failEntries(run.follower(), Long.MAX_VALUE);
 
-      await(group, follower.replica()::isStalled);
+          run.serveUntil(follower::isStalled);
 
-      assertThat(group.nodes).anyMatch(node -> node.followerStalls() > 0);
-      group.settle();
-      await(group, () -> !follower.replica().isStalled());
-    }
+          run.serveUntil(() -> run.group().nodes.stream().anyMatch(n -> n.followerStalls() > 0));
+          run.group().settle();
+          run.serveUntil(() -> !follower.isStalled());
+        });
   }
 
   @Test
   void anIdleGroupCommitsAnEntryWhoseReplyWentToThePreviousReplicator() {
-    try (HostileGroup group = settled(2)) {
-      HostileNode leader = leader(group);
-      HostileNode follower = followers(group, leader).get(0);
-      long lastIndex = follower.replica().status().logLastIndex();
-      group.network.block(new Route(follower.id, leader.id), Blockage.HELD);
-      leader.write();
-      Await.until(
-          () ->
-              follower.replica().status().logLastIndex() > lastIndex
-                  || !leader.replica().isLeader());
+    DirectedRun.run(
+        directory,
+        2,
+        run -> {
+          HostileNode leader = run.leader();
+          HostileNode follower = run.follower();
+          long index = leader.replica().status().logLastIndex() + 1;
+          run.group().network.block(new Route(follower.id, leader.id), Blockage.HELD);
+          leader.write();
+          run.awaitInTerm(() -> follower.replica().status().logLastIndex() >= index);
 
-      leader.raftNode().replicators().restart(follower.id);
+          boolean isRestarted = leader.raftNode().replicators().restart(follower.id);
 
-      group.settle();
-    }
+          DirectedRun.require(run.hasSameLeader());
+          assertThat(isRestarted).isTrue();
+          run.group().network.heal();
+          run.awaitInTerm(() -> leader.replica().status().committedIndex() >= index);
+        });
+  }
+
+  @Test
+  void aHeartbeatReplyShowsTheProgressWithinAReplay() {
+    DirectedRun.run(
+        directory,
+        3,
+        run -> {
+          HostileNode follower = run.follower();
+          run.commitWrite();
+          run.commitWrite();
+          long lastIndex = run.leader().replica().status().logLastIndex();
+          run.awaitInTerm(() -> follower.replica().status().appliedIndex() >= lastIndex);
+          run.isolate(follower);
+          follower.reopenReplica();
+          ToyMachine machine = follower.machine();
+          CompletableFuture<Void> secondEntry = new CompletableFuture<>();
+          machine.beforeEntry(
+              entry -> {
+                if (machine.appliedIndex() > 0) {
+                  secondEntry.join();
+                }
+              });
+          try {
+            run.group().network.heal();
+            run.awaitInTerm(() -> machine.appliedIndex() > 0);
+
+            var reply =
+                (AppendEntriesResponse)
+                    follower.raftNode().handleAppendEntriesRequest(heartbeat(run), null);
+
+            DirectedRun.require(reply.getTerm() == run.term());
+            assertThat(AppliedIndexField.read(reply)).hasValue(machine.appliedIndex());
+          } finally {
+            secondEntry.complete(null);
+          }
+        });
+  }
+
+  private static AppendEntriesRequest heartbeat(DirectedRun run) {
+    return AppendEntriesRequest.newBuilder()
+        .setGroupId(HostileNode.GROUP)
+        .setServerId(PeerIds.of(run.leader().id).toString())
+        .setPeerId(PeerIds.of(run.follower().id).toString())
+        .setTerm(run.term())
+        .setPrevLogIndex(0)
+        .setPrevLogTerm(0)
+        .setCommittedIndex(0)
+        .build();
   }
 
   @Test
@@ -123,24 +181,6 @@ class StalledFollowerTest {
     HostileGroup group = new HostileGroup(directory, voters, 1);
     group.settle();
     return group;
-  }
-
-  /** Only heartbeats and probes reach the follower, up to a term. */
-  private static void failEntries(HostileGroup group, HostileNode follower, long lastTerm) {
-    group.network.tap(
-        (route, request) -> {
-          if (route.to().equals(follower.id)
-              && request instanceof AppendEntriesRequest append
-              && append.getEntriesCount() > 0
-              && append.getTerm() <= lastTerm) {
-            throw new IOException("the entries are not sent");
-          }
-        });
-  }
-
-  private static void await(HostileGroup group, BooleanSupplier condition) {
-    group.serveUntil(condition, PATIENCE_MS);
-    assertThat(condition.getAsBoolean()).as("%s", group).isTrue();
   }
 
   private static HostileNode leader(HostileGroup group) {

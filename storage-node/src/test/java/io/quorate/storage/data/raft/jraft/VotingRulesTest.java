@@ -1,0 +1,160 @@
+package io.quorate.storage.data.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.quorate.storage.data.raft.RaftReplica.Status;
+import io.quorate.storage.data.raft.jraft.HostileNetwork.Route;
+import io.quorate.testreport.SlowTest;
+import io.quorate.testreport.Suite;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Elections in which a voter is leaving, or has been removed and added again. */
+@SlowTest
+@Tag(Suite.RAFT)
+class VotingRulesTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaThatIsAddedAgainFormsNoQuorumWithAFormerVoter(boolean hasOldSnapshot) {
+    DirectedRun.run(
+        directory,
+        3,
+        run -> {
+          HostileGroup group = run.group();
+          HostileNode leader = run.leader();
+          HostileNode added = run.followers().get(0);
+          HostileNode cutOff = run.followers().get(1);
+          run.writeAndSnapshot();
+          run.writeAndSnapshot();
+          long snapshotIndex = leader.replica().status().snapshotIndex();
+          run.awaitInTerm(() -> cutOff.replica().status().logLastIndex() >= snapshotIndex);
+          run.isolate(cutOff);
+          group.want(Set.of(leader.id), Set.of());
+          run.serveUntil(() -> isOnlyVoter(leader.replica().status()));
+          FastFailover.standInNewTerm(leader.raftNode(), leader.replica().status().term());
+          added.deleteReplica();
+          added.start();
+          if (hasOldSnapshot) {
+            run.failEntries(added, Long.MAX_VALUE);
+            group.want(Set.of(leader.id), Set.of(added.id));
+            run.serveUntil(() -> added.replica().status().snapshotIndex() == snapshotIndex);
+            long lastIndex = leader.replica().status().logLastIndex();
+            run.serveUntil(() -> added.raftNode().leaderCommitIndex() >= lastIndex);
+          }
+          run.isolate(leader);
+          group.network.tap(HostileNetwork.Tap.NONE);
+          group.network.unblock(new Route(cutOff.id, added.id));
+
+          assertThat(grantsVoteForLongLog(added, cutOff, run.term())).isFalse();
+          BooleanSupplier hasSecondLeader =
+              () -> added.replica().isLeader() || cutOff.replica().isLeader();
+          for (HostileNode candidate : List.of(cutOff, added)) {
+            long term = Math.max(added.replica().status().term(), cutOff.replica().status().term());
+            FastFailover.standInNewTerm(candidate.raftNode(), term);
+            group.serveUntil(hasSecondLeader, 1_000);
+            assertThat(hasSecondLeader.getAsBoolean()).as("%s", group).isFalse();
+          }
+
+          group.want(Set.of(leader.id, added.id), Set.of());
+          group.settle();
+          group.finish();
+        });
+  }
+
+  @Test
+  void aSurvivorThatLackedCommittedEntriesCanBeElectedAgain() {
+    DirectedRun.run(
+        directory,
+        3,
+        run -> {
+          HostileNode survivor = run.follower();
+          HostileNode added = run.followers().get(1);
+          run.failEntries(survivor, run.term());
+          run.serveUntil(() -> survivor.raftNode().leaderCommitIndex() > 50);
+          run.leader().deleteReplica();
+          added.deleteReplica();
+          DirectedRun.require(survivor.replica().status().logLastIndex() < 25);
+          survivor.replica().becomeOnlyMember();
+          run.group().want(Set.of(survivor.id, added.id), Set.of());
+          run.group().settle();
+
+          FastFailover.standInNewTerm(survivor.raftNode(), survivor.replica().status().term());
+
+          run.group().settle();
+        });
+  }
+
+  /** A leader that was cut off can have many entries that were never committed. */
+  private static boolean grantsVoteForLongLog(HostileNode voter, HostileNode from, long logTerm) {
+    RequestVoteRequest request =
+        RequestVoteRequest.newBuilder()
+            .setGroupId(HostileNode.GROUP)
+            .setServerId(PeerIds.of(from.id).toString())
+            .setPeerId(PeerIds.of(voter.id).toString())
+            .setPreVote(false)
+            .setTerm(voter.replica().status().term() + 1)
+            .setLastLogIndex(1_000_000)
+            .setLastLogTerm(logTerm)
+            .build();
+    return voter.raftNode().handleRequestVoteRequest(request) instanceof RequestVoteResponse vote
+        && vote.getGranted();
+  }
+
+  private static boolean isOnlyVoter(Status status) {
+    return status.members().size() == 1 && status.oldVoters().isEmpty();
+  }
+
+  /** The controller never asks a leader to remove itself, but a leaving voter can be elected. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void theLastVoterIsElectedIfOnlyLeavingVotersHaveTheFinalConfiguration(int voters) {
+    DirectedRun.run(
+        directory,
+        voters,
+        run -> {
+          HostileNode leaving = run.leader();
+          HostileNode staying = run.follower();
+          AtomicBoolean isWithheld = new AtomicBoolean();
+          run.group()
+              .network
+              .tap(
+                  (route, request) -> {
+                    if (route.to().equals(staying.id)
+                        && request instanceof AppendEntriesRequest append
+                        && append.getEntriesList().stream()
+                            .anyMatch(e -> e.getPeersCount() == 1 && e.getOldPeersCount() == 0)) {
+                      isWithheld.set(true);
+                      throw new IOException("the final configuration is not sent");
+                    }
+                  });
+          Configuration alone = new Configuration(List.of(PeerIds.of(staying.id)));
+          leaving.raftNode().changePeers(alone, status -> {});
+          run.awaitInTerm(isWithheld::get);
+          for (HostileNode node : run.group().running()) {
+            run.awaitInTerm(
+                () -> node.id.equals(staying.id) || isOnlyVoter(node.replica().status()));
+          }
+
+          leaving.crash(false);
+
+          run.group().want(Set.of(staying.id), Set.of());
+          run.group().settle();
+          run.group().finish();
+        });
+  }
+}
