@@ -20,7 +20,6 @@ import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.OlderBuild;
 import io.quorate.system.harness.http.Json;
-import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.system.harness.net.NetworkedCluster;
 import io.quorate.system.move.Moves;
@@ -52,6 +51,7 @@ final class RollingUpgradeIT {
   private static final String NAME = "rolling-upgrade";
   private static final int NEW_LEVEL = FormatLevel.SUPPORTED.number();
   private static final String VERSIONED_KEY = "config/mode";
+  private static final String ROLE = "deployer";
   private static final String LEASED_KEY = "service/instance";
 
   @AutoClose private NetworkedCluster cluster;
@@ -87,7 +87,7 @@ final class RollingUpgradeIT {
     }
 
     assertThat(owner.kv().get(LEASED_KEY)).isEmpty();
-    assertThat(listChanges().expect(200).json().findValuesAsText("key")).contains(VERSIONED_KEY);
+    assertThat(roleTag()).isNotEmpty();
     assertVersionsAreKept();
     copies.restore(backup);
     cluster.health().awaitAgreement();
@@ -172,7 +172,7 @@ final class RollingUpgradeIT {
 
   private void assertOldLevel() throws IOException {
     assertThat(formatLevel()).isLessThan(NEW_LEVEL);
-    assertThat(listChanges().expect(503).text()).contains("finish the upgrade");
+    assertThat(roleTag()).isEmpty();
   }
 
   private int formatLevel() throws IOException {
@@ -180,9 +180,13 @@ final class RollingUpgradeIT {
   }
 
   /** Uses a feature that needs the new level. */
-  private Response listChanges() throws IOException {
+  private String roleTag() throws IOException {
     try (KvApi kv = kv()) {
-      return kv.send("GET", "/v1/changes?prefix=" + VERSIONED_KEY, new byte[0]);
+      return kv.send("GET", "/admin/v1/roles/" + ROLE, new byte[0])
+          .expect(200)
+          .json()
+          .path("etag")
+          .asText("");
     }
   }
 
@@ -205,6 +209,8 @@ final class RollingUpgradeIT {
   }
 
   private void createData() throws IOException {
+    var role = owner.admin().createRole("default", ROLE, List.of());
+    assertThat(role.name()).isEqualTo(ROLE);
     for (String prefix : List.of(VERSIONED_KEY, Bank.PREFIX)) {
       var unused = owner.admin().setVersionRule("default", prefix.getBytes(UTF_8), 30);
     }
