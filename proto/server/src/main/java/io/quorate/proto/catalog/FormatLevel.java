@@ -59,7 +59,7 @@ public enum FormatLevel {
    */
   LONG_RUNNING(14),
 
-  /** Request ids that outlast their responses. */
+  /** Request ids that outlast their responses, and conditional changes of rights. */
   OPERATIONS(15);
 
   /** The highest level that this version understands. */
