@@ -6,6 +6,8 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.storage.data.apply.GroupStateMachine;
 import io.quorate.storage.data.apply.write.DeduplicationTable;
 import io.quorate.storage.platform.memory.RequestIdBudget;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,7 @@ public final class RequestIdAdmission implements AutoCloseable {
   private static final Outcome.Refused REJECTION =
       new Outcome.Refused(
           ErrorCode.TOO_MANY_REQUESTS,
-          "the tenant has sent more writes with idempotency keys in ten minutes than a storage node has memory for; retry later, or ask an operator to give the nodes more memory");
+          "a storage node has no memory for more idempotency keys of this tenant; retry later, or ask an operator to give the nodes more memory");
 
   private final GroupStateMachine machine;
   private final RequestIdBudget budget;
@@ -25,6 +27,7 @@ public final class RequestIdAdmission implements AutoCloseable {
 
   // Guarded by this.
   private long chargedBytes;
+  private Map<Integer, Long> attributedBytes = Map.of();
   private boolean isClosed;
 
   RequestIdAdmission(GroupStateMachine machine, RequestIdBudget budget) {
@@ -38,7 +41,16 @@ public final class RequestIdAdmission implements AutoCloseable {
     if (bytes != chargedBytes) {
       budget.add(bytes - chargedBytes);
       chargedBytes = bytes;
+      attribute(isClosed ? Map.of() : machine.requests().largeIndexBytes());
     }
+  }
+
+  private synchronized void attribute(Map<Integer, Long> current) {
+    Map<Integer, Long> changes = new HashMap<>(current);
+    attributedBytes.forEach((tenantId, bytes) -> changes.merge(tenantId, -bytes, Long::sum));
+    changes.values().removeIf(change -> change == 0);
+    changes.forEach(budget::attribute);
+    attributedBytes = current;
   }
 
   /** Why an operation can't have its id kept; null if it can, or has none. */
@@ -47,7 +59,7 @@ public final class RequestIdAdmission implements AutoCloseable {
       return null;
     }
     DeduplicationTable.Size size = machine.requests().sizeOf(operation.tenantId());
-    return budget.admits(size.ids(), size.indexBytes()) ? null : REJECTION;
+    return budget.admits(operation.tenantId(), size.ids(), size.indexBytes()) ? null : REJECTION;
   }
 
   /** Whether a move may copy more ids to this group. */

@@ -1,5 +1,7 @@
 package io.quorate.storage.platform.memory;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -7,30 +9,73 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>An id can't be evicted, so a leader rejects new ones instead. Tenants share the limit by
  * dynamic thresholds, as the accounts of the {@link MemoryBudget} do: a lone tenant can take eight
- * ninths, and many busy tenants get equal shares. Thread-safe and lock-free.
+ * ninths, and many busy tenants get equal shares. What a tenant holds above its share, as after a
+ * move, does not lower the shares of the others.
+ *
+ * <p>The total can therefore exceed the limit. Moves stop at 10/8 of it, shares at 11/8, and all
+ * new ids at 12/8, which is three quarters of the JVM's direct memory by default. Thread-safe.
  */
 public final class RequestIdBudget {
-  /** A tenant may have this many ids in a group, whatever the other tenants hold. */
+  /** A tenant may have this many ids in a group, unless the node is at its ceiling. */
   public static final int GUARANTEED_IDS = 10_000;
 
   private static final int SHARE_FACTOR = 8;
+  private static final long UNKNOWN = -1;
 
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
+
+  /** The part of the used bytes whose tenant is known. */
+  private final Map<Integer, Long> bytesByTenant = new ConcurrentHashMap<>();
+
+  /** Guarded by this. It is computed only when memory is scarce. */
+  private long shareBytes = UNKNOWN;
 
   public RequestIdBudget(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
   /** Records that an index has grown, or with a negative number, that it has shrunk. */
-  public void add(long bytes) {
+  public synchronized void add(long bytes) {
     usedBytes.addAndGet(bytes);
+    shareBytes = UNKNOWN;
+  }
+
+  /** Records that this many more of the used bytes are a tenant's, or fewer if it is negative. */
+  public synchronized void attribute(int tenantId, long bytes) {
+    bytesByTenant.merge(tenantId, bytes, (had, more) -> had + more == 0 ? null : had + more);
+    shareBytes = UNKNOWN;
   }
 
   /** Whether a tenant that has this many ids and bytes in a group may add an id. */
-  public boolean admits(long tenantIds, long tenantBytes) {
-    return tenantIds < GUARANTEED_IDS
-        || tenantBytes < SHARE_FACTOR * (limitBytes - usedBytes.get());
+  public boolean admits(int tenantId, long idsInGroup, long bytesInGroup) {
+    long used = usedBytes.get();
+    if (idsInGroup < GUARANTEED_IDS) {
+      return used < limitBytes + limitBytes / 2;
+    }
+    long bytes = Math.max(bytesInGroup, bytesByTenant.getOrDefault(tenantId, 0L));
+    return bytes < SHARE_FACTOR * (limitBytes - used)
+        || (used < limitBytes + 3 * limitBytes / 8 && bytes < share());
+  }
+
+  /** The dynamic threshold that would hold if no tenant were above it (max-min fairness). */
+  private synchronized long share() {
+    if (shareBytes == UNKNOWN) {
+      long[] sizes = bytesByTenant.values().stream().mapToLong(Long::longValue).sorted().toArray();
+      long free = limitBytes - usedBytes.get();
+      long above = 0;
+      for (int i = sizes.length - 1; i >= 0 && sizes[i] >= threshold(free, above); i--) {
+        free += sizes[i];
+        above++;
+      }
+      shareBytes = Math.max(0, threshold(free, above));
+    }
+    return shareBytes;
+  }
+
+  /** The size at which each of several growing tenants stops, if they divide these bytes. */
+  private static long threshold(long bytes, long tenants) {
+    return SHARE_FACTOR * bytes / (1 + SHARE_FACTOR * tenants);
   }
 
   /**

@@ -10,6 +10,8 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.storage.data.apply.state.ErasureState;
+import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
 import java.util.List;
@@ -154,5 +156,49 @@ class RequestRetentionTest {
     fixture.apply(new Command.RemoveTenant(1, Limits.MAX_DELETE_STEP));
 
     assertThat(fixture.machine().requests().indexBytes()).isZero();
+  }
+
+  private boolean isErasing() {
+    try (StateView view = fixture.machine().view()) {
+      return ErasureState.of(view.get(ErasureState.storeKey(), view.position().revision()))
+          .orElseThrow()
+          .isInRound();
+    }
+  }
+
+  private void purgeAfterReads(int reads) {
+    fixture.apply(new Command.Erase(Command.Erase.Step.ENABLE));
+    fixture.apply(new Operation.Put(1, 0, 1, Condition.ALWAYS, DOCUMENT, new byte[1]));
+    IntStream.range(0, reads).forEach(number -> fixture.apply(read(1, number)));
+    fixture.apply(new Operation.Revise(1, 0, 1, Operation.Revise.Action.COMPACT, 0));
+  }
+
+  @Test
+  void anErasureForgetsResponsesInStepsBeforeItsRoundBegins() {
+    purgeAfterReads(1_500);
+
+    fixture.apply(new Command.Erase(Command.Erase.Step.BEGIN));
+
+    assertThat(isErasing()).isFalse();
+    assertThat(fixture.apply(read(1, 1_023))).isEqualTo(UNKNOWN);
+    assertThat(fixture.apply(read(1, 1_024))).isInstanceOf(Outcome.Committed.class);
+
+    fixture.restartTrusted();
+    fixture.apply(new Command.Erase(Command.Erase.Step.BEGIN));
+
+    assertThat(isErasing()).isTrue();
+    assertThat(IntStream.range(0, 1_500).mapToObj(number -> fixture.apply(read(1, number))))
+        .containsOnly(UNKNOWN);
+  }
+
+  @Test
+  void anErasureBeforeTheUpgradeTakesOneStep() {
+    fixture.keepsRequestIds = false;
+    purgeAfterReads(1_500);
+
+    fixture.apply(new Command.Erase(Command.Erase.Step.BEGIN));
+
+    assertThat(isErasing()).isTrue();
+    assertThat(fixture.apply(read(1, 1_499))).isEqualTo(UNKNOWN);
   }
 }

@@ -3,14 +3,18 @@ package io.quorate.storage.data.group;
 import static io.quorate.storage.data.group.GroupFixture.EPOCH;
 import static io.quorate.storage.data.group.GroupFixture.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.MoveCall;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RequestId;
+import io.quorate.storage.control.job.move.MoveService;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.platform.memory.RequestIdBudget;
 import java.nio.file.Path;
@@ -98,10 +102,38 @@ class RequestIdAdmissionTest {
   void aClosedReplicaReturnsItsMemory() {
     RequestIdBudget budget = fixture.memory.requestIds();
     long held = fixture.machine.requests().indexBytes();
-    assertThat(budget.admits(Long.MAX_VALUE, held)).isFalse();
+    assertThat(budget.admits(TENANT, Long.MAX_VALUE, held)).isFalse();
 
     fixture.close();
 
-    assertThat(budget.admits(Long.MAX_VALUE, held)).isTrue();
+    assertThat(budget.admits(TENANT, Long.MAX_VALUE, held)).isTrue();
+  }
+
+  @Test
+  void aTenantWithFewIdsIsRejectedAtTheCeiling() {
+    fixture.memory.requestIds().add(fixture.memory.limitBytes() / 2);
+    assertThat(write(OTHER, 0)).isInstanceOf(Outcome.Written.class);
+
+    fixture.memory.requestIds().add(1_024);
+
+    assertThat(Refusals.of(write(OTHER, 1)).code()).isEqualTo(ErrorCode.TOO_MANY_REQUESTS);
+    assertThat(write(TENANT, -1)).isEqualTo(first);
+  }
+
+  @Test
+  void aMoveIsAbortedAQuarterAboveTheLimit() {
+    MoveCall.Builder call = MoveCall.newBuilder();
+    call.getCommandBuilder().getStageBuilder().addRequestsBuilder();
+    fixture.memory.requestIds().add(fixture.memory.limitBytes() / 4);
+    assertThat(fixture.group.requestIds().admitsMove()).isTrue();
+
+    fixture.memory.requestIds().add(1_024);
+
+    assertThatThrownBy(MoveService.call(fixture.group, call.build(), 1).toCompletableFuture()::join)
+        .cause()
+        .hasMessageContaining("no memory for the tenant's idempotency keys")
+        .isInstanceOfSatisfying(
+            QuorateException.class,
+            error -> assertThat(error.code()).isEqualTo(ErrorCode.CONFLICT));
   }
 }

@@ -162,8 +162,10 @@ public final class MoveRun {
                     new RequestRow.AppliedRequest(
                         new RequestId(request.getIdHigh(), request.getIdLow()),
                         request.getFingerprint(),
-                        request.getOutcome().toByteArray()))
-            .toList());
+                        request.getOutcome().toByteArray(),
+                        request.getRemainingMs() == 0 ? 0 : stampMs + request.getRemainingMs()))
+            .toList(),
+        stampMs);
     leases.stage(tenantId, page.getLeasesList(), stampMs, revision);
     if (page.getLast()) {
       seal(moves.of(tenantId), page);

@@ -234,15 +234,7 @@ public final class ShardExport {
       if (page.getRequestsCount() >= (long) REQUESTS_PER_ROW * maxRows) {
         return false;
       }
-      for (RequestRow.AppliedRequest request :
-          RequestRow.read(row.key(), row.version().value()).requests()) {
-        page.addRequests(
-            MovePage.Request.newBuilder()
-                .setIdHigh(request.requestId().high())
-                .setIdLow(request.requestId().low())
-                .setFingerprint(request.fingerprint())
-                .setOutcome(ByteString.copyFrom(request.encodedOutcome())));
-      }
+      addRequests(RequestRow.read(row));
       nextRequest = Keys.successor(row.key());
     }
     if (hasRow(nextRequest, end)) {
@@ -253,6 +245,26 @@ public final class ShardExport {
     }
     nextRequest = requestsOf(state.tenantId());
     return addRequests();
+  }
+
+  /**
+   * Adds a record's requests with the time that they have left, so that repeated moves don't keep
+   * them forever. A record of an earlier release expires by a time of its own, and is copied whole.
+   */
+  private void addRequests(RequestRow row) {
+    boolean hasExpiry = row.steadyMs() == RequestRow.NO_STEADY_TIME;
+    for (RequestRow.AppliedRequest request : row.requests()) {
+      long remainingMs = row.expiryMs(request) - nowMs + ROUNDING_MS;
+      if (!hasExpiry || remainingMs > 0) {
+        page.addRequests(
+            MovePage.Request.newBuilder()
+                .setIdHigh(request.requestId().high())
+                .setIdLow(request.requestId().low())
+                .setFingerprint(request.fingerprint())
+                .setOutcome(ByteString.copyFrom(request.encodedOutcome()))
+                .setRemainingMs(hasExpiry ? remainingMs : 0));
+      }
+    }
   }
 
   /**

@@ -25,18 +25,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key   = tenant:u32 index:u64 part:u32          (of tenant 0, shard {@link StoreKeys#REQUESTS})
- * value = (version:u8=2 stampMs:i64 | version:u8=1 stampMs:i64 steadyMs:i64)
- *         count:varint (high:i64 low:i64 fingerprint:i64 outcome:bytes){count}
+ * value = (version:u8=2|3 stampMs:i64 | version:u8=1 stampMs:i64 steadyMs:i64) count:varint
+ *         (high:i64 low:i64 fingerprint:i64 outcome:bytes [expiresAtMs:varint]){count}
  * </pre>
+ *
+ * <p>Only version 3 has {@code expiresAtMs}. It is for requests from other groups.
  *
  * @param stampMs the group's time
  * @param steadyMs the time by which a record of version 1 is evicted; {@link #NO_STEADY_TIME} in
- *     version 2, which needs the format level {@code OPERATIONS}
+ *     the later versions, which need the format level {@code OPERATIONS}
  */
 public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedRequest> requests) {
   public static final long NO_STEADY_TIME = -1;
 
   private static final int VERSION = 2;
+  private static final int VERSION_WITH_EXPIRY = 3;
   private static final int VERSION_WITH_STEADY_TIME = 1;
   private static final int KEY_BYTES = 16;
   private static final int OVERHEAD_BYTES = 160;
@@ -74,13 +77,27 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
    * An idempotent write that was applied.
    *
    * @param encodedOutcome its encoded {@link Outcome}
+   * @param expiresAtMs the group time at which an imported request is ten minutes old; 0 if its age
+   *     counts from the record's stamp
    */
-  public record AppliedRequest(RequestId requestId, long fingerprint, byte[] encodedOutcome) {
+  public record AppliedRequest(
+      RequestId requestId, long fingerprint, byte[] encodedOutcome, long expiresAtMs) {
 
     public static AppliedRequest of(RequestId requestId, long fingerprint, Outcome outcome) {
       ByteWriter out = new ByteWriter(32);
       Outcomes.write(outcome, out);
-      return new AppliedRequest(requestId, fingerprint, out.toByteArray());
+      return new AppliedRequest(requestId, fingerprint, out.toByteArray(), 0);
+    }
+
+    private AppliedRequest with(Outcome outcome) {
+      return new AppliedRequest(
+          requestId, fingerprint, Outcomes.encode(outcome).toByteArray(), expiresAtMs);
+    }
+
+    /** Whether the outcome has keys or values. */
+    public boolean hasReads() {
+      return outcome() instanceof Outcome.Committed committed
+          && committed.results().stream().anyMatch(result -> result.bytes() > 0);
     }
 
     public Outcome outcome() {
@@ -106,6 +123,18 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     return requests.stream().mapToInt(AppliedRequest::bytes).sum();
   }
 
+  /** Whether an outcome has keys or values. */
+  public boolean hasReads() {
+    return requests.stream().anyMatch(AppliedRequest::hasReads);
+  }
+
+  /** The group time at which one of its requests is ten minutes old. */
+  public long expiryMs(AppliedRequest request) {
+    return request.expiresAtMs() == 0
+        ? stampMs + Limits.DEDUPLICATION_RETENTION_MS
+        : request.expiresAtMs();
+  }
+
   /** The size of the large outcomes. */
   public int largeBytes() {
     int bytes = 0;
@@ -120,11 +149,7 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     Outcome unknown = new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
     List<AppliedRequest> changed =
         requests.stream()
-            .map(
-                request ->
-                    isChosen.test(request)
-                        ? AppliedRequest.of(request.requestId(), request.fingerprint(), unknown)
-                        : request)
+            .map(request -> isChosen.test(request) ? request.with(unknown) : request)
             .toList();
     return new RequestRow(key, stampMs, steadyMs, changed);
   }
@@ -184,8 +209,10 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
 
   public byte[] value() {
     ByteWriter out = new ByteWriter(64 * requests.size() + 16);
+    boolean hasExpiry =
+        steadyMs == NO_STEADY_TIME && requests.stream().anyMatch(each -> each.expiresAtMs() != 0);
     if (steadyMs == NO_STEADY_TIME) {
-      out.u8(VERSION).i64(stampMs);
+      out.u8(hasExpiry ? VERSION_WITH_EXPIRY : VERSION).i64(stampMs);
     } else {
       out.u8(VERSION_WITH_STEADY_TIME).i64(stampMs).i64(steadyMs);
     }
@@ -193,6 +220,9 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     for (AppliedRequest request : requests) {
       out.i64(request.requestId().high()).i64(request.requestId().low());
       out.i64(request.fingerprint()).bytes(request.encodedOutcome());
+      if (hasExpiry) {
+        out.varint(request.expiresAtMs());
+      }
     }
     return out.toByteArray();
   }
@@ -214,12 +244,12 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     Key key = new Key(name.getInt(), name.getLong(), name.getInt());
     ByteReader in = new ByteReader(value);
     int version = in.u8();
-    if (version != VERSION && version != VERSION_WITH_STEADY_TIME) {
+    if (version < VERSION_WITH_STEADY_TIME || version > VERSION_WITH_EXPIRY) {
       throw new MalformedException("deduplication record of version " + version);
     }
     long stampMs = in.i64();
-    long steadyMs = version == VERSION ? NO_STEADY_TIME : in.i64();
-    if (version != VERSION && steadyMs == NO_STEADY_TIME) {
+    long steadyMs = version == VERSION_WITH_STEADY_TIME ? in.i64() : NO_STEADY_TIME;
+    if (version == VERSION_WITH_STEADY_TIME && steadyMs == NO_STEADY_TIME) {
       throw new MalformedException("deduplication record of version 1 without its time");
     }
     int count = in.boundedVarint("requests", in.remaining());
@@ -227,7 +257,11 @@ public record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedReque
     for (int i = 0; i < count; i++) {
       RequestId requestId = new RequestId(in.i64(), in.i64());
       requests.add(
-          new AppliedRequest(requestId, in.i64(), in.bytes("outcome", Limits.MAX_FRAME_BYTES)));
+          new AppliedRequest(
+              requestId,
+              in.i64(),
+              in.bytes("outcome", Limits.MAX_FRAME_BYTES),
+              version == VERSION_WITH_EXPIRY ? in.varint() : 0));
     }
     in.end();
     return new RequestRow(key, stampMs, steadyMs, requests);

@@ -1,7 +1,6 @@
 package io.quorate.storage.data.apply.write;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.data.apply.state.RequestRow;
@@ -84,10 +83,24 @@ public final class DeduplicationTable {
     return rows.indexBytes();
   }
 
-  /** The size of a tenant's requests, without those from other groups. For any thread. */
+  /** The size of a tenant's requests, with those from other groups. For any thread. */
   public Size sizeOf(int tenantId) {
+    Size own = sizeOfQueue(tenantId);
+    Size imported = sizeOfQueue(importedOf(tenantId));
+    return new Size(own.ids() + imported.ids(), own.indexBytes() + imported.indexBytes());
+  }
+
+  private Size sizeOfQueue(int tenantId) {
     TenantQueue queue = rows.of(tenantId);
     return queue == null ? new Size(0, 0) : new Size(queue.ids.size(), queue.ids.bytes());
+  }
+
+  /** The memory of the large indexes by tenant, imported ones included. For any thread. */
+  public Map<Integer, Long> largeIndexBytes() {
+    Map<Integer, Long> byTenant = new HashMap<>();
+    rows.largeIndexBytes()
+        .forEach((id, bytes) -> byTenant.merge(id & Integer.MAX_VALUE, bytes, Long::sum));
+    return byTenant;
   }
 
   /** The lowest age at which a response was recently dropped. For any thread. */
@@ -157,8 +170,11 @@ public final class DeduplicationTable {
   /**
    * Adds the requests that another group has applied, and that the table lacks. After earlier moves
    * it has most of them, in rows of thousands, so each range of rows is read only once.
+   *
+   * <p>An imported request that is past its ten minutes counts as missing, because the client may
+   * have used its id again, and the next move would not copy it.
    */
-  public void addImported(int tenantId, List<AppliedRequest> requests) {
+  public void addImported(int tenantId, List<AppliedRequest> requests, long stampMs) {
     Map<RequestId, AppliedRequest> missing = new LinkedHashMap<>();
     Set<KeyRange> ranges = new TreeSet<>(BY_BOUNDS);
     for (AppliedRequest request : requests) {
@@ -172,7 +188,10 @@ public final class DeduplicationTable {
           store,
           range.start(),
           range.end(),
-          row -> RequestRow.read(row).requests().forEach(had -> missing.remove(had.requestId())));
+          row ->
+              RequestRow.read(row).requests().stream()
+                  .filter(had -> had.expiresAtMs() == 0 || had.expiresAtMs() > stampMs)
+                  .forEach(had -> missing.remove(had.requestId())));
     }
     missing.values().forEach(request -> add(importedOf(tenantId), request));
   }
@@ -256,32 +275,18 @@ public final class DeduplicationTable {
         });
   }
 
-  /** Does the same for a tenant's outcomes up to a group time, if they have keys or values. */
-  void forgetReads(int tenantId, long upToMs, long revision) {
-    for (int id : List.of(tenantId, importedOf(tenantId))) {
-      KeyRange all = RequestRow.range(id);
-      for (List<MvccStore.KeyVersion> next = store.latest(all.start(), all.end(), 1);
-          !next.isEmpty();
-          next = store.latest(Keys.successor(next.get(0).key()), all.end(), 1)) {
-        RequestRow row = RequestRow.read(next.get(0));
-        if (row.stampMs() > upToMs) {
-          break;
-        }
-        if (row.requests().stream().anyMatch(DeduplicationTable::hasReads)) {
-          rows.replace(row, row.withoutOutcomes(DeduplicationTable::hasReads), revision);
-        }
-      }
-    }
+  /** Starts a step of an erasure. Earlier releases have a small table, and take only one step. */
+  ReadErasure eraseReads(long revision) {
+    return new ReadErasure(rows, stepBytes(), revision);
   }
 
-  private static boolean hasReads(AppliedRequest request) {
-    return request.outcome() instanceof Outcome.Committed committed
-        && committed.results().stream().anyMatch(result -> result.bytes() > 0);
+  private long stepBytes() {
+    return keepsIds() ? RequestRetention.STEP_BYTES : Long.MAX_VALUE;
   }
 
   /** Removes rows of one tenant; returns how many. */
   int removeTenant(int tenantId, int most, long revision) {
-    long mostBytes = keepsIds() ? RequestRetention.STEP_BYTES : Long.MAX_VALUE;
+    long mostBytes = stepBytes();
     int count = 0;
     long bytes = 0;
     for (TenantQueue queue = rows.of(tenantId);

@@ -141,12 +141,16 @@ public final class ErasureRounds {
     revision++;
     // A transaction that was open during a purge stores its response a little later.
     long expiredMs = before.stampMs() - Limits.DEDUPLICATION_RETENTION_MS;
-    for (PurgeRow row : purges.rows()) {
-      if (row.dueAt() <= compactRevision) {
-        requests.forgetReads(row.tenantId(), Math.max(row.stampMs(), expiredMs), revision);
-        purges.marks().dropCompacted(row.tenantId(), compactRevision, revision);
+    List<PurgeRow> due =
+        purges.rows().stream().filter(row -> row.dueAt() <= compactRevision).toList();
+    ReadErasure responses = requests.eraseReads(revision);
+    for (PurgeRow row : due) {
+      if (!responses.forget(row.tenantId(), Math.max(row.stampMs(), expiredMs))) {
+        // The leader repeats this step until the round has begun.
+        return;
       }
     }
+    due.forEach(row -> purges.marks().dropCompacted(row.tenantId(), compactRevision, revision));
     purges.put(state.begun(revision, compactRevision), revision);
   }
 

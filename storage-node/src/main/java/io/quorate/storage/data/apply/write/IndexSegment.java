@@ -51,6 +51,11 @@ final class IndexSegment {
     return slots * Integer.BYTES;
   }
 
+  /** The log index of the oldest id. */
+  long firstIndex() {
+    return blockStarts[0];
+  }
+
   /** The log index of the newest id. */
   long lastIndex() {
     return lastIndex;

@@ -3,8 +3,6 @@ package io.quorate.storage.data.apply.write;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.data.apply.write.RequestRows.Header;
 import io.quorate.storage.data.apply.write.RequestRows.TenantQueue;
-import java.util.Collections;
-import java.util.Comparator;
 
 /**
  * Evicts rows of the {@link DeduplicationTable} exactly as replicas below the format level {@code
@@ -16,9 +14,6 @@ import java.util.Comparator;
  */
 record LegacyEviction(RequestRows rows, int capacityBytes) {
   private static final long MAX_STEP_MS = 1_000;
-  private static final Comparator<TenantQueue> LARGEST_FIRST =
-      Comparator.comparingLong((TenantQueue queue) -> -queue.bytes)
-          .thenComparingInt(queue -> queue.tenantId);
 
   /** The time of the rows that an entry is about to write. */
   long steadyMs(long stampMs) {
@@ -41,7 +36,7 @@ record LegacyEviction(RequestRows rows, int capacityBytes) {
   /** The rows of the entry with this log index stay. */
   void evict(long index, long revision) {
     while (rows.bytes() > capacityBytes) {
-      TenantQueue largest = Collections.min(rows.queues(), LARGEST_FIRST);
+      TenantQueue largest = rows.largestQueue();
       if (largest.oldest.key().index() == index) {
         return;
       }

@@ -11,7 +11,8 @@ import java.util.List;
  * store. Fewer than one in a thousand new ids has a candidate.
  *
  * <p>Ids expire in the order of their arrival. The index is therefore a queue of {@link
- * IndexSegment}s, which are never resized and are dropped whole.
+ * IndexSegment}s, which are never resized and are dropped whole. The newest segment is sealed once
+ * its first id has expired, so that a few later ids don't keep the memory of a burst.
  *
  * <p>Thread-safe. The lock also keeps readers out of memory that is being freed.
  */
@@ -28,6 +29,11 @@ final class RequestIndex {
   private final long seed;
   private volatile long size;
   private volatile long bytes;
+
+  /** The ids of a sealed segment that have not expired. They don't size the next segments. */
+  private long sealedIds;
+
+  private boolean isNewestSealed;
 
   /** The log entries from one index to another, both included. */
   record Candidate(long firstIndex, long lastIndex) {}
@@ -65,20 +71,25 @@ final class RequestIndex {
   synchronized void add(List<RequestId> ids, long logIndex) {
     long count = size;
     for (RequestId id : ids) {
-      writableSegment(count++).add(hash(id), logIndex);
+      writableSegment(count++ - sealedIds).add(hash(id), logIndex);
     }
     size = count;
   }
 
   private synchronized IndexSegment writableSegment(long ids) {
-    if (segments.isEmpty() || segments.get(segments.size() - 1).isFull()) {
+    if (segments.isEmpty() || isNewestSealed || segments.get(segments.size() - 1).isFull()) {
       long wanted = Math.max(Math.min(2 * ids, SMALL_SEGMENT_IDS), ids / 2);
       IndexSegment next =
           new IndexSegment((int) Math.max(MIN_SEGMENT_IDS, Math.min(wanted, IndexSegment.MAX_IDS)));
       segments.add(next);
-      bytes += next.bytes();
+      isNewestSealed = false;
+      measure();
     }
     return segments.get(segments.size() - 1);
+  }
+
+  private synchronized void measure() {
+    bytes = segments.stream().mapToLong(IndexSegment::bytes).sum();
   }
 
   /** The log entries that may have an id, oldest first. */
@@ -106,11 +117,16 @@ final class RequestIndex {
    * @param oldestIndex the log index of the oldest id that remains
    */
   synchronized void expire(int count, long oldestIndex) {
-    size -= count;
+    long remaining = size - count;
+    size = remaining;
+    sealedIds = Math.max(0, sealedIds - count);
     while (!segments.isEmpty() && segments.get(0).lastIndex() < oldestIndex) {
-      IndexSegment expired = segments.remove(0);
-      bytes -= expired.bytes();
-      expired.free();
+      segments.remove(0).free();
+      measure();
+    }
+    if (segments.size() == 1 && segments.get(0).firstIndex() < oldestIndex) {
+      isNewestSealed = true;
+      sealedIds = remaining;
     }
   }
 
@@ -119,6 +135,7 @@ final class RequestIndex {
     segments.forEach(IndexSegment::free);
     segments.clear();
     size = 0;
+    sealedIds = 0;
     bytes = 0;
   }
 }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * rows at start. On the apply thread, unless a method says otherwise.
  */
 final class RequestRows {
+  /** A smaller index is not listed by its tenant, which keeps that list short. */
+  private static final int LARGE_INDEX_BYTES = 64 << 10;
+
   private final MvccStore store;
   private final KeyWriter writer;
   private final Map<Integer, TenantQueue> queues = new ConcurrentHashMap<>();
@@ -31,6 +34,13 @@ final class RequestRows {
       new TreeSet<>(
           Comparator.comparingLong((TenantQueue queue) -> queue.oldest.key().index())
               .thenComparingInt(queue -> queue.tenantId));
+
+  private final TreeSet<TenantQueue> largestFirst =
+      new TreeSet<>(
+          Comparator.comparingLong((TenantQueue queue) -> -queue.bytes)
+              .thenComparingInt(queue -> queue.tenantId));
+
+  private final Map<Integer, Long> largeIndexBytes = new ConcurrentHashMap<>();
 
   private @Nullable Header newest;
   private long bytes;
@@ -49,6 +59,7 @@ final class RequestRows {
     final int tenantId;
     final RequestIndex ids;
     final LargeResponses large = new LargeResponses();
+    final RowsWithReads reads = new RowsWithReads();
     Header oldest;
     Header newest;
     long bytes;
@@ -82,6 +93,11 @@ final class RequestRows {
     return byAge.isEmpty() ? null : byAge.first();
   }
 
+  /** The queue that has the most {@link RequestRow#bytes}, which must exist. */
+  TenantQueue largestQueue() {
+    return largestFirst.first();
+  }
+
   @Nullable Header newest() {
     return newest;
   }
@@ -94,6 +110,11 @@ final class RequestRows {
   /** For any thread. */
   long indexBytes() {
     return indexBytes;
+  }
+
+  /** The sizes of the large indexes, by the tenant id of their queue. For any thread. */
+  Map<Integer, Long> largeIndexBytes() {
+    return largeIndexBytes;
   }
 
   /** The ranges of a tenant's rows that may have a request. For any thread. */
@@ -134,9 +155,10 @@ final class RequestRows {
     long indexBytesBefore = queue.ids.bytes();
     queue.ids.add(
         row.requests().stream().map(AppliedRequest::requestId).toList(), row.key().index());
-    countIndex(queue.ids.bytes() - indexBytesBefore);
+    countIndex(queue, indexBytesBefore);
     queue.newest = header;
     queue.large.added(row);
+    queue.reads.added(row);
     count(queue, row.bytes());
     if (newest == null || row.key().index() >= newest.key().index()) {
       newest = header;
@@ -144,20 +166,34 @@ final class RequestRows {
   }
 
   private void count(TenantQueue queue, long more) {
+    largestFirst.remove(queue);
     queue.bytes += more;
+    largestFirst.add(queue);
     bytes += more;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only the apply thread writes.
-  private void countIndex(long more) {
-    indexBytes += more;
+  private void countIndex(TenantQueue queue, long before) {
+    long after = queue.ids.bytes();
+    if (after == before) {
+      return;
+    }
+    if (after >= LARGE_INDEX_BYTES) {
+      largeIndexBytes.put(queue.tenantId, after);
+    } else {
+      largeIndexBytes.remove(queue.tenantId);
+    }
+    indexBytes += after - before;
   }
 
-  /** Replaces a row by one with the same ids, and no further large response. */
+  /** Replaces a row by one with the same ids, and no further large response or read. */
   void replace(RequestRow before, RequestRow after, long revision) {
     writer.put(after.key().storeKey(), after.value(), revision);
     TenantQueue queue = Objects.requireNonNull(queues.get(after.key().tenantId()));
     queue.large.removed(before.largeBytes() - after.largeBytes());
+    if (before.hasReads() && !after.hasReads()) {
+      queue.reads.removed(before.key());
+    }
     count(queue, after.bytes() - before.bytes());
   }
 
@@ -172,17 +208,21 @@ final class RequestRows {
     count(queue, -removedBytes);
     queue.large.removed(row.largeBytes());
     queue.large.passed(key);
+    if (row.hasReads()) {
+      queue.reads.removed(key);
+    }
     byAge.remove(queue);
     long indexBytesBefore = queue.ids.bytes();
     if (key.equals(queue.newest.key())) {
       queues.remove(queue.tenantId);
+      largestFirst.remove(queue);
       queue.ids.clear();
     } else {
       queue.oldest = Header.of(firstFrom(key));
       queue.ids.expire(row.requests().size(), queue.oldest.key().index());
       byAge.add(queue);
     }
-    countIndex(queue.ids.bytes() - indexBytesBefore);
+    countIndex(queue, indexBytesBefore);
     if (newest != null && key.equals(newest.key())) {
       // A restart sees only the remaining rows, and must find the same one.
       newest =

@@ -321,16 +321,7 @@ class DeduplicationTableTest {
     assertThat(requests.find(1, id(1, 9))).isNull();
   }
 
-  private static List<AppliedRequest> page(int size) {
-    return IntStream.range(0, size).mapToObj(i -> AppliedRequest.of(id(1, i), i, ANSWER)).toList();
-  }
-
-  @Test
-  void aPageOfAMoveAddsTheMissingRequestsAndReadsEachRowOnce() {
-    reload();
-    add(1, 0, 0);
-    requests.addImported(1, page(1_000));
-    write(0);
+  private AtomicInteger reloadAndCountCalls() {
     AtomicInteger calls = new AtomicInteger();
     InvocationHandler counting =
         (proxy, method, arguments) -> {
@@ -342,8 +333,78 @@ class DeduplicationTableTest {
         (MvccStore) Proxy.newProxyInstance(types[0].getClassLoader(), types, counting);
     requests = new DeduplicationTable(counted, writer, 1_000 * TEN);
     calls.set(0);
+    return calls;
+  }
 
-    requests.addImported(1, page(1_001));
+  @Test
+  void anErasureSkipsTheRowsWithoutReads() {
+    keepsIds = true;
+    Outcome read =
+        new Outcome.Committed(
+            true, 1, List.of(new StepResult.Got(new Entry(new byte[1], new byte[1], 1, 1, 1))));
+    for (int number = 0; number < 3_000; number++) {
+      requests.add(1, id(1, number), number, number % 1_000 == 500 ? read : ANSWER);
+      write(number);
+    }
+    AtomicInteger calls = reloadAndCountCalls();
+
+    assertThat(requests.eraseReads(++index).forget(1, 2_000)).isTrue();
+
+    assertThat(calls).hasValue(3);
+    write(3_000);
+    Outcome unknown = new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(requests.outcomeOf(1, id(1, 500), 500)).isEqualTo(unknown);
+    assertThat(requests.outcomeOf(1, id(1, 1_500), 1_500)).isEqualTo(unknown);
+    assertThat(requests.outcomeOf(1, id(1, 2_500), 2_500)).isInstanceOf(Outcome.Committed.class);
+  }
+
+  private static AppliedRequest imported(long expiresAtMs) {
+    byte[] outcome = AppliedRequest.of(id(4, 5), 6, ANSWER).encodedOutcome();
+    return new AppliedRequest(id(4, 5), 6, outcome, expiresAtMs);
+  }
+
+  @Test
+  void aRowOfVersion3HasTheseBytes() {
+    RequestRow.Key key = new RequestRow.Key(7, 41, 1);
+    RequestRow row = new RequestRow(key, 1, RequestRow.NO_STEADY_TIME, List.of(imported(300)));
+    assertThat(HexFormat.of().formatHex(row.value()))
+        .isEqualTo(
+            "03 0000000000000001 01 0000000000000004 0000000000000005 0000000000000006 0400070701 ac02"
+                .replace(" ", ""));
+    assertThat(RequestRow.read(key.storeKey(), row.value()))
+        .usingRecursiveComparison()
+        .isEqualTo(row);
+    assertThat(row.withoutOutcomes(any -> true).requests().get(0).expiresAtMs()).isEqualTo(300);
+    assertThat(new RequestRow(key, 1, 2, List.of(imported(300))).value())
+        .isEqualTo(new RequestRow(key, 1, 2, List.of(imported(0))).value());
+  }
+
+  @Test
+  void anIdThatWasUsedAgainAfterTenMinutesIsImportedAgain() {
+    keepsIds = true;
+    requests.addImported(4, List.of(imported(300)), 0);
+    write(0);
+    requests.addImported(4, List.of(imported(301)), 299);
+    assertThat(requests.hasChanges()).isFalse();
+
+    requests.addImported(4, List.of(imported(600_000)), 300);
+
+    assertThat(requests.hasChanges()).isTrue();
+  }
+
+  private static List<AppliedRequest> page(int size) {
+    return IntStream.range(0, size).mapToObj(i -> AppliedRequest.of(id(1, i), i, ANSWER)).toList();
+  }
+
+  @Test
+  void aPageOfAMoveAddsTheMissingRequestsAndReadsEachRowOnce() {
+    reload();
+    add(1, 0, 0);
+    requests.addImported(1, page(1_000), 0);
+    write(0);
+    AtomicInteger calls = reloadAndCountCalls();
+
+    requests.addImported(1, page(1_001), 0);
 
     assertThat(calls).hasValueBetween(1, 4);
     write(0);

@@ -76,4 +76,20 @@ class RequestIndexTest {
     assertThat(found.get(0).firstIndex()).isZero();
     assertThat(found.get(found.size() - 1).lastIndex()).isEqualTo(100);
   }
+
+  @Test
+  void aTrickleDoesNotKeepTheMemoryOfABurst() {
+    int burst = 4_000;
+    int window = 10;
+    IntStream.range(0, burst + window).forEach(this::addEntry);
+    for (int entry = 0; entry < burst + 3 * window; entry++) {
+      index.expire(PER_ENTRY, entry + 1);
+      if (entry >= burst - 1) {
+        addEntry(entry + window + 1);
+      }
+    }
+
+    assertThat(index.bytes()).isLessThan(32 * index.size());
+    assertThat(leadsToItsEntry((burst + 3 * window) * PER_ENTRY)).isTrue();
+  }
 }
