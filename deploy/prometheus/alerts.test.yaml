@@ -269,6 +269,18 @@ tests:
               runbook: docs/operating/CAPACITY.md#memory-of-a-node
   - interval: 1m
     input_series:
+      - {series: 'quorate_group_request_id_rejections_total{instance="n1",group="g1"}', values: '0+5x40'}
+      - {series: 'quorate_group_request_id_rejections_total{instance="n1",group="g2"}', values: '7x40'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateIdempotencyKeysRejected
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1, group: g1}
+            exp_annotations:
+              summary: 'n1 rejects writes in group g1: it has no memory for more idempotency keys'
+              runbook: docs/operating/CAPACITY.md#idempotency-keys
+  - interval: 1m
+    input_series:
       - {series: 'quorate_catalog_age_seconds{instance="n1"}', values: '0+60x20'}
       - {series: 'quorate_catalog_age_seconds{instance="n2"}', values: '1x20'}
     alert_rule_test:

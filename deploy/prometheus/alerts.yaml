@@ -126,6 +126,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} rejects requests: its memory budget has no room for {{ $labels.use }}'
           runbook: docs/operating/CAPACITY.md#memory-of-a-node
+      - alert: QuorateIdempotencyKeysRejected
+        expr: 'rate(quorate_group_request_id_rejections_total[5m]) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} rejects writes in group {{ $labels.group }}: it has no memory for more idempotency keys'
+          runbook: docs/operating/CAPACITY.md#idempotency-keys
       - alert: QuorateCatalogStale
         expr: 'quorate_catalog_age_seconds > 10'
         for: 1m
