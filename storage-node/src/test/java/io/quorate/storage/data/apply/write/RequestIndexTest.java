@@ -47,7 +47,7 @@ class RequestIndexTest {
       }
     }
 
-    assertThat(index.size()).isEqualTo(window * PER_ENTRY);
+    assertThat(index.size()).isEqualTo((long) window * PER_ENTRY);
     assertThat(index.bytes()).isLessThan(9 * index.size());
     assertThat(
             IntStream.range((entries - window) * PER_ENTRY, entries * PER_ENTRY)
