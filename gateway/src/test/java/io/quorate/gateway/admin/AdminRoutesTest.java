@@ -112,6 +112,21 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aNodeOutsideTheClusterDoesNotSpeakForItsSettings() {
+    cluster.node("n1", node -> node.clearClusterId());
+    cluster.node("n2", node -> node.setClusterId("c-2"));
+    cluster.node("n3", node -> node.putSharedSettings("backup.archive_interval_ms", "1000"));
+
+    assertThat(json(send("GET", "/admin/v1/restore-range")).getBoolean("archive")).isTrue();
+    assertThat(send("GET", "/admin/v1/configuration").body())
+        .contains("\"n3\"")
+        .doesNotContain("\"n1\"", "\"n2\"");
+
+    cluster.node("n3", node -> node.clearClusterId());
+    assertThat(send("GET", "/admin/v1/restore-range").statusCode()).isEqualTo(503);
+  }
+
+  @Test
   void groupsAndMembersHaveTheContractsMembers() {
     JsonObject group = json(get("/admin/v1/groups/g1"));
     assertThat(group.fieldNames())

@@ -6,6 +6,7 @@ import io.quorate.client.admin.RestoreRange;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.NodeFanOut;
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -147,17 +149,22 @@ public record RestoreRanges(BackupActions backups, NodeClient nodes) {
         .orElse(null);
   }
 
-  /** Any node can answer, since health reports nodes that differ in this setting. */
+  /**
+   * Any node of this cluster can answer, since health reports nodes that differ in this setting.
+   */
   private Future<Boolean> isArchiving() {
+    String clusterId = backups.catalogs().current().getCluster().getClusterId();
+    Predicate<NodeStatus> isMember = status -> status.getClusterId().equals(clusterId);
     return NodeFanOut.askUntil(
             Memberships.nodeIds(backups.catalogs().current()),
             nodes,
             Methods.NODE_STATUS,
             node -> StatusRequest.getDefaultInstance(),
-            replies -> true)
+            replies -> replies.stream().anyMatch(isMember))
         .map(
             replies ->
                 replies.values().stream()
+                    .filter(isMember)
                     .findFirst()
                     .orElseThrow(
                         () -> ErrorCode.UNAVAILABLE.error("no storage node replies; retry later")))

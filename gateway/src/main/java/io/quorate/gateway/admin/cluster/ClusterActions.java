@@ -48,12 +48,18 @@ public record ClusterActions(
 
   private Future<List<ProcessConfiguration>> configuration() {
     StatusRequest request = StatusRequest.newBuilder().setConfiguration(true).build();
+    String clusterId = catalogs.current().getCluster().getClusterId();
     return NodeFanOut.askAll(catalogs, nodes, Methods.NODE_STATUS, request)
         .map(
             replies -> {
               List<ProcessConfiguration> all = new ArrayList<>();
               all.add(process("gateway", settings));
-              replies.forEach((id, reply) -> all.add(process(id, reply.getConfigurationMap())));
+              replies.forEach(
+                  (id, reply) -> {
+                    if (reply.getClusterId().equals(clusterId)) {
+                      all.add(process(id, reply.getConfigurationMap()));
+                    }
+                  });
               return all;
             });
   }

@@ -43,7 +43,11 @@ public record RestartJob(JobRecord record) implements Job {
   @Override
   public void observe(JobReport report, ObservedJobs cluster) {
     String nodeId = record.getRestarts(0);
-    Optional<NodeStatus> status = cluster.observation().statusOf(nodeId);
+    Optional<NodeStatus> status =
+        cluster
+            .observation()
+            .statusOf(nodeId)
+            .filter(reply -> !cluster.observation().isOfAnotherCluster(reply));
     String step;
     if (record.getNodeStartedAtMs() == 0) {
       step = "waiting until all replicas have caught up, before " + nodeId;
