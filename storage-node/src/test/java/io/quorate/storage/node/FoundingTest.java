@@ -66,6 +66,44 @@ final class FoundingTest {
   }
 
   @Test
+  void aJoinedMemberThatCallsOneEmptyNodeStopsAll() throws IOException {
+    cluster.startAndAwaitReady();
+    ClusterOperator operator = new ClusterOperator(cluster);
+    String clusterId = cluster.catalog("n1").getCluster().getClusterId();
+    cluster.join("n4", operator.joinToken());
+    cluster.awaitReady();
+    var unused = operator.setVoters("g1", List.of("n1", "n4"));
+    List<String> initial = List.of("n1", "n2", "n3");
+    initial.forEach(cluster::stop);
+    for (String nodeId : initial) {
+      DurableFiles.deleteTree(cluster.directoryOf(nodeId));
+    }
+
+    initial.forEach(cluster::startAgain);
+
+    awaitReason("n4 belongs to cluster " + clusterId + " and calls n1", "n1", "n2", "n3");
+    initial.forEach(nodeId -> assertThat(cluster.replicas(nodeId).all()).isEmpty());
+  }
+
+  @Test
+  void nodesThatLostTheirDisksOneByOneSayWhatToDo() throws IOException {
+    cluster.startAndAwaitReady();
+    cluster.stop("n1");
+    DurableFiles.deleteTree(cluster.directoryOf("n1"));
+    cluster.start("n1");
+    TestCluster.eventually(
+        30_000, "id at n1", () -> assertThat(cluster.status("n1").getClusterId()).isNotEmpty());
+    cluster.stopAll();
+    DurableFiles.deleteTree(cluster.directoryOf("n2"));
+    DurableFiles.deleteTree(cluster.directoryOf("n3"));
+
+    cluster.startAll();
+
+    awaitReason("empty all their data directories", "n1", "n2", "n3");
+    awaitReason("n1 has lost its data", "n2", "n3");
+  }
+
+  @Test
   void nodesMayStartAndStopInAnyOrder() {
     cluster.start("n3");
     cluster.start("n2");

@@ -1,5 +1,6 @@
 package io.quorate.storage.cluster.founding;
 
+import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.proto.health.StatusPoll;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -45,6 +47,7 @@ public final class Founding {
   private final StatusPoll poll;
   private final FoundingOverride override;
   private final Runnable openMeta;
+  private final QuietPeriod quietPeriod = new QuietPeriod();
   private volatile String reason;
   private @Nullable CompletableFuture<Map<String, NodeAnswer>> round;
   private String logged = "";
@@ -81,6 +84,11 @@ public final class Founding {
     return directory.identity().isEmpty() && config.peers().containsKey(config.node().id())
         ? Optional.of(reason)
         : Optional.empty();
+  }
+
+  /** Present while this node is empty and a member of a cluster calls it. */
+  public Optional<Finding> finding() {
+    return peers.recentMember().map(hello -> MemberCallFinding.of(config.node().id(), hello));
   }
 
   /** Runs until the node is no longer empty. A step blocks while the founders are synced. */
@@ -122,13 +130,23 @@ public final class Founding {
     }
     FoundingRule.Decision decision =
         new FoundingRule(self, config.metaMembers(), override.read())
-            .decide(answers.join(), peers.recentUnknownMember());
+            .decide(answers.join(), peers.recentMember());
+    if (config.peers().size() > 1) {
+      decision = quietPeriod.apply(decision, System.nanoTime());
+    }
     if (decision instanceof FoundingRule.Wait wait) {
       report(wait.reason());
-    } else if (decision instanceof FoundingRule.Found found
-        && directory.recordFounders(found.founders())) {
-      peers.learnFounders(found.founders());
-      LOG.info("founding the cluster founders={}", found.founders().keySet());
+    } else if (decision instanceof FoundingRule.Found found) {
+      recordFounders(found.founders());
+    } else if (decision instanceof FoundingRule.Resume resume) {
+      recordFounders(resume.founders());
+    }
+  }
+
+  private void recordFounders(SortedMap<String, String> founders) {
+    if (directory.recordFounders(founders)) {
+      peers.learnFounders(founders);
+      LOG.info("founding the cluster founders={}", founders.keySet());
     }
   }
 

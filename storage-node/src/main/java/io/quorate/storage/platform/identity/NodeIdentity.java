@@ -167,6 +167,11 @@ public record NodeIdentity(
     return view.getCluster().getRecoveredAtMs() > 0 && !replicas.isEmpty() && !isListedIn(view);
   }
 
+  /** Whether the last catalog that was seen had this node with another data directory. */
+  public boolean isReplaced() {
+    return !peers.getOrDefault(nodeId, incarnation).equals(incarnation);
+  }
+
   /** Whether a catalog has this node with another data directory. */
   public boolean isReplacedIn(CatalogView view) {
     return view.getNodesList().stream()

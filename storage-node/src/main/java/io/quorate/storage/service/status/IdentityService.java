@@ -1,5 +1,6 @@
 package io.quorate.storage.service.status;
 
+import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.settings.SoftwareVersion;
@@ -7,17 +8,27 @@ import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.vertx.grpc.server.GrpcServer;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
  * {@code Node/Status} for servers outside this node's cluster. It says who this node is, and
  * nothing about its replicas, tenants or clock. Thread-safe.
+ *
+ * @param founding what an empty node knows against the founding of a cluster
  */
-public record IdentityService(Supplier<NodeIdentity> identity) implements Service {
+public record IdentityService(Supplier<NodeIdentity> identity, Supplier<Optional<Finding>> founding)
+    implements Service {
 
   @Override
   public void bind(GrpcServer server) {
-    InboundCall.serveInline(server, Methods.NODE_STATUS, request -> of(identity.get()).build());
+    InboundCall.serveInline(server, Methods.NODE_STATUS, request -> status());
+  }
+
+  private NodeStatus status() {
+    NodeStatus.Builder status = of(identity.get());
+    founding.get().ifPresent(status::addFindings);
+    return status.build();
   }
 
   /** The part of each status that identifies the node. */

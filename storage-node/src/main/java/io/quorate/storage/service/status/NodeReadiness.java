@@ -75,6 +75,9 @@ public final class NodeReadiness {
     }
     replay(checks);
     view.ifPresent(known -> membership(known, checks));
+    if (view.isEmpty() && identity.get().isReplaced()) {
+      checks.add(new Check("member", false, replaced(identity.get())));
+    }
     view.ifPresent(known -> replicas(known, checks));
     // Always passes: a problem with the next certificate is only reported.
     tls.ifPresent(credentials -> checks.add(new Check("certificate", true, detail(credentials))));
@@ -83,7 +86,6 @@ public final class NodeReadiness {
 
   /** Checks membership: a joining node receives the catalog before it is listed in it. */
   private void membership(CatalogView view, List<Check> checks) {
-    String nodeId = identity.get().nodeId();
     boolean listed = identity.get().isListedIn(view);
     boolean isReplaced = identity.get().isReplacedIn(view);
     checks.add(
@@ -91,8 +93,16 @@ public final class NodeReadiness {
             "member",
             listed && !isReplaced,
             isReplaced
-                ? "the cluster has a node " + nodeId + " with another data directory"
+                ? replaced(identity.get())
                 : listed ? "in the cluster's catalog" : whyNotListed(view)));
+  }
+
+  private static String replaced(NodeIdentity self) {
+    return "the cluster has a node "
+        + self.nodeId()
+        + " with another data directory. Bring that directory back, or replace the node. If all"
+        + " nodes have lost their data, stop them, empty all their data directories, this one too,"
+        + " and only then start them again";
   }
 
   private String whyNotListed(CatalogView view) {

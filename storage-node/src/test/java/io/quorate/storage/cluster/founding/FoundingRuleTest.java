@@ -2,12 +2,14 @@ package io.quorate.storage.cluster.founding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.storage.cluster.founding.FoundingRule.Decision;
 import io.quorate.storage.cluster.founding.FoundingRule.Found;
+import io.quorate.storage.cluster.founding.FoundingRule.Resume;
 import io.quorate.storage.cluster.founding.FoundingRule.Wait;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import java.util.List;
@@ -65,7 +67,7 @@ final class FoundingRuleTest {
     Found founders = found("n1", "n2", "n3");
 
     assertThat(decide(answer(empty("n2").putAllRecordedIncarnations(founders.founders())), SILENT))
-        .isEqualTo(founders);
+        .isEqualTo(new Resume(founders.founders()));
   }
 
   @Test
@@ -76,16 +78,48 @@ final class FoundingRuleTest {
   }
 
   @Test
-  void aNodeOfAnEarlierReleaseIsEmptyUntilItsLogHasAnEntry() {
+  void waitsUntilANodeOfAnEarlierReleaseIsUpgraded() {
     ReplicaStatus.Builder meta = ReplicaStatus.newBuilder().setGroupId("meta").setRole("follower");
-    NodeStatus old = NodeStatus.newBuilder().setNodeId("n3").build();
+    NodeAnswer old = answer(NodeStatus.newBuilder().setNodeId("n3").addReplicas(meta));
+    NodeAnswer n2 = answer(empty("n2"));
 
-    assertThat(decide(answer(empty("n2")), answer(old.toBuilder().addReplicas(meta))))
-        .isEqualTo(found("n1", "n2"));
-    assertThat(
-            decide(
-                answer(empty("n2")), answer(old.toBuilder().addReplicas(meta.setLogLastIndex(1)))))
+    assertThat(reason(decide(n2, old))).contains("Upgrade n3");
+    assertThat(reason(decide(n2, old, "n3"))).contains("Upgrade n3");
+    assertThat(decide(n2, answer(empty("n3").addReplicas(meta))))
+        .isEqualTo(found("n1", "n2", "n3"));
+    assertThat(decide(n2, answer(empty("n3").addReplicas(meta.setLogLastIndex(1)))))
         .isInstanceOf(Wait.class);
+  }
+
+  @Test
+  void aMemberThatCallsAPeerPreventsTheFounding() {
+    Finding call = Finding.newBuilder().setCode("member_calls").setMessage("n4 calls n3").build();
+    NodeAnswer called = answer(empty("n3").addFindings(call));
+    NodeStatus.Builder founder = empty("n2").putRecordedIncarnations("n1", "i-n1");
+
+    assertThat(reason(decide(answer(empty("n2")), called))).contains("n4 calls n3");
+    assertThat(reason(decide(answer(founder), called))).contains("n4 calls n3");
+  }
+
+  @Test
+  void aRecordedNodeThatAMemberCallsWaitsUnlessTheClusterExists() {
+    Optional<RaftHello> caller =
+        Optional.of(RaftHello.newBuilder().setNodeId("n4").setClusterId("c-1").build());
+    FoundingRule rule = new FoundingRule(SELF, List.of("n1", "n2"), Set.of());
+    NodeStatus.Builder founder = empty("n2").putRecordedIncarnations("n1", "i-n1");
+
+    assertThat(reason(rule.decide(Map.of("n2", answer(founder)), caller)))
+        .contains("n4 belongs to cluster c-1");
+    assertThat(rule.decide(Map.of("n2", answer(founder.setClusterId("c-1"))), caller))
+        .isNotInstanceOf(Wait.class);
+  }
+
+  @Test
+  void namesAPeerThatHasOnlyTheIdOfItsFormerCluster() {
+    NodeAnswer wiped = answer(empty("n3").setClusterId("c-1").putRecordedIncarnations("n3", "old"));
+
+    assertThat(reason(decide(answer(empty("n2")), wiped)))
+        .contains("n3 has lost its data of cluster c-1", "empty all their data directories");
   }
 
   @Test

@@ -14,11 +14,36 @@ class PeerIdentitiesTest {
 
   @Test
   void welcomesAKnownNodeBeforeThereIsACatalogAndPinsItsFirstIncarnation() {
-    PeerIdentities peers = new PeerIdentities(identity("", Map.of()), NODES);
+    PeerIdentities peers = new PeerIdentities(identity("", Map.of("n1", "own")), NODES);
 
     assertThat(refusal(peers, "dev", "", "n2", "a")).isEmpty();
     assertThat(refusal(peers, "dev", "", "n2", "b")).get().asString().contains("lost its data");
     assertThat(peers.firstSeen()).containsEntry("n2", "a").containsEntry("n1", "own");
+  }
+
+  @Test
+  void anEmptyNodePinsNoIncarnation() {
+    PeerIdentities peers = new PeerIdentities(identity("", Map.of()), NODES);
+    assertThat(refusal(peers, "dev", "", "n3", "old")).isEmpty();
+
+    peers.learnFounders(Map.of("n1", "own", "n2", "a"));
+
+    assertThat(peers.firstSeen()).containsOnlyKeys("n1", "n2");
+    assertThat(refusal(peers, "dev", "", "n3", "wiped")).isEmpty();
+    assertThat(peers.firstSeen()).containsEntry("n3", "wiped");
+  }
+
+  @Test
+  void anIncarnationThatWasSeenBeforeTheCatalogCountsOnlyInItsOwnCluster() {
+    PeerIdentities peers = new PeerIdentities(identity("", Map.of("n1", "own")), NODES);
+    assertThat(refusal(peers, "dev", "c-2", "n2", "a")).isEmpty();
+    assertThat(refusal(peers, "dev", "c-1", "n3", "old")).isEmpty();
+    assertThat(peers.firstSeen()).containsOnlyKeys("n1");
+
+    peers.learn("c-2", NODES, Map.of("n1", "own"));
+
+    assertThat(refusal(peers, "dev", "c-2", "n3", "wiped")).isEmpty();
+    assertThat(peers.firstSeen()).containsEntry("n2", "a").containsEntry("n3", "wiped");
   }
 
   @Test

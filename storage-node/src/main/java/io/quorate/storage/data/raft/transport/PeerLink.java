@@ -304,7 +304,9 @@ final class PeerLink {
         return;
       }
       if (!hello.getRefused().isEmpty()) {
-        refused("it rejected this node: " + hello.getRefused());
+        // An empty node founds a cluster unless it hears from this one soon after each start.
+        long forMs = hello.getClusterId().isEmpty() ? MAX_PAUSE_MS : REFUSED_PAUSE_MS;
+        refused("it rejected this node: " + hello.getRefused(), forMs);
       } else if (!hello.getNodeId().equals(peer)) {
         refused("node " + hello.getNodeId() + " responded at its address");
       } else {
@@ -331,6 +333,10 @@ final class PeerLink {
     }
 
     private void refused(String reason) {
+      refused(reason, REFUSED_PAUSE_MS);
+    }
+
+    private void refused(String reason, long forMs) {
       if (!reason.equals(lastRefusal)) {
         lastRefusal = reason;
         LOG.warn("no Raft stream to node {}: {}", peer, reason);
@@ -338,7 +344,7 @@ final class PeerLink {
       request.cancel();
       greeting = null;
       misses++;
-      pause(REFUSED_PAUSE_MS, reason);
+      pause(forMs, reason);
     }
 
     void ended(String reason) {
