@@ -9,6 +9,8 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.Position;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +76,7 @@ final class RoundProposer {
 
   private void propose(Group group, Command.Erase.Step step) {
     if (proposing.add(group.groupId())) {
-      group
-          .propose(new Command.Erase(step))
+      complete(group, step)
           .whenComplete(
               (result, error) -> {
                 proposing.remove(group.groupId());
@@ -88,5 +89,26 @@ final class RoundProposer {
                 }
               });
     }
+  }
+
+  /**
+   * Proposes a step. A {@code BEGIN} forgets a limited number of responses, so it is repeated at
+   * once, or a busy tenant could add them faster.
+   */
+  static CompletionStage<Void> complete(Group group, Command.Erase.Step step) {
+    return group
+        .propose(new Command.Erase(step))
+        .thenCompose(
+            applied ->
+                step == Command.Erase.Step.BEGIN && isWaitingToBegin(group)
+                    ? complete(group, step)
+                    : CompletableFuture.completedStage(null));
+  }
+
+  private static boolean isWaitingToBegin(Group group) {
+    long compactRevision = group.machine().position().compactRevision();
+    return stateOf(group)
+        .filter(state -> !state.isInRound() && state.dueAt() <= compactRevision)
+        .isPresent();
   }
 }

@@ -82,7 +82,7 @@ public final class GroupMetrics implements AutoCloseable {
         g -> g.machine().requests().responseRetentionMs(g.nowMs()) / 1e3);
     counter(
         "quorate_group_request_id_rejections",
-        "Writes that were rejected because their tenant's share of the memory for request ids was used up",
+        "Writes that were rejected because the memory for request ids, or their tenant's share of it, was used up",
         g -> g.requestIds().rejections());
   }
 
