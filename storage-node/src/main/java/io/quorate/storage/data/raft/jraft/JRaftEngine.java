@@ -21,6 +21,7 @@ import io.quorate.storage.data.raft.log.SharedLog;
 import io.quorate.storage.data.raft.transport.RaftTransport;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.memory.MemoryBudget;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -178,7 +179,7 @@ public final class JRaftEngine implements AutoCloseable {
    *
    * @param initialMembers the members of a new group; empty for a replica that joins a group;
    *     ignored once the log has a configuration
-   * @param directory holds the replica's snapshots
+   * @param directory holds the replica's snapshots and its join position
    * @throws LogDamageException when the replica must not take part in its group
    * @throws CancellationException when the engine is stopping
    */
@@ -199,6 +200,7 @@ public final class JRaftEngine implements AutoCloseable {
       String groupId, List<Member> initialMembers, StateMachine machine, Path directory) {
     Configuration initial = configuration(initialMembers);
     GroupLog log = sharedLog.openGroup(groupId);
+    JoinPosition joined = joinPosition(groupId, directory);
     JRaftLogStorage logStorage = new JRaftLogStorage(log);
     SnapshotBase snapshots = new SnapshotBase(groupId, directory);
     machine.recover((index, term) -> logStorage.term(index) == term);
@@ -214,6 +216,7 @@ public final class JRaftEngine implements AutoCloseable {
         new ReplicaNode(
             groupId,
             self.copy(),
+            joined,
             closed::get,
             machine::appliedIndex,
             () -> processors.isSnapshotQueued(groupId));
@@ -240,7 +243,8 @@ public final class JRaftEngine implements AutoCloseable {
     nodeOptions.setInitialConf(initial);
     nodeOptions.setFsm(adapter);
     nodeOptions.setServiceFactory(
-        new GroupServices(logStorage, new JRaftVoteStorage(log), snapshotStorage));
+        new GroupServices(
+            logStorage, new JRaftVoteStorage(log, node.voting()::withdraws), snapshotStorage));
     nodeOptions.setSnapshotUri(snapshots.snapshots().toString());
     initialMembers.stream()
         .map(Member::nodeId)
@@ -280,6 +284,18 @@ public final class JRaftEngine implements AutoCloseable {
 
   private void lookLater(Runnable look) {
     var unused = scheduler.schedule(look, APPLIED_CHECK_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private JoinPosition joinPosition(String groupId, Path directory) {
+    try {
+      return JoinPosition.read(directory);
+    } catch (IOException e) {
+      throw sharedLog.note(
+          new LogDamage(
+              groupId,
+              LogDamage.Kind.WATERMARK_DAMAGED,
+              "the file " + JoinPosition.FILE + " can't be used: " + e.getMessage()));
+    }
   }
 
   private void checkSnapshot(String groupId, long firstLogIndex, Path snapshots) {

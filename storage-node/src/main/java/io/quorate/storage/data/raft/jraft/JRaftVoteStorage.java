@@ -5,12 +5,19 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.quorate.storage.data.raft.log.GroupLog;
 import io.quorate.storage.data.raft.log.Vote;
+import java.util.function.Predicate;
 
 /**
  * Adapts a group's term and vote to JRaft's meta storage. JRaft calls it under its node lock and
- * ignores the return values. A vote that was not stored must not be granted, so a failure throws.
+ * ignores some return values. A vote that was not stored must not be granted, so a failure throws.
+ *
+ * @param withdraws see {@link VotingRules#withdraws}
  */
-record JRaftVoteStorage(GroupLog log) implements RaftMetaStorage {
+record JRaftVoteStorage(GroupLog log, Predicate<PeerId> withdraws) implements RaftMetaStorage {
+
+  JRaftVoteStorage(GroupLog log) {
+    this(log, votedFor -> false);
+  }
 
   @Override
   public boolean init(RaftMetaStorageOptions options) {
@@ -47,7 +54,7 @@ record JRaftVoteStorage(GroupLog log) implements RaftMetaStorage {
 
   @Override
   public boolean setTermAndVotedFor(long term, PeerId peer) {
-    return save(new Vote(term, peer.isEmpty() ? "" : peer.toString()));
+    return !withdraws.test(peer) && save(new Vote(term, peer.isEmpty() ? "" : peer.toString()));
   }
 
   private boolean save(Vote vote) {

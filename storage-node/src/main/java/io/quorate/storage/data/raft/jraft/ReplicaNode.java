@@ -23,6 +23,7 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import io.quorate.storage.platform.memory.MemoryAccount;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -45,7 +46,7 @@ final class ReplicaNode extends NodeImpl {
   private final BooleanSupplier stopped;
   private final LongSupplier machineAppliedIndex;
   private final BooleanSupplier snapshotQueued;
-  private final VotingRules voting = new VotingRules(this, readLock);
+  private final VotingRules voting;
   private final CatchUp catchUp = new CatchUp(System::nanoTime);
   private volatile long heardTerm;
   private volatile long leaderCommitIndex;
@@ -62,10 +63,12 @@ final class ReplicaNode extends NodeImpl {
   ReplicaNode(
       String groupId,
       PeerId self,
+      JoinPosition joined,
       BooleanSupplier stopped,
       LongSupplier machineAppliedIndex,
       BooleanSupplier snapshotQueued) {
     super(groupId, self);
+    this.voting = new VotingRules(this, readLock, joined);
     this.stopped = stopped;
     this.machineAppliedIndex = machineAppliedIndex;
     this.snapshotQueued = snapshotQueued;
@@ -91,6 +94,10 @@ final class ReplicaNode extends NodeImpl {
       writeLock.unlock();
     }
     return true;
+  }
+
+  VotingRules voting() {
+    return voting;
   }
 
   Replicators replicators() {
@@ -147,6 +154,12 @@ final class ReplicaNode extends NodeImpl {
     PeerId self = getServerId().copy();
     Configuration alone = new Configuration(List.of(self));
     synchronized (resetting) {
+      try {
+        voting.deleteJoinPosition();
+      } catch (IOException e) {
+        LOG.warn("group {} was not recovered yet: can't delete its join position", getGroupId(), e);
+        return false;
+      }
       if (alone.equals(getCurrentConf())) {
         if (isLeader()) {
           return false;
@@ -215,6 +228,16 @@ final class ReplicaNode extends NodeImpl {
   @Override
   public @Nullable Message handleAppendEntriesRequest(
       AppendEntriesRequest request, RpcRequestClosure done) {
+    try {
+      voting.storeJoinPosition(request);
+    } catch (IOException e) {
+      LOG.warn("group {}: can't store its join position: {}", getGroupId(), e.toString());
+      return RpcFactoryHelper.responseFactory()
+          .newResponse(
+              AppendEntriesResponse.getDefaultInstance(),
+              RaftError.EIO,
+              "the follower can't store its join position");
+    }
     if (request.getTerm() >= heardTerm) {
       heardTerm = request.getTerm();
       heardNanos = System.nanoTime();

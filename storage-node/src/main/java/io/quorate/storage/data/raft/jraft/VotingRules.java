@@ -2,16 +2,25 @@ package io.quorate.storage.data.raft.jraft;
 
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
+import java.io.IOException;
 import java.util.concurrent.locks.Lock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The rules for elections that JRaft lacks for replicas that join or leave. Thread-safe. */
 final class VotingRules {
+  private static final Logger LOG = LoggerFactory.getLogger(VotingRules.class);
+
   private final NodeImpl node;
   private final Lock readLock;
+  private final JoinPosition joined;
+  private volatile boolean hasJoined;
 
   // Guarded by this.
   private long leaderTerm;
@@ -19,9 +28,60 @@ final class VotingRules {
   // The lowest index at which the leader is known to have an entry of its own term.
   private long indexInLeaderTerm = Long.MAX_VALUE;
 
-  VotingRules(NodeImpl node, Lock readLock) {
+  VotingRules(NodeImpl node, Lock readLock, JoinPosition joined) {
     this.node = node;
     this.readLock = readLock;
+    this.joined = joined;
+  }
+
+  /**
+   * Stores the leader's position while the replica has neither members nor entries. A leader probes
+   * at the end of its log before it sends older entries or a snapshot.
+   */
+  void storeJoinPosition(AppendEntriesRequest request) throws IOException {
+    if (hasJoined) {
+      return;
+    }
+    // The lock also keeps the replica from being closed and deleted during the write.
+    readLock.lock();
+    try {
+      if (!node.getNodeState().isActive()) {
+        return;
+      }
+      if (PrivateField.CONFIGURATION.of(node).isEmpty()
+          && PrivateField.LOG.of(node).getLastLogIndex() == 0) {
+        joined.raiseTo(new LogId(request.getPrevLogIndex(), request.getPrevLogTerm()));
+      } else {
+        hasJoined = true;
+      }
+    } finally {
+      readLock.unlock();
+    }
+  }
+
+  /** A forced recovery gives up the entries that the survivor lacks. */
+  void deleteJoinPosition() throws IOException {
+    joined.delete();
+  }
+
+  /**
+   * Withdraws the replica's candidacy if its log is before its join position. An only voter asks
+   * nobody, so the one place to stop it is where JRaft stores its vote, under the write lock. The
+   * new term was not stored, and is taken back, since it would depose the leader.
+   *
+   * @return whether JRaft must step down instead of storing this vote
+   */
+  boolean withdraws(PeerId votedFor) {
+    if (!votedFor.equals(node.getNodeId().getPeerId())
+        || node.getNodeState() != State.STATE_CANDIDATE
+        || joined.isReachedBy(PrivateField.LOG.of(node).getLastLogId(false))) {
+      return false;
+    }
+    LOG.warn(
+        "group {}: this replica has not caught up since it was added, so it does not vote for itself",
+        node.getGroupId());
+    PrivateField.TERM.set(node, PrivateField.TERM.of(node) - 1);
+    return true;
   }
 
   /** Records what a leader has committed. After a forced recovery, a later one can have less. */
@@ -41,6 +101,9 @@ final class VotingRules {
 
   /** Whether a log that ends with this entry can have all entries that are known as committed. */
   private synchronized boolean mayBeComplete(long lastIndex, long lastTerm) {
+    if (!joined.isReachedBy(new LogId(lastIndex, lastTerm))) {
+      return false;
+    }
     if (lastTerm > leaderTerm) {
       return true;
     }

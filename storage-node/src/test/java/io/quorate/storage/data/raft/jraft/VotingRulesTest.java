@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.quorate.storage.Await;
 import io.quorate.storage.data.raft.RaftReplica.Status;
 import io.quorate.storage.data.raft.jraft.HostileNetwork.Route;
 import io.quorate.testreport.SlowTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Elections in which a voter is leaving, or has been removed and added again. */
@@ -29,8 +31,9 @@ class VotingRulesTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aReplicaThatIsAddedAgainFormsNoQuorumWithAFormerVoter(boolean hasOldSnapshot) {
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void aReplicaThatIsAddedAgainFormsNoQuorumWithAFormerVoter(
+      boolean hasOldSnapshot, boolean restarts) {
     DirectedRun.run(
         directory,
         3,
@@ -57,6 +60,9 @@ class VotingRulesTest {
             run.serveUntil(() -> added.raftNode().leaderCommitIndex() >= lastIndex);
           }
           run.isolate(leader);
+          if (restarts) {
+            added.reopenReplica();
+          }
           group.network.tap(HostileNetwork.Tap.NONE);
           group.network.unblock(new Route(cutOff.id, added.id));
 
@@ -76,6 +82,78 @@ class VotingRulesTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFormerOnlyVoterThatIsAddedAgainDoesNotElectItself(boolean restarts) {
+    DirectedRun.run(
+        directory,
+        1,
+        run -> {
+          HostileGroup group = run.group();
+          HostileNode added = run.leader();
+          HostileNode successor = addAgainWithSnapshotAsOnlyVoter(run);
+          long term = added.replica().status().term();
+
+          run.isolate(successor);
+          if (restarts) {
+            added.reopenReplica();
+          }
+
+          group.serveUntil(added.replica()::isLeader, 3 * DirectedRun.OPTIONS.electionTimeoutMs());
+          assertThat(added.replica().isLeader()).as("%s", group).isFalse();
+          // A higher term would depose the leader when it returns.
+          run.serveUntil(() -> PrivateField.TERM.of(added.raftNode()) == term);
+          group.network.tap(HostileNetwork.Tap.NONE);
+          group.want(Set.of(added.id), Set.of());
+          group.settle();
+          added.reopenReplica();
+          group.settle();
+          group.finish();
+        });
+  }
+
+  @Test
+  void aReplicaThatHasNotCaughtUpCanBeTheSurvivor() {
+    DirectedRun.run(
+        directory,
+        1,
+        run -> {
+          HostileNode survivor = run.leader();
+          addAgainWithSnapshotAsOnlyVoter(run).deleteReplica();
+          run.group().want(Set.of(survivor.id), Set.of());
+
+          survivor.replica().becomeOnlyMember();
+
+          Await.until(survivor.replica()::isLeader);
+          survivor.reopenReplica();
+          Await.until(survivor.replica()::isLeader);
+        });
+  }
+
+  /**
+   * Moves the group from its only voter to another node, which it returns. The first node becomes a
+   * learner that gets nothing but a snapshot from before the move.
+   */
+  private static HostileNode addAgainWithSnapshotAsOnlyVoter(DirectedRun run) {
+    HostileGroup group = run.group();
+    HostileNode first = run.leader();
+    HostileNode successor = group.nodes.get(1);
+    group.want(Set.of(first.id), Set.of(successor.id));
+    for (int snapshots = 0; snapshots < 2; snapshots++) {
+      run.commitWrite();
+      group.settle();
+      successor.replica().snapshot().toCompletableFuture().join();
+    }
+    long snapshotIndex = successor.replica().status().snapshotIndex();
+    group.want(Set.of(successor.id), Set.of());
+    group.settle();
+    first.deleteReplica();
+    run.failEntries(first, Long.MAX_VALUE);
+    group.want(Set.of(successor.id), Set.of(first.id));
+    run.serveUntil(() -> first.replica().status().snapshotIndex() == snapshotIndex);
+    return successor;
+  }
+
   @Test
   void aSurvivorThatLackedCommittedEntriesCanBeElectedAgain() {
     DirectedRun.run(
@@ -85,7 +163,11 @@ class VotingRulesTest {
           HostileNode survivor = run.follower();
           HostileNode added = run.followers().get(1);
           run.failEntries(survivor, run.term());
-          run.serveUntil(() -> survivor.raftNode().leaderCommitIndex() > 50);
+          // No reads: one that waits across the recovery would miss the writes that it gives up.
+          for (int writes = 0; writes < 50; writes++) {
+            run.commitWrite();
+          }
+          run.awaitInTerm(() -> survivor.raftNode().leaderCommitIndex() > 50);
           run.leader().deleteReplica();
           added.deleteReplica();
           DirectedRun.require(survivor.replica().status().logLastIndex() < 25);
