@@ -22,15 +22,20 @@ import org.jspecify.annotations.Nullable;
  * @param applied whether the write may have been applied despite the error
  * @param retryAfterMs the server's Retry-After, or 0
  * @param isMisrouted whether the request missed the API, and so says nothing about earlier attempts
+ * @param isFinal whether a retry would fail in the same way, whatever the error's code says
  */
 record FailedAttempt(
-    QuorateException error, boolean applied, long retryAfterMs, boolean isMisrouted) {
+    QuorateException error,
+    boolean applied,
+    long retryAfterMs,
+    boolean isMisrouted,
+    boolean isFinal) {
 
   /** The JDK's message for a response that is not TLS; the same in every locale. */
   private static final String NOT_TLS = "unrecognized ssl message";
 
   FailedAttempt(QuorateException error, boolean applied, long retryAfterMs) {
-    this(error, applied, retryAfterMs, false);
+    this(error, applied, retryAfterMs, false, false);
   }
 
   /**
@@ -45,7 +50,7 @@ record FailedAttempt(
             || !parse(response.body()).path("code").isTextual())) {
       String detail = error.detail() + "; check the gateway's URL, which must not end in /v1";
       return new FailedAttempt(
-          ErrorCode.INVALID_ARGUMENT.error(detail, error.getCause()), false, 0, true);
+          ErrorCode.INVALID_ARGUMENT.error(detail, error.getCause()), false, 0, true, false);
     }
     return failure;
   }
@@ -128,9 +133,12 @@ record FailedAttempt(
     return ErrorCode.OUTCOME_UNKNOWN.error(message, cause);
   }
 
-  /** A certificate that was rejected would be rejected again. */
+  FailedAttempt asFinal() {
+    return new FailedAttempt(error, applied, retryAfterMs, isMisrouted, true);
+  }
+
   boolean mayRepeat(HttpCall.Effect effect) {
-    if (CertificateFault.of(error).isPresent()) {
+    if (isFinal) {
       return false;
     }
     return switch (effect) {

@@ -19,6 +19,10 @@ final class GatewayFailover {
     return Objects.requireNonNull(current.get());
   }
 
+  int size() {
+    return gateways.size();
+  }
+
   boolean canFailOver() {
     return gateways.size() > 1;
   }

@@ -4,6 +4,7 @@ import io.quorate.client.AttemptResult.Answered;
 import io.quorate.client.AttemptResult.Failed;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.tls.CertificateFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,7 +16,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -109,8 +112,13 @@ record Transport(
   }
 
   private <T> AttemptSender<T> throughGateway(HttpCall call, ResponseDecoder<T> answer) {
-    return (tokens, deadlineNanos) ->
-        exchange(call, BodyHandlers.ofByteArray(), tokens, read(call, answer));
+    return throughGateway(call, BodyHandlers.ofByteArray(), read(call, answer));
+  }
+
+  private <B, T> AttemptSender<T> throughGateway(
+      HttpCall call, BodyHandler<B> handler, Function<HttpResponse<B>, AttemptResult<T>> read) {
+    Set<URI> untrusted = ConcurrentHashMap.newKeySet();
+    return (tokens, deadlineNanos) -> exchange(call, handler, tokens, read, untrusted);
   }
 
   /** Sends a call and streams its response body. The deadline does not apply to the body. */
@@ -122,10 +130,7 @@ record Transport(
               ? new Answered<>(content)
               : new Failed<>(FailedAttempt.of(response, response.body().refusal(), call.effect()));
         };
-    return start(
-        call,
-        UnaryOperator.identity(),
-        (tokens, deadlineNanos) -> exchange(call, StreamBody.HANDLER, tokens, read));
+    return start(call, UnaryOperator.identity(), throughGateway(call, StreamBody.HANDLER, read));
   }
 
   private <T> CompletableFuture<T> start(
@@ -156,7 +161,8 @@ record Transport(
       HttpCall call,
       BodyHandler<B> handler,
       @Nullable Tokens tokens,
-      Function<HttpResponse<B>, AttemptResult<T>> read) {
+      Function<HttpResponse<B>, AttemptResult<T>> read,
+      Set<URI> untrusted) {
     URI server = server();
     CompletableFuture<HttpResponse<B>> sent =
         http.sendAsync(request(server, call, tokens), handler);
@@ -168,7 +174,7 @@ record Transport(
               }
               return error == null
                   ? read.apply(response)
-                  : new Failed<>(failure(server, error, call));
+                  : new Failed<>(failure(server, error, call, untrusted));
             });
     var unused =
         tried.whenComplete(
@@ -205,13 +211,23 @@ record Transport(
     return request.build();
   }
 
-  private static FailedAttempt failure(URI server, Throwable error, HttpCall call) {
+  /**
+   * A certificate that was rejected would be rejected again, so a call ends when it has rejected
+   * those of all gateways.
+   *
+   * @param untrusted the gateways whose certificates this call has rejected
+   */
+  private FailedAttempt failure(URI server, Throwable error, HttpCall call, Set<URI> untrusted) {
     Throwable cause = AsyncChain.unwrapped(error);
     if (cause instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       cause = unchecked.getCause();
     }
     if (cause instanceof IOException lost) {
-      return FailedAttempt.of(lost, call.effect(), server);
+      if (CertificateFault.of(lost).isPresent()) {
+        untrusted.add(server);
+      }
+      FailedAttempt failure = FailedAttempt.of(lost, call.effect(), server);
+      return untrusted.size() == gateways.size() ? failure.asFinal() : failure;
     }
     throw new IllegalStateException("the HTTP client failed", cause);
   }

@@ -1,6 +1,7 @@
 package io.quorate.cli.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -11,12 +12,18 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
 import io.quorate.cli.fake.FakeGateway;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.TokenStore;
+import io.quorate.client.Tokens;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,16 +48,10 @@ final class TlsErrorsTest {
     new CertificateAuthority(home.resolve("other")).create();
     CertificateAuthority issuer = new CertificateAuthority(home.resolve("issuer"));
     issuer.create();
-    Path certificate =
-        issuer.issue(CertificateKind.GATEWAY, "g", List.of(), List.of(address), lifetime);
-    SslContext tls =
-        SslContextBuilder.forServer(certificate.toFile(), issuer.privateKey("g").toFile())
-            .sslProvider(SslProvider.JDK)
-            .build();
 
     Path records =
         Files.writeString(home.resolve("keys.jsonl"), "{\"key\":\"a\",\"value\":\"b\"}\n");
-    try (FakeGateway gateway = FakeGateway.withTls(((JdkSslContext) tls).context())) {
+    try (FakeGateway gateway = FakeGateway.withTls(tls(issuer, "g", address, lifetime))) {
       Cli cli = Cli.signedIn(home, gateway);
       if (!trusted.equals("none")) {
         cli.with("QUORATE_CA", home.resolve(trusted).resolve("ca.pem").toString());
@@ -67,5 +68,45 @@ final class TlsErrorsTest {
       }
       assertThat(gateway.handshakes()).as("one for each command").isEqualTo(3);
     }
+  }
+
+  @Test
+  void aClientGivesUpOnlyWhenItHasRejectedEveryGateway(@TempDir Path home) throws IOException {
+    CertificateAuthority issuer = new CertificateAuthority(home);
+    issuer.create();
+    SSLContext expired = tls(issuer, "old", "127.0.0.1", Duration.ofMinutes(-1));
+    try (FakeGateway first = FakeGateway.withTls(expired);
+        FakeGateway second = FakeGateway.withTls(expired);
+        FakeGateway valid =
+            FakeGateway.withTls(tls(issuer, "new", "127.0.0.1", Duration.ofHours(1)))) {
+      assertThatThrownBy(() -> put(issuer, first, second)).hasMessageContaining("has expired");
+      assertThat(List.of(first.handshakes(), second.handshakes())).containsExactly(1, 1);
+
+      put(issuer, first, valid);
+      assertThat(valid.requests()).containsExactly("PUT /v1/kv/a");
+    }
+  }
+
+  private static void put(CertificateAuthority issuer, FakeGateway first, FakeGateway second)
+      throws IOException {
+    try (QuorateClient client =
+        QuorateClient.builder(List.of(URI.create(first.url()), URI.create(second.url())))
+            .ca(issuer.certificateFile())
+            .tokens(TokenStore.of(Tokens.of("token-default")))
+            .build()) {
+      var unused = client.kv().put("a", new byte[1]);
+    }
+  }
+
+  private static SSLContext tls(
+      CertificateAuthority issuer, String name, String address, Duration lifetime)
+      throws IOException {
+    Path certificate =
+        issuer.issue(CertificateKind.GATEWAY, name, List.of(), List.of(address), lifetime);
+    SslContext tls =
+        SslContextBuilder.forServer(certificate.toFile(), issuer.privateKey(name).toFile())
+            .sslProvider(SslProvider.JDK)
+            .build();
+    return ((JdkSslContext) tls).context();
   }
 }
