@@ -3,6 +3,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fake.FakeGateway;
+import io.quorate.proto.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +62,17 @@ class RoleCommandsTest {
     assertThat(run("update", grants)).isZero();
     assertThat(run("delete")).isZero();
     assertThat(run("create")).as("without a grant").isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void anAdditionWithAnUnknownOutcomeIsNotSentAgain() {
+    String put = "PUT /admin/v1/roles/billing?tenant=default";
+    gateway.staff(
+        "GET /admin/v1/roles/billing?tenant=default", "{\"etag\":\"1\"," + ROLE.substring(1));
+    gateway.refuseStaff(put, ErrorCode.OUTCOME_UNKNOWN);
+
+    assertThat(run("update", "--add", "--read", "x/")).isEqualTo(ExitCode.TIMEOUT);
+    assertThat(gateway.requests()).containsOnlyOnce(put);
   }
 
   private Cli.Result create(String... grants) {

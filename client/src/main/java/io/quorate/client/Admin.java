@@ -149,12 +149,23 @@ public final class Admin {
       case "GET" -> HttpCall.get(path + query);
       case "DELETE" ->
           new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT);
-      // These set a desired state, so they are idempotent.
       case "PUT", "PATCH" ->
-          new HttpCall(method, path + query, headers, null, HttpCall.Effect.OVERWRITING)
+          new HttpCall(method, path + query, headers, null, effectOfUpdate(request, headers))
               .json(Json.body(body));
       default -> HttpCall.post(path + query).json(Json.body(body));
     };
+  }
+
+  /**
+   * An update sets a desired state, so it is idempotent. A condition also promises to undo no other
+   * change, which a resent update can't keep: an entity tag is a hash of the content, so it matches
+   * again once someone has reverted the first attempt.
+   */
+  private static HttpCall.Effect effectOfUpdate(AdminRequest<?> request, List<String> headers) {
+    boolean isConditional = headers.contains("If-Match") || headers.contains("If-None-Match");
+    return isConditional && !request.dryRun()
+        ? HttpCall.Effect.NOT_IDEMPOTENT
+        : HttpCall.Effect.OVERWRITING;
   }
 
   /**
