@@ -21,12 +21,13 @@ final class RestorePlanCommandTest {
         new FakeGateway()
             .staff(
                 "GET /admin/v1/backups/b",
-                "{\"backup_id\":\"b\",\"tenant\":\"system\",\"parts\":[],\"tenants\":[]}");
+                "{\"backup_id\":\"b\",\"cluster_id\":\"c1\",\"tenant\":\"system\",\"parts\":[],\"tenants\":[]}");
     cli = Cli.staff(home, gateway);
   }
 
   @Test
-  void aPlanForANewClusterOnlyWarnsAboutThisOne() {
+  void aPlanForANewClusterOnlyWarnsOnTheClusterOfItsBackup() {
+    gateway.staff("GET /admin/v1/cluster", "{\"cluster_id\":\"c1\"}");
     plan("new_cluster");
 
     Cli.Result planned = cli.run("restore", "plan", "b");
@@ -34,6 +35,17 @@ final class RestorePlanCommandTest {
     assertThat(planned.code()).isZero();
     assertThat(planned.out()).contains("warning: a restore into this cluster would fail: no room");
     assertThat(cli.run("restore", "cluster", "b", "--dry-run").code()).isEqualTo(ExitCode.CONFLICT);
+  }
+
+  @Test
+  void aPlanForANewClusterFailsOnAnotherCluster() {
+    gateway.staff("GET /admin/v1/cluster", "{\"cluster_id\":\"c2\"}");
+    plan("new_cluster");
+
+    Cli.Result planned = cli.run("restore", "plan", "b");
+
+    assertThat(planned.code()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(planned.out()).contains("error: the restore would fail: no room");
   }
 
   @Test

@@ -67,7 +67,7 @@ public final class RestoreCommand extends CommandGroup {
         "By default, a tenant's backup is restored into a new tenant, a group's in place, and a",
         "cluster's into a new cluster. The estimated duration assumes a busy cluster. The plan of a",
         "restore in place counts the keys that would change, and names them to the tenant's owners.",
-        "The exit code is 6 if the restore can't run now. A plan for a new cluster only warns then."
+        "The exit code is 6 if the restore can't run now. A cluster's own backup only gets a warning."
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
@@ -105,8 +105,10 @@ public final class RestoreCommand extends CommandGroup {
     RestorePlan plan =
         admin.call(
             new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix));
-    if (plan.kind().equals("new_cluster")) {
-      RestorePlanText.printForAnyCluster(options, found, plan);
+    if (plan.kind().equals("new_cluster")
+        && plan.obstacle() != null
+        && admin.cluster().clusterId().equals(found.clusterId())) {
+      RestorePlanText.printForAnotherCluster(options, found, plan);
       return ExitCode.OK;
     }
     return RestorePlanText.print(options, found, plan);

@@ -21,8 +21,8 @@ final class RestorePlanText {
     return plan.obstacle() == null ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  /** Prints a plan that may be meant for another cluster, where this one's obstacle is none. */
-  static void printForAnyCluster(ResultOptions options, BackupInfo found, RestorePlan plan) {
+  /** Prints a plan that is meant for another cluster, where this one's obstacle is none. */
+  static void printForAnotherCluster(ResultOptions options, BackupInfo found, RestorePlan plan) {
     print(options, found, plan, consequences(plan, "warning: a restore into this cluster"));
   }
 
