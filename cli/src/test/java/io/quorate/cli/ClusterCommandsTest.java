@@ -309,6 +309,21 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void anIssuerIsSetWithoutAConditionOnlyWhileTheNodesCannotCheckOne() {
+    String issuer =
+        "{\"name\":\"corp\",\"url\":\"https://a\",\"username_claim\":\"sub\",\"etag\":\"1\"}";
+    String put = "PUT /admin/v1/issuers/corp";
+    String[] set = "issuer set corp --issuer-url https://a --audience q".split(" ");
+    gateway.staff("GET /admin/v1/issuers", "{\"items\":[" + issuer + "]}").staff(put, issuer);
+    gateway.refuseConditions(ErrorCode.CONFLICT);
+
+    gateway.staff("GET /admin/v1/cluster", "{\"format_level\":8}");
+    assertThat(cli.run(set).code()).isEqualTo(ExitCode.CONFLICT);
+    gateway.staff("GET /admin/v1/cluster", "{\"format_level\":7}");
+    assertThat(cli.run(set).code()).isZero();
+  }
+
+  @Test
   void anIssuerLosesNoGrantWithoutAWord() {
     String issuer =
         """

@@ -51,6 +51,9 @@ public final class IssuerCommand extends CommandGroup {
   /** The most grants in one line of text. */
   private static final int MAX_LISTED = 100;
 
+  /** The format level from which a change of an issuer takes a condition. */
+  private static final int CONDITIONS_LEVEL = 8;
+
   /** The options that define a whole issuer. */
   static final class Definition {
     @Option(names = "--issuer-url", paramLabel = "URL", required = true, description = URL)
@@ -249,10 +252,27 @@ public final class IssuerCommand extends CommandGroup {
   /** The condition makes the warnings cover what other requests have just added. */
   private IssuerInfo replace(Admin admin, String name, Definition definition) {
     Optional<IssuerInfo> before = find(admin, name);
-    IssuerInfo after =
-        admin.call(definition.request(name, before.map(IssuerInfo::etag).orElse(null), null));
+    IssuerInfo after = put(admin, name, definition, before.map(IssuerInfo::etag).orElse(null));
     before.ifPresent(old -> warnOfLosses(old, after));
     return after;
+  }
+
+  private static IssuerInfo put(
+      Admin admin, String name, Definition definition, @Nullable String etag) {
+    try {
+      return admin.call(definition.request(name, etag, null));
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.CONFLICT || etag == null || !rejectsConditions(admin)) {
+        throw e;
+      }
+      return admin.call(definition.request(name, null, null));
+    }
+  }
+
+  /** Gateways offer an issuer's tag even while the nodes are too old to check it. */
+  private static boolean rejectsConditions(Admin admin) {
+    Integer level = admin.cluster().formatLevel();
+    return level != null && level < CONDITIONS_LEVEL;
   }
 
   private void warnOfLosses(IssuerInfo before, IssuerInfo after) {

@@ -48,6 +48,7 @@ public final class FakeGateway implements AutoCloseable {
   private final FakeBulk bulk = new FakeBulk(store);
   private volatile AtomicInteger handshakes = new AtomicInteger();
   private volatile boolean hasBulk;
+  private volatile ErrorCode conditionRefusal;
   private volatile String dataIdMember = "";
   private volatile IntPredicate losesResponse = number -> false;
   private volatile ErrorCode lostAs = ErrorCode.OUTCOME_UNKNOWN;
@@ -197,6 +198,11 @@ public final class FakeGateway implements AutoCloseable {
     staffRefusals.put(methodAndPath, code);
   }
 
+  /** Staff requests with {@code If-Match} fail with that. */
+  public void refuseConditions(ErrorCode code) {
+    conditionRefusal = code;
+  }
+
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String target = exchange.getRequestURI().toString();
@@ -299,7 +305,10 @@ public final class FakeGateway implements AutoCloseable {
   }
 
   private void staff(HttpExchange exchange, String target) throws IOException {
-    ErrorCode refusal = staffRefusals.get(exchange.getRequestMethod() + " " + target);
+    ErrorCode refusal =
+        conditionRefusal != null && exchange.getRequestHeaders().containsKey("If-Match")
+            ? conditionRefusal
+            : staffRefusals.get(exchange.getRequestMethod() + " " + target);
     if (refusal != null) {
       throw new Refusal(refusal, "as the test wants it");
     }
