@@ -4,6 +4,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.time.Timestamps;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -28,7 +29,7 @@ record ApiKeyLabelRoute(Access access, CatalogClient catalog) {
             RawQuery.parse(context.request().uri(), Set.of("id")).text("id"), own);
     Future<Optional<ApiKeyRecord>> found =
         ID.matcher(id).matches()
-            ? catalog.apiKey(caller.tenantId(), id)
+            ? catalog.poll(CatalogKeys.apiKey(caller.tenantId(), id), ApiKeyRecord.parser())
             : Future.succeededFuture(Optional.empty());
     AuthRoutes.send(
         context,

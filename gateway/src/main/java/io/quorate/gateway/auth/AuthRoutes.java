@@ -247,7 +247,7 @@ public final class AuthRoutes implements RouteModule {
     send(
         context,
         new DisplayNameReader(signIn.catalog(), caller.tenantId())
-            .of(user)
+            .poll(user)
             .map(
                 found ->
                     found

@@ -148,7 +148,7 @@ record TenantSwitch(CatalogClient catalog, SessionTokens tokens) {
     }
     String name = CatalogKeys.session(caller.tenantId(), caller.subject(), caller.sessionId());
     return catalog
-        .get(name, SessionRecord.parser())
+        .poll(name, SessionRecord.parser())
         .onFailure(
             failure -> log.debug("tenants of a session not listed error={}", failure.getMessage()))
         .otherwise(Optional.empty())

@@ -12,7 +12,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -20,8 +19,11 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to the catalog's leader, with a retry at the next replica when a node is down,
@@ -35,7 +37,10 @@ final class CatalogCalls {
   /** How long a poll is retried, so that it finds a leader that has moved during its first pass. */
   private static final long TRANSFER_MS = 300;
 
-  private static final long ELECTION_PAUSE_MS = 100;
+  /** The pause between two passes over the replicas doubles from this to the maximum. */
+  private static final long FIRST_PAUSE_MS = 100;
+
+  private static final long MAX_PAUSE_MS = 400;
 
   /** The errors of a replica that is down, stalled or not the leader. */
   private static final Set<ErrorCode> NO_SERVICE =
@@ -51,8 +56,18 @@ final class CatalogCalls {
    * A request with its timeout and retry policy.
    *
    * @param repeatable whether it may be retried after an unknown outcome
+   * @param onSilence is told of a replica that has left a call unanswered for {@link #SILENCE_MS}
    */
-  record Asked<Q, R>(Method<Q, R> method, Q request, long timeoutMs, boolean repeatable) {}
+  record Asked<Q, R>(
+      Method<Q, R> method,
+      Q request,
+      long timeoutMs,
+      boolean repeatable,
+      @Nullable Consumer<String> onSilence) {
+    Asked(Method<Q, R> method, Q request, long timeoutMs, boolean repeatable) {
+      this(method, request, timeoutMs, repeatable, null);
+    }
+  }
 
   private final NodeClient nodes;
   private final CatalogSource catalogs;
@@ -68,42 +83,44 @@ final class CatalogCalls {
   }
 
   /**
-   * A hedged read. The first call has all the time, since the leader may only be slow. It may also
-   * have been replaced, so short calls to all replicas begin when the first one stays silent.
+   * A hedged read. Its calls have all the time, since the leader may only be slow. It may also have
+   * been replaced, so short calls to all replicas begin when one of those stays silent.
    */
   <Q, R> Future<R> read(Method<Q, R> method, Q request) {
     Promise<R> first = Promise.promise();
     BooleanSupplier inTime = within(patienceMs);
     BooleanSupplier mayRetry = () -> inTime.getAsBoolean() && !first.future().isComplete();
-    ask(new Asked<>(method, request, Math.max(patienceMs, SILENCE_MS), true), mayRetry)
-        .onComplete(first::tryComplete, first::tryFail);
-    Context context = Vertx.currentContext();
-    if (context != null) {
-      String tried = firstReplica();
-      Handler<Long> hedge =
-          timer -> {
-            passOver(tried);
-            ask(new Asked<>(method, request, SILENCE_MS, true), mayRetry)
+    AtomicBoolean isHedged = new AtomicBoolean();
+    Consumer<String> hedge =
+        silent -> {
+          if (!first.future().isComplete() && !isHedged.getAndSet(true)) {
+            passOver(silent);
+            ask(new Asked<>(method, request, SILENCE_MS, true), mayRetry, FIRST_PAUSE_MS)
                 .onComplete(first::tryComplete, first::tryFail);
-          };
-      long timer = context.owner().setTimer(SILENCE_MS, hedge);
-      first.future().onComplete(ended -> context.owner().cancelTimer(timer));
-    }
+          }
+        };
+    ask(
+            new Asked<>(method, request, Math.max(patienceMs, SILENCE_MS), true, hedge),
+            mayRetry,
+            FIRST_PAUSE_MS)
+        .onComplete(first::tryComplete, first::tryFail);
     return first.future();
   }
 
   /** A read that gives up early, for callers that repeat it or can continue without it. */
   <Q, R> Future<R> poll(Method<Q, R> method, Q request) {
     return ask(
-        new Asked<>(method, request, SILENCE_MS, true), within(Math.min(patienceMs, TRANSFER_MS)));
+        new Asked<>(method, request, SILENCE_MS, true),
+        within(Math.min(patienceMs, TRANSFER_MS)),
+        FIRST_PAUSE_MS);
   }
 
   /** Retries while the catalog has no leader, so that callers see no error from an election. */
   <Q, R> Future<R> ask(Asked<Q, R> asked) {
-    return ask(asked, within(patienceMs));
+    return ask(asked, within(patienceMs), FIRST_PAUSE_MS);
   }
 
-  private <Q, R> Future<R> ask(Asked<Q, R> asked, BooleanSupplier mayRetry) {
+  private <Q, R> Future<R> ask(Asked<Q, R> asked, BooleanSupplier mayRetry, long pauseMs) {
     Context context = Vertx.currentContext();
     return atEachReplica(asked)
         .recover(
@@ -114,8 +131,8 @@ final class CatalogCalls {
                         && mayRetry.getAsBoolean()
                     ? context
                         .owner()
-                        .timer(ELECTION_PAUSE_MS, MILLISECONDS)
-                        .compose(over -> ask(asked, mayRetry))
+                        .timer(pauseMs, MILLISECONDS)
+                        .compose(over -> ask(asked, mayRetry, Math.min(2 * pauseMs, MAX_PAUSE_MS)))
                     : Future.failedFuture(failure));
   }
 
@@ -169,8 +186,7 @@ final class CatalogCalls {
       return Future.failedFuture(summary(failures));
     }
     String nodeId = replicas.next();
-    return nodes
-        .call(nodeId, asked.method(), asked.request(), asked.timeoutMs())
+    return call(nodeId, asked)
         .onSuccess(answer -> preferred = nodeId)
         .recover(
             failure -> {
@@ -181,6 +197,17 @@ final class CatalogCalls {
               failures.add(failure);
               return another ? atNext(asked, replicas, failures) : Future.failedFuture(failure);
             });
+  }
+
+  private <Q, R> Future<R> call(String nodeId, Asked<Q, R> asked) {
+    Future<R> reply = nodes.call(nodeId, asked.method(), asked.request(), asked.timeoutMs());
+    Consumer<String> onSilence = asked.onSilence();
+    Context context = Vertx.currentContext();
+    if (onSilence != null && context != null) {
+      long timer = context.owner().setTimer(SILENCE_MS, due -> onSilence.accept(nodeId));
+      reply.onComplete(ended -> context.owner().cancelTimer(timer));
+    }
+    return reply;
   }
 
   private List<String> metaReplicas() {

@@ -114,13 +114,13 @@ public final class CatalogClient {
 
   /** Checks whether the catalog has a leader now, without waiting for one. */
   public Future<?> ping() {
-    return pollRecords(CatalogKeys.CLUSTER);
+    return pollRecords(CatalogKeys.CLUSTER, 1);
   }
 
-  private Future<ListCatalogResponse> pollRecords(String prefix) {
+  private Future<ListCatalogResponse> pollRecords(String prefix, int limit) {
     return calls.poll(
         Methods.CATALOG_LIST,
-        ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(MAX_LISTED).build());
+        ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(limit).build());
   }
 
   /** Lists records by name prefix; see {@link CatalogKeys}. */
@@ -138,6 +138,14 @@ public final class CatalogClient {
   /** One record by its whole name. */
   public <T> Future<Optional<T>> get(String name, Parser<T> parser) {
     return list(name, "", 1).map(page -> find(page, name, parser));
+  }
+
+  /**
+   * Like {@link #get}, but it does not wait for a leader, for callers that can do without the
+   * record.
+   */
+  public <T> Future<Optional<T>> poll(String name, Parser<T> parser) {
+    return pollRecords(name, 1).map(page -> find(page, name, parser));
   }
 
   private static <T> Optional<T> find(ListCatalogResponse page, String name, Parser<T> parser) {
@@ -315,7 +323,7 @@ public final class CatalogClient {
 
   /** The highest revision among the records with this name prefix. */
   private Future<Long> newest(String prefix) {
-    return pollRecords(prefix)
+    return pollRecords(prefix, MAX_LISTED)
         .map(
             page ->
                 page.getRowsList().stream()

@@ -1,5 +1,6 @@
 package io.quorate.gateway.catalog;
 
+import com.google.protobuf.Parser;
 import io.quorate.internal.v1.DisplayNameBucket;
 import io.quorate.proto.access.ExternalAccess;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -7,6 +8,7 @@ import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /** Reads the display names of a tenant's users from issuers. On its event loop only. */
 public record DisplayNameReader(CatalogClient client, int tenantId) {
@@ -14,11 +16,22 @@ public record DisplayNameReader(CatalogClient client, int tenantId) {
   private static final int PAGE_BUCKETS = 64;
 
   public Future<Optional<String>> of(String username) {
+    return read(username, client::get);
+  }
+
+  /** Like {@link #of}, but it does not wait for the catalog's leader. */
+  public Future<Optional<String>> poll(String username) {
+    return read(username, client::poll);
+  }
+
+  private Future<Optional<String>> read(
+      String username,
+      BiFunction<String, Parser<DisplayNameBucket>, Future<Optional<DisplayNameBucket>>> lookup) {
     if (!ExternalAccess.isUser(username)) {
       return Future.succeededFuture(Optional.empty());
     }
-    return client
-        .get(CatalogKeys.displayNames(tenantId, username), DisplayNameBucket.parser())
+    return lookup
+        .apply(CatalogKeys.displayNames(tenantId, username), DisplayNameBucket.parser())
         .map(
             found ->
                 found

@@ -24,6 +24,7 @@ import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.Method;
 import io.quorate.proto.secret.MasterKeySource;
 import io.vertx.core.Future;
@@ -44,6 +45,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,8 @@ final class SignOnRoutesTest {
           logged.add(line.getFormattedMessage());
         }
       };
+  private final AtomicInteger leaderlessCalls = new AtomicInteger();
+  private volatile boolean hasLeader = true;
   private HttpServer server;
 
   @BeforeEach
@@ -87,6 +91,10 @@ final class SignOnRoutesTest {
           @Override
           @SuppressWarnings("unchecked") // the method determines the types
           public <Q, R> Future<R> call(String node, Method<Q, R> method, Q request, long timeout) {
+            if (!hasLeader) {
+              leaderlessCalls.incrementAndGet();
+              return Future.failedFuture(ErrorCode.NOT_LEADER.error("no leader"));
+            }
             return Future.succeededFuture(request).map(sent -> (R) respond(sent));
           }
         };
@@ -213,6 +221,18 @@ final class SignOnRoutesTest {
     assertThat(tokens.getInteger("http")).as(tokens.encode()).isEqualTo(200);
     String bearer = "Bearer " + tokens.getString("access_token");
     return send("whoami", HttpRequest.newBuilder().header("Authorization", bearer));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"whoami, 200", "display-name?user=corp:ada, 503", "api-key?id=k1, 503"})
+  void whatOnlyLabelsAPageDoesNotWaitForALeader(String path, int status) throws Exception {
+    String bearer = "Bearer " + signOn().getString("access_token");
+    hasLeader = false;
+
+    JsonObject response = send(path, HttpRequest.newBuilder().header("Authorization", bearer));
+
+    assertThat(response.getInteger("http")).isEqualTo(status);
+    assertThat(leaderlessCalls.get()).as("at most three passes over the replicas").isBetween(1, 9);
   }
 
   private void assertSignedIn(JsonObject response) throws Exception {

@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -80,6 +81,36 @@ final class CatalogPatienceTest {
 
     assertThatThrownBy(() -> await(client, catalog -> catalog.list("", "", 1)))
         .hasMessageContaining("no storage node serves the catalog");
+  }
+
+  @Test
+  void aReadWithoutALeaderBacksOffAndIsNotHedged() {
+    List<Long> timeouts = new CopyOnWriteArrayList<>();
+    CatalogClient client =
+        client(
+            1_500,
+            (node, timeoutMs) -> {
+              timeouts.add(timeoutMs);
+              return FOLLOWER;
+            });
+
+    await(client, catalog -> catalog.list("", "", 1).otherwiseEmpty());
+
+    assertThat(timeouts).containsOnly(1_500L).hasSizeLessThanOrEqualTo(18);
+  }
+
+  @Test
+  void aReplicaThatFallsSilentDuringAnElectionIsHedged() {
+    AtomicInteger calls = new AtomicInteger();
+
+    await(
+        client(
+            PATIENCE_MS,
+            (node, timeoutMs) ->
+                calls.incrementAndGet() <= 3
+                    ? FOLLOWER
+                    : in(node.equals("n1") ? PATIENCE_MS : 1, timeoutMs)),
+        catalog -> catalog.list("", "", 1));
   }
 
   @Test
