@@ -52,7 +52,9 @@ final class MemberActionsTest {
     assertThat(observed.getReachableNodesList()).containsExactly("n1", "n2", "n3", "n4");
     assertThat(observed.getRejectedNodesList()).containsExactly("n4");
     assertThat(observed.getGroupsOrThrow("g1")).isEqualTo(g1.build());
-    assertThat(observed.getGroupsOrThrow("meta").getFailuresTolerated()).isEqualTo(1);
+    // Of the five voters, n5 is silent, and the replica on n4 belongs to another cluster.
+    assertThat(observed.getGroupsOrThrow("meta").getFailuresTolerated()).isZero();
+    assertThat(observed.getGroupsOrThrow("meta").getWithoutQuorum()).isFalse();
   }
 
   @ParameterizedTest
