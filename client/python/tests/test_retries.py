@@ -76,12 +76,3 @@ def test_a_write_is_not_resent_after_its_response_may_have_expired(scripted, mon
     with pytest.raises(quorate.OutcomeUnknownError):
         gateway.client(timeout=3600).increment("n")
     assert len(gateway.requests) == 1
-
-
-def test_a_write_whose_response_was_dropped_is_not_retried_for_long(scripted, monkeypatch):
-    gateway = scripted(*[problem(504, "outcome_unknown")] * 8, reply(2))
-    monkeypatch.setattr("quorate._transport.backoff", lambda *_: 0)
-    with pytest.raises(quorate.OutcomeUnknownError):
-        gateway.client(timeout=3600).increment("n")
-    assert len(gateway.requests) == 8
-    assert len({request.headers["Idempotency-Key"] for request in gateway.requests}) == 1

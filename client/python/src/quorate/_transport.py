@@ -25,10 +25,8 @@ _CONNECT_SECONDS = 3.0
 _MAX_DELAY_SECONDS = 2.0
 # A retry that the deadline cuts off would turn a clean rejection into an unknown outcome.
 _MAX_RESERVE_SECONDS = 0.25
-# Half of the time for which a group keeps a request id. After that time, it applies a retry again.
+# Half of the time for which a group keeps a response. After that time, it applies a retry again.
 _MAX_RESEND_SECONDS = 300
-# A group that has dropped a write's response answers every retry with outcome_unknown.
-_MAX_UNKNOWN_RESPONSES = 8
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.ProxyError)
 
 
@@ -72,7 +70,6 @@ class Transport:
         gateways = len(self.gateways)
         unknown = False
         untrusted: set[str] = set()
-        unknown_responses = 0
         last_resend = math.inf
         while True:
             if request.idempotency_key and not unknown:
@@ -91,13 +88,7 @@ class Transport:
                 delay = max(retry_after, backoff(next(failures), _MAX_DELAY_SECONDS))
                 if _rejects_certificate(error):
                     untrusted.add(url)
-                if request.idempotency_key and error.code == "outcome_unknown":
-                    unknown_responses += 1
-                may_pass = (
-                    isinstance(error, UnavailableError)
-                    and len(untrusted) < gateways
-                    and unknown_responses < _MAX_UNKNOWN_RESPONSES
-                )
+                may_pass = isinstance(error, UnavailableError) and len(untrusted) < gateways
                 if may_pass and time.monotonic() + delay < last_start:
                     time.sleep(delay)
                     # A process that was paused must not write long after its deadline.
