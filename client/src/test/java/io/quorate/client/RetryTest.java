@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -131,10 +130,7 @@ class RetryTest {
 
   @Test
   void nobodyListeningIsUnavailableEvenForAWrite() throws IOException {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = ReservedPort.next();
     Kv kv =
         ScriptedServer.patientClient(URI.create("http://127.0.0.1:" + port))
             .retries(new RetryPolicy(2, Duration.ofMillis(1), Duration.ofMillis(1)))

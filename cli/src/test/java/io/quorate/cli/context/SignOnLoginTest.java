@@ -10,11 +10,11 @@ import io.quorate.cli.ExitCode;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SignOn;
 import io.quorate.client.TokenStore;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -201,10 +201,7 @@ final class SignOnLoginTest {
   /** Returns the command's messages. */
   private String loginAtLocalhost() throws Exception {
     requests.clear();
-    String port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = Integer.toString(free.getLocalPort());
-    }
+    String port = Integer.toString(ReservedPort.next());
     CompletableFuture<Cli.Result> login =
         CompletableFuture.supplyAsync(
             () -> login("", "", "--tenant", "shop", "--sso-host", "localhost", "--sso-port", port));

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.testreport.ReservedPort;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +33,7 @@ public final class FakeCluster implements AutoCloseable {
     CatalogView.Builder first = state.catalog().toBuilder().setRevision(1).clearRoutes();
     for (NodeRecord.Builder record : first.getNodesBuilderList()) {
       FakeNode node = new FakeNode(record.getNodeId(), this, vertx);
-      node.start(0);
+      node.start(ReservedPort.next());
       nodes.add(node);
       record.setAddress("127.0.0.1:" + node.port());
     }

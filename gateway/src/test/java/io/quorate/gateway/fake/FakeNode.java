@@ -20,6 +20,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.testreport.ReservedPort;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -160,6 +161,13 @@ public final class FakeNode {
   public void kill() {
     watchers.clear();
     server.close().toCompletionStage().toCompletableFuture().join();
+    // The JDK closes the socket only when its selector runs again.
+    try {
+      Eventually.until(() -> !ReservedPort.isInUse(port));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Comes back on the same port. */

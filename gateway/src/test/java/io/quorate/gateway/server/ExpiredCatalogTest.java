@@ -8,11 +8,10 @@ import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
+import io.quorate.testreport.ReservedPort;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import io.vertx.core.Vertx;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -56,10 +55,7 @@ final class ExpiredCatalogTest {
 
   @Test
   void theEtcdPortHasNoLeaderWhileTheCatalogIsExpired() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = ReservedPort.next();
     EtcdConfig etcd =
         new EtcdConfig(new HostPort("127.0.0.1", port), List.of(), Optional.empty(), 5_000, 60_000);
     Vertx vertx = Vertx.vertx();

@@ -6,9 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.http.Json;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,7 @@ final class ApiServer implements AutoCloseable {
     etcd.createTenant(tenant);
     etcd.staff("etcd client kube --tenant " + tenant + " --dir " + directory).orFail();
     this.ca = etcd.ca();
-    this.port = freePort();
+    this.port = ReservedPort.next();
     // The gateway's certificate names the loopback address, so this server uses it too.
     Path certificate = ca.resolveSibling("gateway.pem");
     Path key = ca.resolveSibling("gateway.key");
@@ -64,12 +63,6 @@ final class ApiServer implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("apiserver.txt").toFile())
             .start();
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   void awaitReady() throws InterruptedException {

@@ -10,6 +10,7 @@ import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.workload.ClientThreads;
 import io.quorate.testreport.LongTest;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class KubernetesIT {
         EtcdCluster.start(
             "kube-faults", new DevCluster.Options(4, 1, Map.of(), true).forBusyMachine())) {
       DevCluster cluster = etcd.cluster();
-      String listen = "127.0.0.1:" + ApiServer.freePort();
+      String listen = "127.0.0.1:" + ReservedPort.next();
       ServerProcess second = cluster.startGateway(Map.of("QUORATE_ETCD_LISTEN", listen)).process();
       try (ApiServer server =
           new ApiServer(etcd, "k8s", List.of(etcd.url(), URI.create("https://" + listen)))) {

@@ -17,6 +17,7 @@ import io.quorate.proto.link.RelayingClient;
 import io.quorate.proto.link.Relays;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.identity.ClusterKey;
+import io.quorate.testreport.ReservedPort;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -33,7 +34,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.http.StreamResetException;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -85,9 +85,7 @@ final class CallRelayTest {
                     toNode,
                     address -> address.equals(listed.socketAddress()),
                     request -> request.response().end())));
-    try (ServerSocket free = new ServerSocket(0)) {
-      listed = new HostPort(HOST, free.getLocalPort());
-    }
+    listed = new HostPort(HOST, ReservedPort.next());
   }
 
   @AfterEach

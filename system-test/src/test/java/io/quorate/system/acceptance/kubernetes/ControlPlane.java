@@ -6,9 +6,8 @@ import io.quorate.proto.tls.CaFile;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,12 +44,12 @@ final class ControlPlane {
   void start() throws Exception {
     Distribution.deleteTree(directory);
     Files.createDirectories(directory);
-    String etcd = "http://127.0.0.1:" + freePort();
+    String etcd = "http://127.0.0.1:" + ReservedPort.next();
     run(
         "etcd",
         "--data-dir=etcd --unsafe-no-fsync --listen-peer-urls=http://127.0.0.1:0"
             + (" --listen-client-urls=" + etcd + " --advertise-client-urls=" + etcd));
-    port = freePort();
+    port = ReservedPort.next();
     writeCredentials();
     run(
         "kube-apiserver",
@@ -151,11 +150,5 @@ final class ControlPlane {
     List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
     command.add(0, Path.of(System.getProperty(PROGRAMS), program).toString());
     return command;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

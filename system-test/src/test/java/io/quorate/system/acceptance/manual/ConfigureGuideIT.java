@@ -8,10 +8,9 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.Programs;
+import io.quorate.testreport.ReservedPort;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -65,10 +64,8 @@ final class ConfigureGuideIT {
 
   private Runbook reader(DevCluster cluster) throws Exception {
     Runbook reader = new Runbook(cluster, "docs/using/CONFIGURE.md");
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String address = "127.0.0.1:" + free.getLocalPort();
-      reader.replace("127.0.0.1:8000", () -> address);
-    }
+    String address = "127.0.0.1:" + ReservedPort.next();
+    reader.replace("127.0.0.1:8000", () -> address);
     reader.instead(" &$", command -> background.add(reader.start(command)));
     reader.instead("^kill ", command -> stopBackground());
     // A reload takes a moment.

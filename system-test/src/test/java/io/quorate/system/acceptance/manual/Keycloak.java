@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.gateway.issuer.TestIssuer;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
+import io.quorate.testreport.ReservedPort;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.CookieManager;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,12 +45,8 @@ final class Keycloak implements AutoCloseable {
   Keycloak(Path directory) throws Exception {
     unpack(directory);
     log = directory.resolve("keycloak.log");
-    int plainPort;
-    try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = first.getLocalPort();
-      plainPort = second.getLocalPort();
-    }
+    port = ReservedPort.next();
+    int plainPort = ReservedPort.next();
     ProcessBuilder builder =
         new ProcessBuilder(
             directory.resolve("keycloak-" + VERSION + "/bin/kc.sh").toString(),

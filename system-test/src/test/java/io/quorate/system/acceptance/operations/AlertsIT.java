@@ -14,8 +14,8 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.testreport.LongTest;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -171,10 +171,7 @@ final class AlertsIT {
           - {job_name: quorate-gateways, static_configs: [{targets: [%s]}]}
         """
             .formatted(nodes, processes.at("/gateway/metrics").asText()));
-    int port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    int port = ReservedPort.next();
     prometheus = URI.create("http://127.0.0.1:" + port);
     Process server =
         new ProcessBuilder(

@@ -6,11 +6,11 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ServerProcess;
+import io.quorate.testreport.ReservedPort;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 final class GatewayOnFakes implements ClusterUnderTest {
   private final Vertx vertx = Vertx.vertx();
   private final FakeCluster storage;
-  private final int port = freePort();
+  private final int port = ReservedPort.next();
   private final ServerProcess gateway;
 
   /** A small cluster whose gateway compiles with the first compiler only, which costs less CPU. */
@@ -158,13 +158,5 @@ final class GatewayOnFakes implements ClusterUnderTest {
     %s
     """
         .formatted(port, seeds.stream().map(s -> "  - " + s).collect(Collectors.joining("\n")));
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
   }
 }

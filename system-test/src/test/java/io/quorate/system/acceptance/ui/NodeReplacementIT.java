@@ -6,9 +6,8 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.LongTest;
+import io.quorate.testreport.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,11 +90,8 @@ final class NodeReplacementIT {
     Path home = Files.createDirectory(cluster.data().resolve("added"));
     screen.pressAt("Add node…");
     screen.typeAt("Name", "n4");
-    try (ServerSocket address = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket metrics = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      screen.typeAt("Address", "127.0.0.1:" + address.getLocalPort());
-      screen.typeAt("Metrics address", "127.0.0.1:" + metrics.getLocalPort());
-    }
+    screen.typeAt("Address", "127.0.0.1:" + ReservedPort.next());
+    screen.typeAt("Metrics address", "127.0.0.1:" + ReservedPort.next());
     screen.typeAt("Data directory", "data");
     screen.pressAt("Create the configuration");
     for (String name : List.of("node.yaml", "join.token")) {

@@ -15,13 +15,12 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.Programs;
+import io.quorate.testreport.ReservedPort;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.Writer;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,9 +100,7 @@ final class SingleSignOnIT {
             directory.toString());
     cluster =
         DevCluster.start("sign-on", new DevCluster.Options(1, 1, settings, false).forBusyMachine());
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      cliPort = free.getLocalPort();
-    }
+    cliPort = ReservedPort.next();
     provider
         .append(
             cluster.url().resolve("/ui/callback") + " http://127.0.0.1:" + cliPort + "/callback\n")
