@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,14 +66,24 @@ class RoleCommandsTest {
   }
 
   @Test
-  void anAdditionWithAnUnknownOutcomeIsNotSentAgain() {
+  void anAdditionWithAnUnknownOutcomeDoesNotStartAgain() {
     String put = "PUT /admin/v1/roles/billing?tenant=default";
+    AtomicInteger puts = new AtomicInteger();
     gateway.staff(
         "GET /admin/v1/roles/billing?tenant=default", "{\"etag\":\"1\"," + ROLE.substring(1));
-    gateway.refuseStaff(put, ErrorCode.OUTCOME_UNKNOWN);
+    gateway.beforeRequest(
+        request -> {
+          if (request.equals(put)) {
+            gateway.refuseStaff(
+                put,
+                puts.incrementAndGet() == 1
+                    ? ErrorCode.OUTCOME_UNKNOWN
+                    : ErrorCode.PRECONDITION_FAILED);
+          }
+        });
 
     assertThat(run("update", "--add", "--read", "x/")).isEqualTo(ExitCode.TIMEOUT);
-    assertThat(gateway.requests()).containsOnlyOnce(put);
+    assertThat(puts).as("the update and its check").hasValue(2);
   }
 
   private Cli.Result create(String... grants) {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.admin.AdminRequest;
+import io.quorate.client.admin.BackupRequests.ScheduleBackups;
+import io.quorate.client.admin.BackupRequests.ScheduleGroupBackups;
 import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.ClusterRequests.GetCluster;
 import io.quorate.client.admin.ClusterRequests.GetHealth;
@@ -85,7 +87,11 @@ public final class Admin {
   @SuppressWarnings({"unchecked", "NullAway"}) // As the request declares it; Void is always null.
   public <R> R call(AdminRequest<R> request) {
     AdminAction<R> action = AdminAction.of(typeOf(request));
-    byte[] body = transport.await(callOf(action, request), ResponseDecoder.BODY);
+    HttpCall call = callOf(action, request);
+    byte[] body =
+        isConditionalUpdateOfRights(request, call)
+            ? transport.awaitUpdateOfRights(call)
+            : transport.await(call, ResponseDecoder.BODY);
     if (action.response().hasRawClass(byte[].class)) {
       return (R) body;
     }
@@ -149,23 +155,20 @@ public final class Admin {
       case "GET" -> HttpCall.get(path + query);
       case "DELETE" ->
           new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT);
+      // These set a desired state, so they are idempotent.
       case "PUT", "PATCH" ->
-          new HttpCall(method, path + query, headers, null, effectOfUpdate(request, headers))
+          new HttpCall(method, path + query, headers, null, HttpCall.Effect.OVERWRITING)
               .json(Json.body(body));
       default -> HttpCall.post(path + query).json(Json.body(body));
     };
   }
 
-  /**
-   * An update sets a desired state, so it is idempotent. A condition also promises to undo no other
-   * change, which a resent update can't keep: an entity tag is a hash of the content, so it matches
-   * again once someone has reverted the first attempt.
-   */
-  private static HttpCall.Effect effectOfUpdate(AdminRequest<?> request, List<String> headers) {
-    boolean isConditional = headers.contains("If-Match") || headers.contains("If-None-Match");
-    return isConditional && !request.dryRun()
-        ? HttpCall.Effect.NOT_IDEMPOTENT
-        : HttpCall.Effect.OVERWRITING;
+  /** Only backup schedules and rights take conditions. */
+  private static boolean isConditionalUpdateOfRights(AdminRequest<?> request, HttpCall call) {
+    return call.effect() == HttpCall.Effect.OVERWRITING
+        && call.isConditional()
+        && !request.dryRun()
+        && !(request instanceof ScheduleBackups || request instanceof ScheduleGroupBackups);
   }
 
   /**

@@ -23,6 +23,7 @@ record HttpCall(
     Effect effect) {
 
   private static final String REQUEST_ID = "Idempotency-Key";
+  private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
   /** Whether the request is safe to retry. */
   enum Effect {
@@ -77,6 +78,21 @@ record HttpCall(
     more.add(name);
     more.add(value);
     return new HttpCall(method, target, more, body, effect);
+  }
+
+  boolean isConditional() {
+    return headers.stream().anyMatch(CONDITIONS::contains);
+  }
+
+  /** Replaces the conditions. */
+  HttpCall ifMatchOnly(String tag) {
+    HttpCall call = new HttpCall(method, target, List.of("If-Match", tag), body, effect);
+    for (int i = 0; i < headers.size(); i += 2) {
+      if (!CONDITIONS.contains(headers.get(i))) {
+        call = call.with(headers.get(i), headers.get(i + 1));
+      }
+    }
+    return call;
   }
 
   /** Adds an idempotency key to a write, so that the server deduplicates any retry. */

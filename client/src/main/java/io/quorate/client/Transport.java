@@ -81,6 +81,19 @@ record Transport(
     return Blocking.await(send(call, answer), call.effect());
   }
 
+  /** Sends a conditional update as a {@link RightsUpdate}, and waits for the response's body. */
+  byte[] awaitUpdateOfRights(HttpCall call) {
+    HttpCall check = call.ifMatchOnly(RightsUpdate.UNMATCHED_TAG);
+    AttemptSender<byte[]> attempts =
+        new RightsUpdate<>(
+            throughGateway(call, ResponseDecoder.BODY),
+            throughGateway(
+                check,
+                BodyHandlers.ofByteArray(),
+                read(check, ResponseDecoder.BODY).andThen(RightsUpdate::ofCheck)));
+    return Blocking.await(start(call, UnaryOperator.identity(), attempts), call.effect());
+  }
+
   /** Sends a token request, which carries no access token. */
   <T> CompletableFuture<T> sendAnonymous(HttpCall call, ResponseDecoder<T> answer) {
     AttemptSender<T> way = throughGateway(call, answer);
