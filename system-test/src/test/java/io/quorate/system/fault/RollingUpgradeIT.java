@@ -8,6 +8,7 @@ import io.quorate.client.Browse.HistoryEntry;
 import io.quorate.client.Lease;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.RestartNodes;
 import io.quorate.proto.catalog.FormatLevel;
@@ -209,7 +210,8 @@ final class RollingUpgradeIT {
   }
 
   private void createData() throws IOException {
-    var role = owner.admin().createRole("default", ROLE, List.of());
+    GrantInfo grant = GrantInfo.ofPrefix(true, false, Bank.PREFIX.getBytes(UTF_8));
+    var role = owner.admin().createRole("default", ROLE, List.of(grant));
     assertThat(role.name()).isEqualTo(ROLE);
     for (String prefix : List.of(VERSIONED_KEY, Bank.PREFIX)) {
       var unused = owner.admin().setVersionRule("default", prefix.getBytes(UTF_8), 30);
