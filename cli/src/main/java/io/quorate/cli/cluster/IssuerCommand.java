@@ -10,6 +10,7 @@ import io.quorate.client.admin.IssuerInfo;
 import io.quorate.client.admin.IssuerInfo.Grant;
 import io.quorate.client.admin.IssuerRequests.PutIssuer;
 import io.quorate.client.admin.IssuerRequests.UpdateIssuer;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.ArrayList;
@@ -50,9 +51,6 @@ public final class IssuerCommand extends CommandGroup {
 
   /** The most grants in one line of text. */
   private static final int MAX_LISTED = 100;
-
-  /** The format level from which a change of an issuer takes a condition. */
-  private static final int CONDITIONS_LEVEL = 8;
 
   /** The options that define a whole issuer. */
   static final class Definition {
@@ -269,10 +267,10 @@ public final class IssuerCommand extends CommandGroup {
     }
   }
 
-  /** Gateways offer an issuer's tag even while the nodes are too old to check it. */
+  /** Released gateways offer an issuer's tag even while the nodes are too old to check it. */
   private static boolean rejectsConditions(Admin admin) {
     Integer level = admin.cluster().formatLevel();
-    return level != null && level < CONDITIONS_LEVEL;
+    return level != null && level < FormatLevel.SELF_SERVICE.number();
   }
 
   private void warnOfLosses(IssuerInfo before, IssuerInfo after) {

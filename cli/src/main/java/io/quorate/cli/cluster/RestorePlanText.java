@@ -21,7 +21,7 @@ final class RestorePlanText {
     return plan.obstacle() == null ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  /** Prints a plan that is meant for another cluster, where this one's obstacle is none. */
+  /** Prints a plan for another cluster. An obstacle in this cluster is then only a warning. */
   static void printForAnotherCluster(ResultOptions options, BackupInfo found, RestorePlan plan) {
     print(options, found, plan, consequences(plan, "warning: a restore into this cluster"));
   }

@@ -56,7 +56,7 @@ final class CatalogCalls {
    * A request with its timeout and retry policy.
    *
    * @param repeatable whether it may be retried after an unknown outcome
-   * @param onSilence is told of a replica that has left a call unanswered for {@link #SILENCE_MS}
+   * @param onSilence receives the id of a node that has not responded within {@link #SILENCE_MS}
    */
   record Asked<Q, R>(
       Method<Q, R> method,

@@ -81,7 +81,7 @@ final class DroppedLinkTest {
     return links;
   }
 
-  /** The caller's assertion reports a wait that was in vain. */
+  /** Returns silently after a timeout, because the caller then asserts the count. */
   private void awaitBroken(LinkMonitor links, int count) throws InterruptedException {
     CountDownLatch found = new CountDownLatch(1);
     vertx.setPeriodic(

@@ -53,7 +53,7 @@ final class RowsWithReads {
   }
 
   /**
-   * Where to search for the next row with reads; null if there is none.
+   * Returns the key from which to search for a row with reads, or null if no row has any.
    *
    * @param from no row before this key has reads
    */
