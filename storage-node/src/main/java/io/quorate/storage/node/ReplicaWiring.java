@@ -242,6 +242,7 @@ final class ReplicaWiring implements ReplicaFactory {
     group.admitBy(tenantRules);
     if (!group.isMeta()) {
       group.limitDeletionsTo(() -> replicaDisks.spaceOf(groupId));
+      group.requestIds().limitByPeers(() -> replicaDisks.lacksRequestIdMemory(groupId));
     }
     machine.saver().failWhile(disk.data()::isExhausted);
     group.observeWith(slowWrites);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The free space on the disks of a group's replicas. It limits the history of deleted keys by the
  * fullest disk, in which the data groups of a node get equal shares, and all writes by the disks
- * that a quorum needs.
+ * that a quorum needs. The same reports say whether a replica lacks memory for request ids.
  *
  * <p>Followers poll too, so that a new leader knows the disks. A replica that is down does not
  * count. One thread ticks, and any thread reads.
@@ -55,7 +55,8 @@ public final class ReplicaDisks {
       Set<String> groups,
       DeletionSpace space,
       long aboveReserveBytes,
-      long ownFreeBytes) {
+      long ownFreeBytes,
+      boolean lacksRequestIdMemory) {
     /** The space above the reserve, less what this node has written since the report. */
     long leftBytes(long ownFreeBytesNow) {
       return aboveReserveBytes - Math.max(0, ownFreeBytes - ownFreeBytesNow);
@@ -67,7 +68,11 @@ public final class ReplicaDisks {
    * @param ownFreeBytes this node's free space at that time
    */
   private record Measured(
-      long storeBytes, DeletionSpace ofPeers, long quorumBytes, long ownFreeBytes) {}
+      long storeBytes,
+      DeletionSpace ofPeers,
+      long quorumBytes,
+      long ownFreeBytes,
+      boolean lacksRequestIdMemory) {}
 
   /**
    * Creates the monitor of a node.
@@ -109,6 +114,12 @@ public final class ReplicaDisks {
     return disk.getAsBoolean()
         || (group != null
             && group.quorumBytes() < Math.max(0, group.ownFreeBytes() - disk.data().freeBytes()));
+  }
+
+  /** Whether another replica of a group has no memory for the request ids of busy tenants. */
+  public boolean lacksRequestIdMemory(String groupId) {
+    Measured group = measured.get(groupId);
+    return group != null && group.lacksRequestIdMemory();
   }
 
   /** Polls the other nodes of this node's groups; to be called every second. */
@@ -156,7 +167,10 @@ public final class ReplicaDisks {
             .map(Report::space)
             .reduce(DeletionSpace.UNLIMITED, DeletionSpace::min),
         quorumBytes(groupId, voters, ownFreeBytes),
-        ownFreeBytes);
+        ownFreeBytes,
+        reports.values().stream()
+            .anyMatch(
+                report -> report.groups().contains(groupId) && report.lacksRequestIdMemory()));
   }
 
   /** The space of the emptiest followers that make a majority together with this node. */
@@ -197,6 +211,7 @@ public final class ReplicaDisks {
         DiskSpace.spaceForDeletions(
             status.getDiskFreeBytes(), status.getDiskTotalBytes(), groups.size()),
         status.getDiskFreeBytes() - DiskSpace.reserveBytes(status.getDiskTotalBytes()),
-        disk.data().freeBytes());
+        disk.data().freeBytes(),
+        status.getReplicasList().stream().anyMatch(ReplicaStatus::getLacksRequestIdMemory));
   }
 }

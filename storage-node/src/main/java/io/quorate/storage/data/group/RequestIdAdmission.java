@@ -9,6 +9,7 @@ import io.quorate.storage.platform.memory.RequestIdBudget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class RequestIdAdmission implements AutoCloseable {
   private final GroupStateMachine machine;
   private final RequestIdBudget budget;
   private final LongAdder rejections = new LongAdder();
+  private volatile BooleanSupplier peerLacksMemory = () -> false;
 
   // Guarded by this.
   private long chargedBytes;
@@ -59,12 +61,25 @@ public final class RequestIdAdmission implements AutoCloseable {
       return null;
     }
     DeduplicationTable.Size size = machine.requests().sizeOf(operation.tenantId());
-    return budget.admits(operation.tenantId(), size.ids(), size.indexBytes()) ? null : REJECTION;
+    boolean isAdmitted =
+        budget.admits(operation.tenantId(), size.ids(), size.indexBytes())
+            && (size.ids() < RequestIdBudget.GUARANTEED_IDS || !peerLacksMemory.getAsBoolean());
+    return isAdmitted ? null : REJECTION;
+  }
+
+  /** A follower must keep every id that its leader admits, so its memory limits the group too. */
+  public void limitByPeers(BooleanSupplier lacksMemory) {
+    peerLacksMemory = lacksMemory;
+  }
+
+  /** Whether this replica's node has no memory for the ids of busy tenants. */
+  public boolean lacksMemory() {
+    return !budget.hasShares();
   }
 
   /** Whether a move may copy more ids to this group. */
   public boolean admitsMove() {
-    return budget.admitsMove();
+    return budget.admitsMove() && !peerLacksMemory.getAsBoolean();
   }
 
   void countRejection() {

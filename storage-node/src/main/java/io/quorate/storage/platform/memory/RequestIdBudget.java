@@ -54,8 +54,12 @@ public final class RequestIdBudget {
       return used < limitBytes + limitBytes / 2;
     }
     long bytes = Math.max(bytesInGroup, bytesByTenant.getOrDefault(tenantId, 0L));
-    return bytes < SHARE_FACTOR * (limitBytes - used)
-        || (used < limitBytes + 3 * limitBytes / 8 && bytes < share());
+    return bytes < SHARE_FACTOR * (limitBytes - used) || (hasShares() && bytes < share());
+  }
+
+  /** Whether any tenant may exceed its guaranteed ids. */
+  public boolean hasShares() {
+    return usedBytes.get() < limitBytes + 3 * limitBytes / 8;
   }
 
   /** The dynamic threshold that would hold if no tenant were above it (max-min fairness). */

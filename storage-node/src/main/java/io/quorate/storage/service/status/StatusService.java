@@ -54,7 +54,14 @@ public record StatusService(
         NodeStatus.newBuilder()
             .setDiskFreeBytes(tightest.freeBytes())
             .setDiskTotalBytes(tightest.totalBytes());
-    replicas.serving().forEach(group -> status.addReplicasBuilder().setGroupId(group.groupId()));
+    replicas
+        .serving()
+        .forEach(
+            group ->
+                status
+                    .addReplicasBuilder()
+                    .setGroupId(group.groupId())
+                    .setLacksRequestIdMemory(group.requestIds().lacksMemory()));
     return status.build();
   }
 

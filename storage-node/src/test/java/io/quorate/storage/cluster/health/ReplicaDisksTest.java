@@ -23,6 +23,7 @@ final class ReplicaDisksTest {
   private final DiskSpace own = new DiskSpace(Path.of("data"), task -> {});
   private final Map<String, Long> freeMib =
       new HashMap<>(Map.of("n2", 900L, "n3", 900L, "n4", 900L));
+  private String withoutMemory = "";
   private final ReplicaDisks disks =
       new ReplicaDisks(
           "n1", new NodeDisks(own, Optional.empty()), ReplicaDisksTest::catalog, this::status);
@@ -45,7 +46,10 @@ final class ReplicaDisksTest {
         NodeStatus.newBuilder()
             .setDiskFreeBytes(freeMib.get(nodeId) * MIB)
             .setDiskTotalBytes(TOTAL);
-    status.addReplicasBuilder().setGroupId("g1");
+    status
+        .addReplicasBuilder()
+        .setGroupId("g1")
+        .setLacksRequestIdMemory(nodeId.equals(withoutMemory));
     return CompletableFuture.completedStage(status.build());
   }
 
@@ -77,6 +81,16 @@ final class ReplicaDisksTest {
     assertThat(isFullAfterSeconds(2)).isFalse();
     freeMib.remove("n3");
     assertThat(isFullAfterSeconds(7)).isTrue();
+  }
+
+  @Test
+  void anyReplicaWithoutMemoryLimitsRequestIdsUntilItHasSome() {
+    withoutMemory = "n4";
+    assertThat(isFullAfterSeconds(2)).isFalse();
+    assertThat(disks.lacksRequestIdMemory("g1")).isTrue();
+    withoutMemory = "";
+    assertThat(isFullAfterSeconds(2)).isFalse();
+    assertThat(disks.lacksRequestIdMemory("g1")).isFalse();
   }
 
   @Test

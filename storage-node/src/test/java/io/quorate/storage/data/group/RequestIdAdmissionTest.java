@@ -121,6 +121,18 @@ class RequestIdAdmissionTest {
   }
 
   @Test
+  void aFollowerWithoutMemoryLimitsOnlyTheBusyTenant() {
+    fixture.memory.requestIds().add(-fixture.memory.limitBytes() / 2);
+    assertThat(write(TENANT, -2)).isInstanceOf(Outcome.Written.class);
+
+    fixture.group.requestIds().limitByPeers(() -> true);
+
+    assertThat(Refusals.of(write(TENANT, -3)).code()).isEqualTo(ErrorCode.TOO_MANY_REQUESTS);
+    assertThat(write(OTHER, 0)).isInstanceOf(Outcome.Written.class);
+    assertThat(fixture.group.requestIds().admitsMove()).isFalse();
+  }
+
+  @Test
   void aMoveIsAbortedAQuarterAboveTheLimit() {
     MoveCall.Builder call = MoveCall.newBuilder();
     call.getCommandBuilder().getStageBuilder().addRequestsBuilder();
