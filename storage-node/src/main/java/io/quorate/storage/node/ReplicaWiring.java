@@ -308,8 +308,11 @@ final class ReplicaWiring implements ReplicaFactory {
    * open.
    */
   private void createLog(String groupId, List<String> voters, long joinedEpoch) {
-    if (!log.exists(groupId) && !directory.identity().replicas().containsKey(groupId)) {
-      log.create(groupId);
+    if (!directory.identity().replicas().containsKey(groupId)) {
+      if (!log.exists(groupId)) {
+        log.create(groupId);
+      }
+      raft.raiseTerm(groupId, directory.identity().deletedTerms().getOrDefault(groupId, 0L));
     }
     directory.recordReplica(groupId, voters, joinedEpoch);
   }
@@ -322,6 +325,7 @@ final class ReplicaWiring implements ReplicaFactory {
   /** The node identity is changed last, so a deletion that a crash interrupts is repeated. */
   @Override
   public void delete(String groupId) {
+    directory.recordDeletedTerm(groupId, log.termOf(groupId));
     log.destroy(groupId);
     process.storeLocation.deleteExternal(groupId);
     archives.delete(groupId);

@@ -13,6 +13,7 @@ import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.storage.platform.identity.DataDirectory;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.ByteArrayInputStream;
@@ -85,6 +86,29 @@ class ClusterMembersTest {
             assertThat(cluster.replica(dead, "g1").getRevision())
                 .isEqualTo(cluster.replica(cluster.leaderOf("g1"), "g1").getRevision()));
     assertThat(Files.exists(replica)).isTrue();
+  }
+
+  /** It would otherwise follow a leader that the deleted replica had helped to depose. */
+  @Test
+  void aReplicaThatIsAddedAgainStartsInTheTermOfTheDeletedOne() {
+    GroupRecord group = operator.group("g1");
+    String removed = follower(group);
+    String spare = spare(group);
+    long term = cluster.replica(removed, "g1").getTerm();
+    assertSucceeds(replace(group, removed, spare));
+    Path data = cluster.directoryOf(removed);
+    TestCluster.eventually(
+        30_000, "deletion", () -> assertThat(data.resolve("groups/g1")).doesNotExist());
+    cluster.stop(removed);
+    try (DataDirectory stopped = DataDirectory.open(data, removed, "dev")) {
+      assertThat(stopped.identity().deletedTerms().get("g1")).isGreaterThanOrEqualTo(term);
+      stopped.recordDeletedTerm("g1", 500);
+    }
+    cluster.start(removed);
+
+    assertSucceeds(replace(operator.group("g1"), spare, removed));
+
+    assertThat(cluster.replica(cluster.leaderOf("g1"), "g1").getTerm()).isGreaterThan(500);
   }
 
   @Test

@@ -110,6 +110,13 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Durably records the term of a replica that is about to be deleted. It never falls. */
+  public synchronized void recordDeletedTerm(String groupId, long term) {
+    if (term > identity.deletedTerms().getOrDefault(groupId, 0L)) {
+      store(identity.withDeletedTerm(groupId, term));
+    }
+  }
+
   /** Durably records that a replica is completely deleted. */
   public synchronized void forgetReplica(String groupId) {
     if (identity.replicas().containsKey(groupId)) {

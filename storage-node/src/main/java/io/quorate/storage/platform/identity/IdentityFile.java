@@ -122,11 +122,16 @@ final class IdentityFile {
             .put("peers", new JsonObject(new TreeMap<String, Object>(identity.peers())))
             .put("addresses", new JsonObject(new TreeMap<String, Object>(identity.addresses())))
             .put("left_epoch", identity.leftEpoch());
-    return identity.removedGroups().isEmpty()
-        ? json
-        : json.put(
-            "removed_groups",
-            new JsonObject(new TreeMap<String, Object>(identity.removedGroups())));
+    putUnlessEmpty(json, "removed_groups", identity.removedGroups());
+    putUnlessEmpty(json, "deleted_terms", identity.deletedTerms());
+    return json;
+  }
+
+  private static void putUnlessEmpty(
+      JsonObject json, String name, SortedMap<String, Long> numbers) {
+    if (!numbers.isEmpty()) {
+      json.put(name, new JsonObject(new TreeMap<String, Object>(numbers)));
+    }
   }
 
   NodeIdentity decode(JsonObject json) {
@@ -146,17 +151,18 @@ final class IdentityFile {
         text(json.getValue("cluster_name")),
         text(json.getValue("cluster_id")),
         replicas,
-        epochs(json.getJsonObject("joined", new JsonObject())),
+        numbers(json.getJsonObject("joined", new JsonObject())),
         texts(json.getJsonObject("peers")),
         texts(json.getJsonObject("addresses", new JsonObject())),
         json.getLong("left_epoch", 0L),
-        epochs(json.getJsonObject("removed_groups", new JsonObject())));
+        numbers(json.getJsonObject("removed_groups", new JsonObject())),
+        numbers(json.getJsonObject("deleted_terms", new JsonObject())));
   }
 
-  private static SortedMap<String, Long> epochs(JsonObject json) {
-    SortedMap<String, Long> epochs = new TreeMap<>();
-    json.fieldNames().forEach(group -> epochs.put(group, json.getLong(group)));
-    return epochs;
+  private static SortedMap<String, Long> numbers(JsonObject json) {
+    SortedMap<String, Long> numbers = new TreeMap<>();
+    json.fieldNames().forEach(group -> numbers.put(group, json.getLong(group)));
+    return numbers;
   }
 
   private static SortedMap<String, String> texts(JsonObject json) {

@@ -25,6 +25,8 @@ import java.util.UUID;
  *     group; 0: none was
  * @param removedGroups the groups that were removed last, each with the epoch of a catalog that
  *     said so. A recovered catalog may have lost that
+ * @param deletedTerms the last Raft term of each replica that was deleted here. The group's next
+ *     replica starts in it, and so follows no leader that the deleted one knew to be deposed
  */
 public record NodeIdentity(
     String nodeId,
@@ -36,7 +38,8 @@ public record NodeIdentity(
     SortedMap<String, String> peers,
     SortedMap<String, String> addresses,
     long leftEpoch,
-    SortedMap<String, Long> removedGroups) {
+    SortedMap<String, Long> removedGroups,
+    SortedMap<String, Long> deletedTerms) {
   /** A recovered catalog is not expected to lack more removals. */
   private static final int KEPT_REMOVALS = 100;
 
@@ -46,6 +49,7 @@ public record NodeIdentity(
     peers = new TreeMap<>(peers);
     addresses = new TreeMap<>(addresses);
     removedGroups = new TreeMap<>(removedGroups);
+    deletedTerms = new TreeMap<>(deletedTerms);
   }
 
   static NodeIdentity fresh(String nodeId, String clusterName) {
@@ -60,6 +64,7 @@ public record NodeIdentity(
         new TreeMap<>(),
         new TreeMap<>(),
         0,
+        new TreeMap<>(),
         new TreeMap<>());
   }
 
@@ -82,6 +87,12 @@ public record NodeIdentity(
     return next;
   }
 
+  NodeIdentity withDeletedTerm(String groupId, long term) {
+    NodeIdentity next = withLeftEpoch(leftEpoch);
+    next.deletedTerms.put(groupId, term);
+    return next;
+  }
+
   NodeIdentity withLeftEpoch(long epoch) {
     return new NodeIdentity(
         nodeId,
@@ -93,7 +104,8 @@ public record NodeIdentity(
         peers,
         addresses,
         epoch,
-        removedGroups);
+        removedGroups,
+        deletedTerms);
   }
 
   /** Adds a catalog's removals, and drops those of groups that it has put to use again. */
@@ -111,6 +123,7 @@ public record NodeIdentity(
                     && !last.contains(one.getKey())
                     && !lost.containsKey(one.getKey()));
     last.forEach(groupId -> next.removedGroups.putIfAbsent(groupId, view.getEpoch()));
+    last.forEach(next.deletedTerms::remove);
     return next;
   }
 
@@ -193,6 +206,7 @@ public record NodeIdentity(
         knownPeers,
         knownAddresses,
         leftEpoch,
-        removedGroups);
+        removedGroups,
+        deletedTerms);
   }
 }

@@ -33,6 +33,7 @@ final class FoundingRuleTest {
           new TreeMap<>(),
           new TreeMap<>(),
           0,
+          new TreeMap<>(),
           new TreeMap<>());
 
   @Test

@@ -23,6 +23,7 @@ class NodeFindingsTest {
           new TreeMap<>(),
           new TreeMap<>(),
           0,
+          new TreeMap<>(),
           new TreeMap<>());
 
   /** The file system of /proc has no space, so its reserve is the least one, 16 MiB. */

@@ -98,6 +98,7 @@ class PeerIdentitiesTest {
         new TreeMap<>(peers),
         new TreeMap<>(),
         0,
+        new TreeMap<>(),
         new TreeMap<>());
   }
 }

@@ -196,6 +196,17 @@ public final class JRaftEngine implements AutoCloseable {
     }
   }
 
+  /**
+   * Durably raises the term of a replica that is not open. The replica votes for nobody else in
+   * that term, because a deleted one may have voted in it.
+   */
+  public void raiseTerm(String groupId, long term) {
+    if (term > sharedLog.termOf(groupId)) {
+      var unused =
+          new JRaftVoteStorage(sharedLog.openGroup(groupId)).setTermAndVotedFor(term, self);
+    }
+  }
+
   private RaftReplica start(
       String groupId, List<Member> initialMembers, StateMachine machine, Path directory) {
     Configuration initial = configuration(initialMembers);
@@ -276,10 +287,10 @@ public final class JRaftEngine implements AutoCloseable {
     return replica;
   }
 
-  /** Runs an {@link EntryScrub} of a replica, and returns whether it found damage. */
+  /** Checks and repairs a replica's entries and join position; returns whether it found damage. */
   public boolean scrubEntries(String groupId, IntConsumer pace) {
     JRaftReplica replica = replicas.get(groupId);
-    return replica != null && replica.entryScrub().run(pace);
+    return replica != null && replica.scrub(pace);
   }
 
   private void lookLater(Runnable look) {

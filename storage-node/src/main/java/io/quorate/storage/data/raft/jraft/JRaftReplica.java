@@ -27,6 +27,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -454,8 +455,9 @@ final class JRaftReplica implements RaftReplica {
     return machine.isSnapshotIntact();
   }
 
-  EntryScrub entryScrub() {
-    return new EntryScrub(node, log, closed::get);
+  boolean scrub(IntConsumer pace) {
+    boolean hadDamagedPosition = node.voting().restoreJoinPosition();
+    return new EntryScrub(node, log, closed::get).run(pace) || hadDamagedPosition;
   }
 
   /** Periodic upkeep, called by the engine's timer. */

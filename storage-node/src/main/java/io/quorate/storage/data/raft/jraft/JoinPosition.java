@@ -76,6 +76,16 @@ final class JoinPosition {
     }
   }
 
+  /** Rewrites the file if it differs from the position, and returns whether it did. */
+  synchronized boolean restore() throws IOException {
+    byte[] bytes = encode(position);
+    if (position.equals(new LogId()) || DurableFiles.holds(directory.resolve(FILE), bytes)) {
+      return false;
+    }
+    DurableFiles.replace(directory.resolve(FILE), ByteBuffer.wrap(bytes));
+    return true;
+  }
+
   synchronized void delete() throws IOException {
     if (Files.deleteIfExists(directory.resolve(FILE))) {
       DurableFiles.syncDirectory(directory);

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.locks.Lock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,18 @@ final class VotingRules {
       } else {
         hasJoined = true;
       }
+    } finally {
+      readLock.unlock();
+    }
+  }
+
+  /** Rewrites the join position's file if it is damaged, and returns whether it was. */
+  boolean restoreJoinPosition() {
+    readLock.lock();
+    try {
+      return node.getNodeState().isActive() && joined.restore();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the join position was not rewritten", e);
     } finally {
       readLock.unlock();
     }

@@ -121,6 +121,12 @@ public final class SharedLog implements AutoCloseable {
     return watermarks.find(groupId) != null || log.find(groupId) != null;
   }
 
+  /** The newest term that can be read from a group's log, even a damaged one; 0 without one. */
+  public synchronized long termOf(String groupId) {
+    GroupIndex group = log.find(groupId);
+    return group == null ? 0 : group.vote().term();
+  }
+
   /** The damage found so far, for health checks. */
   public synchronized List<LogDamage> damages() {
     return new ArrayList<>(damages.values());

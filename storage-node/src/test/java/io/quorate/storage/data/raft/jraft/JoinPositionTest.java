@@ -63,6 +63,18 @@ class JoinPositionTest {
     assertThatIOException().isThrownBy(() -> read(nextVersion));
   }
 
+  @Test
+  void aFileThatIsDamagedAfterItWasReadIsRestored() throws IOException {
+    assertThat(JoinPosition.read(directory).restore()).isFalse();
+    JoinPosition joined = read(GOLDEN);
+    assertThat(joined.restore()).isFalse();
+    Files.write(directory.resolve(JoinPosition.FILE), new byte[GOLDEN.length]);
+
+    assertThat(joined.restore()).isTrue();
+
+    assertThat(directory.resolve(JoinPosition.FILE)).hasBinaryContent(GOLDEN);
+  }
+
   private JoinPosition read(byte[] bytes) throws IOException {
     Files.write(directory.resolve(JoinPosition.FILE), bytes);
     return JoinPosition.read(directory);
