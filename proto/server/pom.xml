@@ -43,6 +43,12 @@
       <artifactId>caffeine</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Likewise: the signatures of tokens. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-auth-jwt</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Likewise: password hashes. -->
     <dependency>
       <groupId>com.password4j</groupId>

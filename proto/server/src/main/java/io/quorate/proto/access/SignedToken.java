@@ -7,11 +7,8 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.PublicKey;
-import java.security.Signature;
-import java.security.SignatureException;
+import java.security.interfaces.RSAPublicKey;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -21,24 +18,20 @@ import java.util.Optional;
  *
  * <p>JWT libraries choose key and algorithm by the token's header, and accept several encodings of
  * one token. Here the caller chooses both (RFC 8725), segments must be canonical base64url, and
- * duplicate JSON members are rejected, since parsers differ in which one wins. The remaining
- * cryptography is one JDK call. Immutable.
+ * duplicate JSON members are rejected, since parsers differ in which one wins. A {@link
+ * SignatureCheck} then verifies the signature. Immutable.
  */
 public record SignedToken(
-    Map<String, Object> header, Map<String, Object> claims, byte[] signed, byte[] signature) {
+    Map<String, Object> header, Map<String, Object> claims, String text, int signatureBytes) {
+  private static final int ES256_BYTES = 64;
+
   private static final JsonFactory STRICT =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   /** Signature algorithms, by their names in headers. */
   public enum Algorithm {
-    RS256("SHA256withRSA"),
-    ES256("SHA256withECDSAinP1363Format");
-
-    private final String jdkName;
-
-    Algorithm(String jdkName) {
-      this.jdkName = jdkName;
-    }
+    RS256,
+    ES256
   }
 
   /**
@@ -52,9 +45,8 @@ public record SignedToken(
       return Optional.empty();
     }
     try {
-      byte[] signed = text.substring(0, text.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII);
       return Optional.of(
-          new SignedToken(json(segments[0]), json(segments[1]), signed, bytes(segments[2])));
+          new SignedToken(json(segments[0]), json(segments[1]), text, bytes(segments[2]).length));
     } catch (IllegalArgumentException | DecodeException | IOException malformed) {
       return Optional.empty(); // untrusted input: rejecting it is enough
     }
@@ -78,18 +70,19 @@ public record SignedToken(
 
   /** Whether the token names this algorithm, and was signed with it by the key's owner. */
   public boolean isSignedBy(PublicKey key, Algorithm algorithm) {
-    if (!algorithm.name().equals(header.get("alg"))) {
-      return false;
-    }
-    try {
-      Signature check = Signature.getInstance(algorithm.jdkName);
-      check.initVerify(key);
-      check.update(signed);
-      return check.verify(signature);
-    } catch (SignatureException malformed) {
-      return false; // the signature's length does not match the key
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK can't verify " + algorithm, e);
-    }
+    return algorithm.name().equals(header.get("alg"))
+        && signatureBytes == signatureBytesOf(key)
+        && new SignatureCheck(key, algorithm).passes(text);
+  }
+
+  /** vertx-auth-jwt would also accept a shortened signature, and one in DER. */
+  private static int signatureBytesOf(PublicKey key) {
+    return key instanceof RSAPublicKey rsa ? (rsa.getModulus().bitLength() + 7) / 8 : ES256_BYTES;
+  }
+
+  /** Omits the token, which is a credential. */
+  @Override
+  public String toString() {
+    return "SignedToken" + header;
   }
 }
