@@ -1,4 +1,6 @@
 import re
+import subprocess
+import sys
 from importlib.metadata import version
 from pathlib import Path
 from xml.etree import ElementTree
@@ -16,6 +18,14 @@ def test_the_tutorial_prints_what_it_says(quorate_tenant, capsys, monkeypatch):
     code = "".join(re.findall(r"```python\n(.*?)```", tutorial, re.DOTALL))
     exec(code, {})
     assert capsys.readouterr().out.splitlines() == re.findall(r"# prints (.*)", code) != []
+
+
+def test_generated_grpc_stubs_can_be_imported_beside_the_library(tmp_path):
+    stubs = tmp_path / "quorate" / "v1"
+    stubs.mkdir(parents=True)
+    (stubs / "kv_pb2.py").touch()
+    code = "import quorate.v1.kv_pb2; from quorate import Client"
+    subprocess.run([sys.executable, "-c", code], cwd=tmp_path, check=True)
 
 
 def test_the_library_has_the_version_of_the_product():

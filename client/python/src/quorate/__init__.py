@@ -1,5 +1,7 @@
 """A client of the Quorate key-value store. The guide is docs/using/PYTHON.md."""
 
+import pkgutil
+
 from . import compare, op
 from ._client import Client
 from ._draft import Difference, Update
@@ -21,6 +23,9 @@ from ._records import Change, Record, WatchEvent, WriteResult
 from ._scan import Scan
 from ._transaction import Comparison, Operation, Rows, TransactionResult
 from ._watch import Watch
+
+# The stubs that protoc generates for gRPC are in quorate.v1, in another directory.
+__path__ = pkgutil.extend_path(__path__, __name__)
 
 __all__ = [
     "AuthenticationError",
