@@ -289,7 +289,7 @@ public final class BackupCommand extends CommandGroup {
       name = "schedule",
       header = "Schedule backups of a tenant or group; omitted options are unchanged.",
       description = {
-        "To back up the whole cluster, give \"system\" as TENANT.",
+        "To back up the whole cluster, give --cluster.",
         "The cron expression has five fields: minute, hour, day of month, month and day of week.",
         "A backup that was missed while the cluster was down runs when it is up again."
       },

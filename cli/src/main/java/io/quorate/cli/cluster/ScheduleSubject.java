@@ -9,11 +9,12 @@ import io.quorate.client.admin.BackupRequests.UnscheduleGroupBackups;
 import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.proto.access.Principal;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that select a backup schedule: a tenant or a group. */
+/** The arguments that select a backup schedule: a tenant, a group or the cluster. */
 final class ScheduleSubject {
   @Parameters(paramLabel = "TENANT", arity = "0..1", description = "The tenant's name.")
   @Nullable String tenant;
@@ -24,10 +25,14 @@ final class ScheduleSubject {
       description = "A Raft group, instead of a tenant.")
   @Nullable String group;
 
+  @Option(names = "--cluster", description = "The whole cluster, instead of a tenant.")
+  boolean isCluster;
+
   /** The tenant under which the schedule is listed. */
   String tenant() {
     UsageChecks.check(
-        (tenant == null) != (group == null), "name either a TENANT, or a group with --group");
+        Stream.of(tenant != null, group != null, isCluster).filter(given -> given).count() == 1,
+        "name either a TENANT, a group with --group, or the whole cluster with --cluster");
     return Objects.requireNonNullElse(tenant, Principal.SYSTEM_TENANT);
   }
 
