@@ -437,3 +437,30 @@ tests:
             exp_annotations:
               summary: 'API keys that expire soon: 2'
               runbook: docs/using/TENANTS.md#an-api-key-expires
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_group_leader_changes_total{instance="n1", group="g1", cause="election"}', values: '0 1 1 2 2 3x10'}
+      - {series: 'quorate_group_leader_changes_total{instance="n2", group="g1", cause="election"}', values: '0 0 1 1 2x11'}
+      - {series: 'quorate_group_leader_changes_total{instance="n1", group="g2", cause="election"}', values: '0 1x14'}
+      - {series: 'quorate_group_leader_changes_total{instance="n1", group="g2", cause="transfer"}', values: '0+1x15'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: QuorateFrequentElections
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g1}
+            exp_annotations:
+              summary: 'Raft group g1 keeps losing its leader'
+              runbook: docs/operating/OPERATIONS.md#elections-are-frequent
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_snapshot_log_bytes{instance="n1"}', values: '67108864x20'}
+      - {series: 'quorate_group_log_bytes{instance="n1", group="g1"}', values: '3221225472x20'}
+      - {series: 'quorate_group_log_bytes{instance="n1", group="g2"}', values: '1073741824x20'}
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: QuorateLogLarge
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1, group: g1}
+            exp_annotations:
+              summary: 'The Raft log of g1 on n1 has 3GiB'
+              runbook: docs/operating/OPERATIONS.md#a-log-is-large

@@ -51,6 +51,22 @@ groups:
         annotations:
           summary: 'Raft group {{ $labels.group }} serves neither reads nor writes'
           runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
+      - alert: QuorateFrequentElections
+        # Transfers of leadership don't count, so a rolling restart raises no alert.
+        expr: 'sum by (cluster, namespace, group) (increase(quorate_group_leader_changes_total{cause="election"}[15m])) > 3.5'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Raft group {{ $labels.group }} keeps losing its leader'
+          runbook: docs/operating/OPERATIONS.md#elections-are-frequent
+      - alert: QuorateLogLarge
+        # The log of a large group can reach 16 times the setting, because it is kept back to the previous snapshot.
+        expr: 'quorate_group_log_bytes > ignoring (group) group_left 32 * quorate_snapshot_log_bytes'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The Raft log of {{ $labels.group }} on {{ $labels.instance }} has {{ $value | humanize1024 }}B'
+          runbook: docs/operating/OPERATIONS.md#a-log-is-large
       - alert: QuorateLinkBroken
         expr: 'quorate_broken_links > 0'
         for: 1m

@@ -3,6 +3,7 @@
 
 import { curl, options } from '../api/commands.js';
 import { plainAction, priorityField } from '../components/actions.js';
+import { list } from '../components/format.js';
 
 /** @typedef {import('../components/change.js').Action} Action */
 
@@ -176,6 +177,53 @@ export function drainAction(node) {
     ),
     word: node,
   };
+}
+
+/** @param {string} node @returns {Action} */
+export function rejoinAction(node) {
+  return {
+    ...copyAction(
+      `Rejoin ${node} with its new disk`,
+      `${node} has rejoined`,
+      'POST',
+      `${nodePath(node)}:rejoin`,
+      {},
+      `rejoin ${node}`,
+    ),
+    word: node,
+  };
+}
+
+/** @param {string} node @returns {Action} */
+export function endDrainAction(node) {
+  return {
+    ...action(
+      `Use ${node} again`,
+      `${node} is no longer drained`,
+      'PATCH',
+      nodePath(node),
+      { maintenance: false },
+      `maintenance ${node} --end`,
+    ),
+    effect: 'The autopilot may give it replicas again.',
+  };
+}
+
+/** @param {string} group @returns {Action} */
+export function truncateLogAction(group) {
+  return plainAction(
+    `Truncate the Raft logs of ${group}`,
+    'One after the other, its members create a snapshot, and drop the log entries that it has. Tenants can still undo their changes.',
+    'POST',
+    `/admin/v1/groups/${group}/log:truncate`,
+    `snapshot truncate-log ${group}`,
+    {
+      act: 'Truncate the logs',
+      body: {},
+      done: (/** @type {Api['TruncatedLogs']} */ { items, skipped }) =>
+        `Logs truncated on ${list(items.map((log) => log.node_id))}${skipped.length > 0 ? `, but not on ${list(skipped)}` : ''}`,
+    },
+  );
 }
 
 /** @param {string} node @returns {Action} */

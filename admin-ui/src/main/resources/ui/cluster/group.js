@@ -195,6 +195,7 @@ class GroupPage extends LitElement {
 
 /** @param {Group} group */
 function facts(group) {
+  const { snapshots } = group;
   const detail = (/** @type {string} */ text) => (group.term > 0 ? html`<small class="sub">${text}</small>` : nothing);
   const snapshot = (/** @type {number} */ index) => (index ? `index ${count(index)}` : 'none');
   /** @type {[string, unknown][]} */
@@ -211,7 +212,12 @@ function facts(group) {
         `index ${count(group.log_first_index)} to ${count(group.log_last_index)}`,
       )}`,
     ],
-    ['Latest snapshot', reported(group, group.snapshot_index, snapshot)],
+    [
+      'Latest snapshot',
+      snapshots
+        ? html`${snapshot(snapshots.newest_index)}${detail(`${count(snapshots.entries_since)} entries since`)}`
+        : reported(group, group.snapshot_index, snapshot),
+    ],
   ];
   return tiles(pairs);
 }

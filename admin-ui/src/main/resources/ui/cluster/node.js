@@ -8,7 +8,7 @@ import { bytes, count, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, crumbs, face, findingList, table, tiles } from '../components/parts.js';
 import { progressBar } from '../components/progress.js';
-import { drainAction, maintenanceAction, removeNodeAction } from './actions.js';
+import { drainAction, endDrainAction, maintenanceAction, rejoinAction, removeNodeAction } from './actions.js';
 import { OutagePage, hosted } from './nodes.js';
 import '../charts/charts.js';
 
@@ -34,12 +34,13 @@ class NodePage extends OutagePage {
     const isDown = this.downNodes(overview).includes(node);
     const findings = isDown ? node.findings.filter(({ code }) => code !== 'node_unreachable') : node.findings;
     const job = overview.jobs.find((one) => one.target === `node/${node.node_id}`);
+    const hasNewDirectory = node.findings.some(({ code }) => code.startsWith('data_directory_'));
     return html` ${crumbs([[`${ROOT}/ui/nodes`, 'Nodes']], node.node_id)}
       <div class="title">
         <h1>${node.node_id}</h1>
         ${badge(node.state)}${
           node.maintenance ? html`<span class="badge off">${icon('pause')}Maintenance</span>` : nothing
-        }
+        }${node.drained ? badge('drained') : nothing}
       </div>
       ${isDown ? this.outage(overview, node) : nothing} ${facts(node)} ${this.notices()}
       <div role="status">
@@ -64,6 +65,18 @@ class NodePage extends OutagePage {
           ? html`<section aria-labelledby="actions">
               <h2 id="actions">Maintenance</h2>
               <div class="maker">
+                ${
+                  hasNewDirectory && !job
+                    ? html`<button class="primary" @click=${() => this.open(rejoinAction(node.node_id))}>
+                        Rejoin with its new disk…
+                      </button>`
+                    : nothing
+                }
+                ${
+                  node.drained && !node.maintenance
+                    ? html`<button @click=${() => this.open(endDrainAction(node.node_id))}>Use it again…</button>`
+                    : nothing
+                }
                 <button @click=${() => this.open(maintenanceAction(node.node_id, !node.maintenance))}>
                   ${node.maintenance ? 'End maintenance…' : 'Begin maintenance…'}
                 </button>

@@ -28,7 +28,12 @@ function nodeTable(nodes) {
     'nodes',
     [
       ['Node', (node) => html`<a href="${ROOT}/ui/nodes/${node.node_id}">${node.node_id}</a>`],
-      ['State', (node) => html`${badge(node.state)} ${node.maintenance ? badge('maintenance') : nothing}`],
+      [
+        'State',
+        (node) =>
+          html`${badge(node.state)} ${node.maintenance ? badge('maintenance') : nothing}
+          ${node.drained ? badge('drained') : nothing}`,
+      ],
       ['Zone', (node) => node.zone || '–'],
       ['Address', (node) => html`<code>${node.address}</code>`, 'whole'],
       ['Version', (node) => node.version || '–'],

@@ -9,7 +9,7 @@ import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
 import { asCommands, table } from '../components/parts.js';
 import { rowMenu } from '../components/row-menu.js';
-import { snapshotCommands } from './actions.js';
+import { snapshotCommands, truncateLogAction } from './actions.js';
 import { snapshotActions } from './snapshot-actions.js';
 
 /** @typedef {Api['Group']} Group */
@@ -120,9 +120,14 @@ class Snapshots extends Page {
           )}
         </select>
       </label>
-      <button ?disabled=${this.busy} @click=${() => this.create(node)}>
+      <button aria-disabled=${this.busy} @click=${() => this.busy || this.create(node)}>
         ${icon('camera')}${this.busy ? 'Creating…' : 'Create snapshot'}
       </button>
+      ${
+        this.session.mayOperate()
+          ? html`<button @click=${() => this.open(truncateLogAction(this.group.group_id))}>Truncate the logs…</button>`
+          : nothing
+      }
     </div>`;
   }
 

@@ -116,11 +116,12 @@ function card(node, replicas, isDense) {
 }
 
 /** Nothing for a node that is simply up. @param {Node} node */
-function nodeState({ state, maintenance, findings }) {
+function nodeState({ state, maintenance, drained, findings }) {
   if (state !== 'up') return badge(state);
   if (findings.length > 0)
     return badge(findings.some(({ code }) => code.startsWith('disk_')) ? 'low_disk' : 'degraded');
-  return maintenance ? badge('maintenance') : nothing;
+  if (maintenance) return badge('maintenance');
+  return drained ? badge('drained') : nothing;
 }
 
 /** @param {Replica} replica */

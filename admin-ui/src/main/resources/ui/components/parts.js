@@ -19,6 +19,7 @@ const STATES = {
   failed: { tone: 'bad', icon: 'stop', words: 'Failed' },
   starting: { tone: 'warn', icon: 'clock', words: 'Starting' },
   maintenance: { tone: 'off', icon: 'pause', words: 'Maintenance' },
+  drained: { tone: 'off', icon: 'pause', words: 'Drained' },
   low_disk: { tone: 'warn', icon: 'warn', words: 'Low disk' },
   missing: { tone: 'bad', icon: 'stop', words: 'Missing' },
   running: { tone: 'warn', icon: 'clock', words: 'Running' },

@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Colours;
@@ -47,6 +48,8 @@ import picocli.CommandLine.Parameters;
       DrainCommand.Decommission.class,
       AddGroupCommand.class,
       MoveCommand.OfGroup.class,
+      RejoinCommand.class,
+      VotersCommand.class,
       RepairCommand.class,
       RecoverCommand.class,
       ScrubCommand.class,
@@ -78,6 +81,10 @@ public final class ClusterCommand extends CommandGroup {
   int health(@Mixin ResultOptions options) {
     Health health = options.admin().health();
     options.print(health, this::text);
+    return exitCode(health);
+  }
+
+  static int exitCode(Health health) {
     return switch (health.state()) {
       case "healthy" -> ExitCode.OK;
       case "degraded" -> ExitCode.DEGRADED;
@@ -93,10 +100,16 @@ public final class ClusterCommand extends CommandGroup {
     options.print(nodeTable(), options.admin().nodes());
   }
 
+  static String state(NodeInfo node) {
+    return node.state()
+        + (node.maintenance() ? ", maintenance" : "")
+        + (node.drained() ? ", drained" : "");
+  }
+
   static Table<NodeInfo> nodeTable() {
     return Table.of(NodeInfo.class)
         .text("NODE", NodeInfo::nodeId)
-        .text("STATE", node -> node.state() + (node.maintenance() ? ", maintenance" : ""))
+        .text("STATE", ClusterCommand::state)
         .text("ADDRESS", NodeInfo::address)
         .text("VERSION", ifReachable(NodeInfo::version))
         .number("LEADERS", ifReachable(NodeInfo::leaders))
@@ -295,7 +308,8 @@ public final class ClusterCommand extends CommandGroup {
   void maintenance(
       @Mixin GatewayOptions options,
       @Parameters(paramLabel = "NODE", description = "The node.") String node,
-      @Option(names = "--end", description = "End the maintenance.") boolean end) {
+      @Option(names = "--end", description = "End the maintenance, and also a drain.")
+          boolean end) {
     var unused = options.admin().call(new UpdateNode(node, !end));
   }
 
@@ -347,7 +361,7 @@ public final class ClusterCommand extends CommandGroup {
         + (member.copiedBytes() == null
             ? ""
             : "\ncopied        " + Units.bytes(member.copiedBytes()))
-        + text(member.findings());
+        + text(shell, member.findings());
   }
 
   private String text(ClusterInfo cluster) {
@@ -388,10 +402,12 @@ public final class ClusterCommand extends CommandGroup {
   }
 
   private String text(Health health) {
-    return Colours.state(shell, health.state()) + text(health.findings()) + text(health.notices());
+    return Colours.state(shell, health.state())
+        + text(shell, health.findings())
+        + text(shell, health.notices());
   }
 
-  private String text(List<Finding> findings) {
+  static String text(Shell shell, List<Finding> findings) {
     StringBuilder text = new StringBuilder();
     for (Finding finding : findings) {
       text.append("\n\n")

@@ -28,6 +28,7 @@ abstract class DrainCommand extends MembershipCommand {
   @Nullable List<String> groups;
 
   @Mixin PriorityOption priority = new PriorityOption();
+  @Mixin BackupFirst backup = new BackupFirst();
 
   /** Null: the gateway chooses a node for each group. */
   @Nullable String replacement() {
@@ -41,6 +42,16 @@ abstract class DrainCommand extends MembershipCommand {
   }
 
   @Override
+  boolean backsUpFirst() {
+    return backup.isRequested;
+  }
+
+  @Override
+  boolean removesReplicas(MembershipPlan plan) {
+    return true;
+  }
+
+  @Override
   String word() {
     return node;
   }
@@ -50,7 +61,8 @@ abstract class DrainCommand extends MembershipCommand {
       header = "Move all replicas of a node to other nodes.",
       description = {
         "Each replica moves to a node with few replicas, in a zone that its group does not use. The",
-        "drained node need not be up. Remove it afterwards: quorate cluster remove-node NODE"
+        "drained node need not be up. The autopilot then leaves it empty, until you end that with",
+        "quorate cluster maintenance NODE --end. To remove it: quorate cluster remove-node NODE"
       },
       footer = {"  quorate cluster drain n3 --dry-run", "  quorate cluster drain n3"})
   static final class Drain extends DrainCommand {}

@@ -6,6 +6,7 @@ import io.quorate.client.admin.MemberRequests.DemoteMember;
 import io.quorate.client.admin.MemberRequests.PromoteMember;
 import io.quorate.client.admin.MemberRequests.RemoveMember;
 import io.quorate.client.admin.MembershipPlan;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,10 +15,10 @@ import picocli.CommandLine.Parameters;
 
 /** A membership change of one node in one group. */
 abstract class MemberCommand extends MembershipCommand {
-  @Parameters(paramLabel = "GROUP", description = "The group, such as g1.")
+  @Parameters(index = "0", paramLabel = "GROUP", description = "The group, such as g1.")
   String group;
 
-  @Parameters(paramLabel = "NODE", description = "The node, such as n4.")
+  @Parameters(index = "1", paramLabel = "NODE", description = "The node, such as n4.")
   String node;
 
   @Override
@@ -27,18 +28,25 @@ abstract class MemberCommand extends MembershipCommand {
 
   @Command(
       name = "add",
-      header = "Add a node to a group.",
+      header = "Add nodes to a group.",
       description = "A voter copies the group's state before it counts for the quorum.",
-      footer = {"  quorate cluster add g1 n4", "  quorate cluster add g1 n4 --learner"})
+      footer = {"  quorate cluster add g1 n4 n5", "  quorate cluster add g1 n4 --learner"})
   static final class Add extends MemberCommand {
-    @Option(names = "--learner", description = "Add it without a vote.")
+    @Parameters(
+        paramLabel = "MORE",
+        arity = "0..*",
+        index = "2..*",
+        description = "Further nodes to add.")
+    @Nullable List<String> more;
+
+    @Option(names = "--learner", description = "Add them without a vote.")
     boolean learner;
 
     @Mixin PriorityOption priority = new PriorityOption();
 
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new AddMember(group, node, learner, planOnly, planId, priority.name);
+      return new AddMember(group, node, learner, planOnly, planId, priority.name, more);
     }
   }
 
@@ -48,6 +56,18 @@ abstract class MemberCommand extends MembershipCommand {
       description = "The node deletes its replica of the group.",
       footer = "  quorate cluster remove g1 n4")
   static final class Remove extends MemberCommand {
+    @Mixin BackupFirst backup = new BackupFirst();
+
+    @Override
+    boolean backsUpFirst() {
+      return backup.isRequested;
+    }
+
+    @Override
+    boolean removesReplicas(MembershipPlan plan) {
+      return true;
+    }
+
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
       return new RemoveMember(group, node, planOnly, planId);

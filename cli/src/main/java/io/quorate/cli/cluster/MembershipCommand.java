@@ -43,6 +43,19 @@ abstract class MembershipCommand extends ResultCommand {
   /** Called with the plan after it is shown and before it is confirmed. */
   void shown(MembershipPlan plan) {}
 
+  boolean hasWork(MembershipPlan plan) {
+    return !plan.groups().isEmpty();
+  }
+
+  boolean backsUpFirst() {
+    return false;
+  }
+
+  /** Whether the plan deletes copies of data, so that the last backup matters. */
+  boolean removesReplicas(MembershipPlan plan) {
+    return false;
+  }
+
   String emptyPlanText() {
     return "there is nothing to change";
   }
@@ -56,15 +69,20 @@ abstract class MembershipCommand extends ResultCommand {
     MembershipPlan plan = admin.call(request(true, null));
     if (dryRun) {
       print(plan, this::summary);
+      nameLastBackup(admin, plan);
       return ExitCode.OK;
     }
     shell.say(summary(plan));
+    nameLastBackup(admin, plan);
     shown(plan);
-    if (plan.groups().isEmpty()) {
+    if (!hasWork(plan)) {
       confirmEmptyPlan();
       return ExitCode.OK;
     }
     confirmation.ask(shell, warning(), word());
+    if (backsUpFirst()) {
+      BackupFirst.run(shell, admin);
+    }
     MembershipPlan begun = admin.call(request(false, plan.planId()));
     JobInfo job = begun.job();
     if (job == null) {
@@ -72,6 +90,12 @@ abstract class MembershipCommand extends ResultCommand {
       return ExitCode.OK;
     }
     return new JobWait(shell, admin).report(this, JobCommand.table(), job, waitOption.waits);
+  }
+
+  private void nameLastBackup(Admin admin, MembershipPlan plan) {
+    if (removesReplicas(plan) && hasWork(plan)) {
+      shell.say("last backup of the cluster: " + LastBackup.ofCluster(admin).text());
+    }
   }
 
   private String summary(MembershipPlan plan) {

@@ -1,6 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
@@ -12,13 +13,18 @@ import io.quorate.client.admin.GroupRequests.CreateSnapshot;
 import io.quorate.client.admin.GroupRequests.DeleteSnapshot;
 import io.quorate.client.admin.GroupRequests.DeleteSnapshots;
 import io.quorate.client.admin.GroupRequests.DownloadSnapshot;
+import io.quorate.client.admin.GroupRequests.TruncateLogs;
 import io.quorate.client.admin.GroupRequests.VerifySnapshot;
+import io.quorate.client.admin.GroupSnapshots;
 import io.quorate.client.admin.SnapshotInfo;
 import io.quorate.client.admin.SnapshotList;
+import io.quorate.client.admin.TruncatedLogs;
+import io.quorate.client.admin.TruncatedLogs.TruncatedLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +39,8 @@ import picocli.CommandLine.Parameters;
 public final class SnapshotCommand extends CommandGroup {
   /** A snapshot covers all keys of a group, so it needs more than the default timeout. */
   private static final int TIMEOUT_SECONDS = 120;
+
+  private static final int TRUNCATION_TIMEOUT_SECONDS = 3_600;
 
   /** The snapshot that a command reads. */
   static final class SnapshotArguments {
@@ -55,7 +63,7 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "create",
       header = "Create a snapshot of a group.",
-      description = "The node's Raft log is then truncated up to it.",
+      description = "To shorten the Raft logs of all members, use truncate-log.",
       footer = {"  quorate snapshot create g1", "  quorate snapshot create g1 --node n2 --json"})
   void create(
       @Mixin ResultOptions options,
@@ -139,7 +147,7 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "log-info",
       header = "Show the index range and size of each Raft log.",
-      description = "Reported by each group's leader. To truncate a log, create a snapshot.",
+      description = "Reported by each group's leader. To shorten a log, use truncate-log.",
       footer = {"  quorate snapshot log-info", "  quorate snapshot log-info g1"})
   void logInfo(
       @Mixin ResultOptions options,
@@ -156,8 +164,44 @@ public final class SnapshotCommand extends CommandGroup {
             .number("FIRST", GroupInfo::logFirstIndex)
             .number("LAST", GroupInfo::logLastIndex)
             .text("SIZE", info -> Units.bytes(info.logBytes()))
-            .number("SNAPSHOT", GroupInfo::snapshotIndex);
+            .number("SNAPSHOT", GroupInfo::snapshotIndex)
+            .number("KEPT", info -> ofSnapshots(info, GroupSnapshots::count))
+            .text("NEWEST", info -> ofSnapshots(info, GroupSnapshots::newestAt))
+            .number("ENTRIES SINCE", info -> ofSnapshots(info, GroupSnapshots::entriesSince));
     options.print(logs, group == null ? admin.groups() : List.of(admin.group(group)));
+  }
+
+  private static <V> @Nullable V ofSnapshots(GroupInfo group, Function<GroupSnapshots, V> value) {
+    GroupSnapshots snapshots = group.snapshots();
+    return snapshots == null ? null : value.apply(snapshots);
+  }
+
+  @Command(
+      name = "truncate-log",
+      header = "Create a snapshot on all members of a group, and truncate their Raft logs.",
+      description = {
+        "The history of keys stays, so tenants can still undo their changes. A member that is down",
+        "keeps its log, and copies a snapshot when it returns; the exit code is then 8."
+      },
+      footer = "  quorate snapshot truncate-log g1")
+  int truncateLog(
+      @Mixin ResultOptions options,
+      @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group) {
+    options.timeoutAtLeast(TRUNCATION_TIMEOUT_SECONDS);
+    TruncatedLogs logs = options.admin().call(new TruncateLogs(group));
+    options.print(
+        Table.of(TruncatedLog.class)
+            .text("NODE", TruncatedLog::nodeId)
+            .text("SNAPSHOT", TruncatedLog::snapshotId)
+            .number("FIRST", TruncatedLog::logFirstIndex)
+            .number("LAST", TruncatedLog::logLastIndex)
+            .text("SIZE", log -> Units.bytes(log.logBytes())),
+        logs.items());
+    if (logs.skipped().isEmpty()) {
+      return ExitCode.OK;
+    }
+    shell.say("not truncated on members that are not up: " + String.join(", ", logs.skipped()));
+    return ExitCode.DEGRADED;
   }
 
   @Command(
@@ -210,6 +254,7 @@ public final class SnapshotCommand extends CommandGroup {
           "%s did not respond; snapshots there may remain"
               .formatted(String.join(", ", remaining.unanswered())));
     }
+    shell.say("These snapshots remain:");
     options.print(table(), remaining.items());
   }
 }

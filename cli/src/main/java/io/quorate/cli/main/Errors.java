@@ -31,7 +31,7 @@ record Errors(Shell shell) {
     CommandSpec spec = command.getCommandSpec();
     if (String.valueOf(error.getMessage()).equals("Missing required subcommand")) {
       say(spec.qualifiedName() + " needs a command:");
-      shell.err().print(command.getHelp().commandList());
+      shell.err().print(CommandHeadings.list(command.getHelp()));
     } else if (!(error instanceof UnmatchedArgumentException unmatched)) {
       say(String.valueOf(error.getMessage()));
       Stream.of(args)

@@ -1,5 +1,7 @@
 package io.quorate.cli.main;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_DESCRIPTION;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER_HEADING;
 
@@ -20,6 +22,7 @@ import io.quorate.cli.cluster.JobCommand;
 import io.quorate.cli.cluster.RestoreCommand;
 import io.quorate.cli.cluster.SigningKeyCommand;
 import io.quorate.cli.cluster.SnapshotCommand;
+import io.quorate.cli.cluster.StatusCommand;
 import io.quorate.cli.context.ContextCommand;
 import io.quorate.cli.context.LoginCommand;
 import io.quorate.cli.context.LogoutCommand;
@@ -70,7 +73,7 @@ import picocli.CommandLine.ScopeType;
       "  quorate kv put greeting hello",
       "  quorate kv get greeting",
       "  quorate lock deploy -- ./deploy.sh",
-      "  quorate cluster health",
+      "  quorate status",
       "",
       "Staff are the cluster's operators: the users of the tenant \"system\".",
       "",
@@ -89,6 +92,7 @@ public final class QuorateCli {
           TestServerCommand.class,
           LoginCommand.class,
           LogoutCommand.class,
+          StatusCommand.class,
           WhoamiCommand.class,
           ContextCommand.class,
           KvCommand.class,
@@ -268,6 +272,8 @@ public final class QuorateCli {
         SECTION_KEY_DESCRIPTION,
         help -> help.description().isEmpty() ? "" : "\n" + help.description() + "\n");
     sections.put(SECTION_KEY_FOOTER_HEADING, help -> "\nExamples:\n");
+    sections.put(SECTION_KEY_COMMAND_LIST_HEADING, CommandHeadings::heading);
+    sections.put(SECTION_KEY_COMMAND_LIST, CommandHeadings::list);
     return sections;
   }
 }

@@ -7,7 +7,7 @@ import io.quorate.client.admin.TenantUsage;
 import org.jspecify.annotations.Nullable;
 
 /** Formats quotas and usage as text. */
-final class Quantities {
+public final class Quantities {
   private Quantities() {}
 
   static String text(@Nullable StorageQuota quota) {
@@ -21,7 +21,7 @@ final class Quantities {
     return keys + (keys.isEmpty() || size.isEmpty() ? "" : ", ") + size;
   }
 
-  static String text(TenantUsage usage) {
+  public static String text(TenantUsage usage) {
     if (!usage.complete() && usage.keys() == 0) {
       return "the usage of %s is unknown, because a group has not reported it; quota: %s"
           .formatted(usage.name(), text(usage.quota()));

@@ -56,6 +56,16 @@ class HelpTest {
   }
 
   @Test
+  void longListsOfCommandsHaveHeadings() {
+    assertThat(new Cli(home).run("--help").out())
+        .containsSubsequence("Get started:", "  status ", "For operators:", "  cluster ")
+        .doesNotContain(CommandHeadings.UNLISTED);
+    assertThat(new Cli(home).run("cluster", "--help").out())
+        .contains("Look at the cluster:\n  health ")
+        .doesNotContain(CommandHeadings.UNLISTED);
+  }
+
+  @Test
   void helpIsACommandToo() {
     assertThat(new Cli(home).run("help", "kv", "get").out()).contains("Usage: quorate kv get");
     assertThat(new Cli(home).run("help").out()).contains("Usage: quorate");

@@ -36,12 +36,63 @@ public record GroupInfo(
     @Schema("The id of the job that is removing it") @Nullable String removalJobId,
     @Schema("null for `meta`, which has no shards") @Nullable GroupContents contents,
     @Schema("What running jobs are moving now: its replicas, and shards that leave it")
-        List<GroupMove> moves) {
+        List<GroupMove> moves,
+    @Schema("null: no member that responds keeps a snapshot") @Nullable GroupSnapshots snapshots) {
   public GroupInfo {
     dedicatedTo = Lists.copyOrEmpty(dedicatedTo);
     members = Lists.copyOrEmpty(members);
     findings = Lists.copyOrEmpty(findings);
     moves = Lists.copyOrEmpty(moves);
+  }
+
+  /** Without snapshots. */
+  public GroupInfo(
+      String groupId,
+      String state,
+      @Nullable String leader,
+      long term,
+      long committedIndex,
+      long appliedIndex,
+      long revision,
+      long compactRevision,
+      long keys,
+      long sizeBytes,
+      long logFirstIndex,
+      long logLastIndex,
+      long logBytes,
+      long snapshotIndex,
+      long maxLagEntries,
+      int failuresTolerated,
+      List<MemberInfo> members,
+      List<Finding> findings,
+      List<String> dedicatedTo,
+      @Nullable String removalJobId,
+      @Nullable GroupContents contents,
+      List<GroupMove> moves) {
+    this(
+        groupId,
+        state,
+        leader,
+        term,
+        committedIndex,
+        appliedIndex,
+        revision,
+        compactRevision,
+        keys,
+        sizeBytes,
+        logFirstIndex,
+        logLastIndex,
+        logBytes,
+        snapshotIndex,
+        maxLagEntries,
+        failuresTolerated,
+        members,
+        findings,
+        dedicatedTo,
+        removalJobId,
+        contents,
+        moves,
+        null);
   }
 
   /** Without contents and moves. */

@@ -118,6 +118,17 @@ public interface GroupRequests {
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
+      value = "POST /admin/v1/groups/{group}/log:truncate",
+      summary = "Truncate the Raft logs of a group",
+      description =
+          "One after the other, the members that are up create a snapshot, verify it, and drop the"
+              + " log entries that it has. The history of keys is not affected.",
+      audit = "log.truncate")
+  record TruncateLogs(@Schema(example = "g1") String group)
+      implements AdminRequest<TruncatedLogs> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
       value = "POST /admin/v1/groups/{group}/compact",
       summary = "Compact a group's history",
       description =

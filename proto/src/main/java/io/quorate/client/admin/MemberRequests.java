@@ -26,7 +26,7 @@ public interface MemberRequests {
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
       value = "POST /admin/v1/groups/{group}/members",
-      summary = "Add a node to a group",
+      summary = "Add nodes to a group",
       description = "A voter copies the group's state before it counts for the quorum.")
   record AddMember(
       @Schema(example = "g1") String group,
@@ -34,8 +34,20 @@ public interface MemberRequests {
       @Schema("Add it as a learner, which replicates the log but does not vote") boolean learner,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId,
-      @JobPriority @Nullable String priority)
+      @JobPriority @Nullable String priority,
+      @Schema("Further nodes, which are added in the same plan") @Nullable List<String> moreNodes)
       implements GroupChangeRequest {
+
+    /** Creates a request for one node. */
+    public AddMember(
+        String group,
+        String node,
+        boolean learner,
+        boolean dryRun,
+        @Nullable String planId,
+        @Nullable String priority) {
+      this(group, node, learner, dryRun, planId, priority, null);
+    }
 
     /** Creates a request with normal priority. */
     public AddMember(
@@ -237,11 +249,44 @@ public interface MemberRequests {
   }
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "POST /admin/v1/nodes/{node}:rejoin",
+      summary = "Bring back a node that has lost its data",
+      description =
+          "The node must run with a new data directory. It leaves all its groups, and then joins"
+              + " them again with new copies. Its old directory is rejected from then on.")
+  record RejoinNode(
+      @Schema(example = "n1") String node,
+      @Schema(value = DRY_RUN, example = "true") boolean dryRun,
+      @Schema(PLAN_ID) @Nullable String planId,
+      @JobPriority @Nullable String priority)
+      implements AdminRequest<MembershipPlan> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "POST /admin/v1/cluster:set-voters",
+      summary = "Set the number of voters of all groups",
+      description = "Voters that are down are removed first. Learners stay as they are.")
+  record SetVoters(
+      @Schema(minimum = 1, maximum = 9, example = "3") int voters,
+      @Schema("Change only these groups") List<String> groups,
+      @Schema(value = DRY_RUN, example = "true") boolean dryRun,
+      @Schema(PLAN_ID) @Nullable String planId,
+      @JobPriority @Nullable String priority)
+      implements AdminRequest<MembershipPlan> {
+
+    public SetVoters {
+      groups = Lists.copyOrEmpty(groups).stream().distinct().toList();
+    }
+  }
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(value = "PATCH /admin/v1/nodes/{node}", summary = "Begin or end a node's maintenance")
   record UpdateNode(
       @Schema(example = "n1") String node,
       @Schema(
-              value = "In maintenance, the node leads no group that another node can lead",
+              value =
+                  "In maintenance, the node leads no group that another node can lead. `false` also ends a drain",
               example = "false")
           boolean maintenance,
       @Schema(DRY_CHECK) boolean dryRun)

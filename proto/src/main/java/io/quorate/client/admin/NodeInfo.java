@@ -23,9 +23,44 @@ public record NodeInfo(
         boolean maintenance,
     List<Finding> findings,
     @Schema(value = "null: the node has no certificate, or is unreachable", format = "date-time")
-        @Nullable String certificateExpiresAt) {
+        @Nullable String certificateExpiresAt,
+    @Schema("An operator has drained it, so the autopilot gives it no replicas") boolean drained) {
   public NodeInfo {
     findings = Lists.copyOrEmpty(findings);
+  }
+
+  /** Not drained. */
+  public NodeInfo(
+      String nodeId,
+      String address,
+      String state,
+      String version,
+      long uptimeMs,
+      int leaders,
+      int replicas,
+      long diskFreeBytes,
+      long diskTotalBytes,
+      String metricsAddress,
+      String zone,
+      boolean maintenance,
+      List<Finding> findings,
+      @Nullable String certificateExpiresAt) {
+    this(
+        nodeId,
+        address,
+        state,
+        version,
+        uptimeMs,
+        leaders,
+        replicas,
+        diskFreeBytes,
+        diskTotalBytes,
+        metricsAddress,
+        zone,
+        maintenance,
+        findings,
+        certificateExpiresAt,
+        false);
   }
 
   /** Without a certificate. */

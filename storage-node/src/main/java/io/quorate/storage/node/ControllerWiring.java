@@ -23,6 +23,7 @@ import io.quorate.storage.cluster.client.UsageReporter;
 import io.quorate.storage.cluster.founding.Founding;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.Administration;
+import io.quorate.storage.control.autopilot.NodeDemand;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.control.controller.ClusterObserver;
 import io.quorate.storage.control.controller.ExpiringApiKeys;
@@ -78,6 +79,7 @@ final class ControllerWiring {
   private final ProcessWiring process;
   private final NetworkWiring network;
   private final Replicas replicas;
+  private final ClusterObserver observer;
   private final RevisionFloors floors;
   private final RecoveryGate recoveries;
   private final Reconciler reconciler;
@@ -145,7 +147,7 @@ final class ControllerWiring {
     catalog.prepareBy(new RecoveryAdmission(quorums, electionTimeoutMs));
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, quorums, electionTimeoutMs);
-    ClusterObserver observer =
+    this.observer =
         new ClusterObserver(peerCalls, process.clock, SharedSettings.ofAutopilot(config));
     this.autopilot = new AutopilotService(feed, replicas, observer::current);
     this.jobs = new JobRunner(config.controller().jobDeadlineMs());
@@ -328,5 +330,14 @@ final class ControllerWiring {
     reconciler.stop();
     backups.stop();
     moveDrivers.stop();
+  }
+
+  /** See {@link NodeDemand}; 0 unless this node has a recent observation as the leader of meta. */
+  int missingNodes() {
+    return replicas
+        .led(CatalogKeys.GROUP)
+        .flatMap(meta -> process.feed.current())
+        .flatMap(view -> observer.current().map(seen -> NodeDemand.missing(view, seen)))
+        .orElse(0);
   }
 }

@@ -56,6 +56,7 @@ import io.quorate.storage.platform.throttle.WorkClock;
 import io.quorate.storage.service.internal.TxnService;
 import io.quorate.storage.service.metrics.GroupMetrics;
 import io.quorate.storage.service.metrics.HistoryMetrics;
+import io.quorate.storage.service.metrics.RaftMetrics;
 import io.quorate.storage.service.metrics.SlowWrites;
 import java.nio.file.Path;
 import java.util.List;
@@ -261,6 +262,7 @@ final class ReplicaWiring implements ReplicaFactory {
     Expirer expirer = new Expirer(group, TaskTimer.of(process.scheduler));
     expirer.start();
     GroupMetrics metrics = new GroupMetrics(process.registry, group);
+    RaftMetrics raftMetrics = new RaftMetrics(process.registry, replica, archives.of(groupId));
     return new ReplicaState.Serving(
         group,
         () -> {
@@ -269,6 +271,7 @@ final class ReplicaWiring implements ReplicaFactory {
           history.close();
           expirer.close();
           metrics.close();
+          raftMetrics.close();
           group.close();
           if (machine.failure() instanceof SnapshotDamagedException) {
             peerScrubs.scrubOthers(groupId);

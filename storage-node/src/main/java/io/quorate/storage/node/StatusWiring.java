@@ -11,6 +11,7 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.WorkShares;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.service.metrics.MemberChangeMetrics;
 import io.quorate.storage.service.metrics.MetricsServer;
 import io.quorate.storage.service.metrics.MetricsService;
 import io.quorate.storage.service.metrics.NodeMetrics;
@@ -76,6 +77,10 @@ final class StatusWiring {
     metrics.bindApiKeys(controller.expiringKeys::count);
     metrics.bindTenants(process.feed::current);
     var unused = process.feed.subscribe(metrics.bindGroups());
+    MemberChangeMetrics memberChanges = new MemberChangeMetrics(process.registry);
+    var unusedToo = process.feed.subscribe(memberChanges::follow);
+    controller.catalog.onCommit(memberChanges::committed);
+    metrics.bindRaft(config.raft().snapshotLogBytes(), controller::missingNodes);
     metrics.bindBackups(
         process.feed::current, backups.archiver()::lagSeconds, process.clock::nowMs);
 
@@ -106,6 +111,7 @@ final class StatusWiring {
             process.startedAtMs,
             process.clock,
             replicas,
+            local.archives,
             findings,
             probes,
             backups,

@@ -9,9 +9,11 @@ import io.quorate.client.admin.MemberRequests.DemoteMember;
 import io.quorate.client.admin.MemberRequests.DrainNode;
 import io.quorate.client.admin.MemberRequests.PromoteMember;
 import io.quorate.client.admin.MemberRequests.RecoverGroup;
+import io.quorate.client.admin.MemberRequests.RejoinNode;
 import io.quorate.client.admin.MemberRequests.RemoveMember;
 import io.quorate.client.admin.MemberRequests.RepairMember;
 import io.quorate.client.admin.MemberRequests.ReplaceMember;
+import io.quorate.client.admin.MemberRequests.SetVoters;
 import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
@@ -33,11 +35,13 @@ import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.job.Job;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.plan.MembershipPlanner;
 import io.quorate.proto.plan.MembershipPlanner.Result;
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -63,7 +67,10 @@ public record MemberActions(
     serve(
         routes,
         AddMember.class,
-        q -> request("member.add", q.node(), null).setLearner(q.learner()));
+        q ->
+            request("member.add", q.node(), null)
+                .setLearner(q.learner())
+                .addAllMoreNodeIds(Objects.requireNonNullElse(q.moreNodes(), List.of())));
     serve(routes, RemoveMember.class, q -> request("member.remove", q.node(), null));
     serve(routes, PromoteMember.class, q -> request("member.promote", q.node(), null));
     serve(routes, DemoteMember.class, q -> request("member.demote", q.node(), null));
@@ -72,6 +79,8 @@ public record MemberActions(
     serve(routes, RecoverGroup.class, q -> request("group.recover", "", null));
     routes.serve(CreateGroup.class, this::createGroup);
     routes.serve(DrainNode.class, this::drain);
+    routes.serve(RejoinNode.class, this::rejoin);
+    routes.serve(SetVoters.class, this::setVoters);
   }
 
   private <Q extends GroupChangeRequest> void serve(
@@ -94,6 +103,21 @@ public record MemberActions(
     return change(call, request, drain.planId(), drain.priority());
   }
 
+  private Future<MembershipPlan> rejoin(Call<RejoinNode> call) {
+    RejoinNode rejoin = call.request();
+    var request = request(MembershipJob.REJOIN, rejoin.node(), null);
+    return change(call, request, rejoin.planId(), rejoin.priority());
+  }
+
+  private Future<MembershipPlan> setVoters(Call<SetVoters> call) {
+    SetVoters wanted = call.request();
+    var request =
+        request(MembershipJob.VOTERS, "", null)
+            .setVoterCount(wanted.voters())
+            .addAllGroupIds(wanted.groups());
+    return change(call, request, wanted.planId(), wanted.priority());
+  }
+
   private static MembersPlanRequest.Builder request(
       String kind, String node, @Nullable String replacement) {
     var request = MembersPlanRequest.newBuilder().setKind(kind).setNodeId(node);
@@ -113,6 +137,12 @@ public record MemberActions(
 
   /** Runs the planner, and adds to the plan of a recovery what its survivor lacks. */
   private Result plan(MembersPlanRequest.Builder request, ClusterObservation seen) {
+    if (request.getKind().equals(MembershipJob.REJOIN)) {
+      seen.statusOf(request.getNodeId())
+          .filter(status -> status.getNodeId().equals(request.getNodeId()))
+          .filter(status -> status.getClusterId().isEmpty() || !seen.isOfAnotherCluster(status))
+          .ifPresent(status -> request.setIncarnation(status.getIncarnation()));
+    }
     Result planned =
         MembershipPlanner.plan(catalogs.current(), request.setObserved(seen.observed()).build());
     return planned.change().getChangeMembers().getStepsList().stream()
@@ -141,7 +171,7 @@ public record MemberActions(
     String target =
         call.request() instanceof GroupChangeRequest ofGroup
             ? "group/" + ofGroup.group()
-            : "node/" + request.getNodeId();
+            : request.getNodeId().isEmpty() ? "cluster" : "node/" + request.getNodeId();
     return plan(request)
         .onFailure(call.auditRejection(trail, request.getKind(), target))
         .compose(
@@ -157,7 +187,7 @@ public record MemberActions(
                   .getChangeMembersBuilder()
                   .setPriority(JobPriorities.parse(priority))
                   .setCopyBytes(plans.stream().mapToLong(GroupPlan::copyBytes).sum());
-              return plans.isEmpty()
+              return plans.isEmpty() && !change.getChangeMembers().hasRejoining()
                   ? Future.succeededFuture(new MembershipPlan(plans, null, current))
                   : decided(call, change)
                       .map(job -> new MembershipPlan(plans, job.orElse(null), current));

@@ -62,6 +62,7 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
     routes.serveFile(DownloadSnapshot.class, this::download);
     routes.serve(DeleteSnapshot.class, call -> deleteSnapshot(call.request()));
     routes.serve(DeleteSnapshots.class, call -> deleteSnapshots(call.request()));
+    new LogActions(nodes, groups).mount(routes);
   }
 
   /** Completes when the snapshot is durable. */
@@ -108,7 +109,7 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
         : Future.succeededFuture(memberOf(group, request.node()).nodeId());
   }
 
-  private static long snapshotTimeoutMs(GroupInfo group) {
+  static long snapshotTimeoutMs(GroupInfo group) {
     return Math.min(
         Limits.MAX_FULL_PASS_SECONDS * 1_000L,
         SNAPSHOT_TIMEOUT_MS + group.sizeBytes() / SLOWEST_SNAPSHOT_BYTES_PER_MS);

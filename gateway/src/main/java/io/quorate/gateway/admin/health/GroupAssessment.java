@@ -2,6 +2,7 @@ package io.quorate.gateway.admin.health;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.GroupSnapshots;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ReplicaStatus;
@@ -9,9 +10,14 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.job.MoveJob;
+import io.quorate.proto.time.Timestamps;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The health of one group, from the status of its replicas. It checks quorum and leader itself, and
@@ -79,7 +85,23 @@ final class GroupAssessment {
             .map(job -> Long.toUnsignedString(job.getJobId()))
             .orElse(null),
         groupId.equals(CatalogKeys.GROUP) ? null : occupancy.contents(groupId, best),
-        occupancy.moves(group));
+        occupancy.moves(group),
+        snapshots(best.getLogLastIndex()));
+  }
+
+  private @Nullable GroupSnapshots snapshots(long logLastIndex) {
+    Collection<ReplicaStatus> replicas = merged.replicas().values();
+    return replicas.stream()
+        .filter(replica -> replica.getSnapshots() > 0)
+        .max(Comparator.comparingLong(ReplicaStatus::getNewestSnapshotIndex))
+        .map(
+            newest ->
+                new GroupSnapshots(
+                    replicas.stream().mapToInt(ReplicaStatus::getSnapshots).sum(),
+                    newest.getNewestSnapshotIndex(),
+                    Objects.toString(Timestamps.orNull(newest.getNewestSnapshotAtMs()), ""),
+                    Math.max(0, logLastIndex - newest.getNewestSnapshotIndex())))
+        .orElse(null);
   }
 
   private HealthState state(List<Finding> found) {

@@ -9,6 +9,7 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.health.LowDisk;
+import io.quorate.proto.job.MembershipJob;
 import io.quorate.proto.time.Timestamps;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +47,8 @@ final class NodeAssessment {
         record.getZone(),
         record.getMaintenance(),
         isSilent ? List.of(silence(record, observation)) : findings(record, status, observation),
-        Timestamps.orNull(status.getCertificateExpiresAtMs()));
+        Timestamps.orNull(status.getCertificateExpiresAtMs()),
+        MembershipJob.isDrained(record, observation.catalog()));
   }
 
   private static List<Finding> findings(

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
@@ -47,7 +48,18 @@ record Remedies(ClusterObservation observation) {
   /** For a node that responds, but has no cluster. */
   String empty(String nodeId) {
     return "Unless %s is just joining, check its mounts and node.data_dir, and start it with its data. If that is lost, %s"
-        .formatted(nodeId, removal(nodeId));
+        .formatted(
+            nodeId,
+            canRejoin(nodeId)
+                ? "copy its replicas again: quorate cluster rejoin " + nodeId
+                : removal(nodeId));
+  }
+
+  private boolean canRejoin(String nodeId) {
+    List<GroupRecord> groups = Memberships.groupsOf(observation.catalog(), nodeId);
+    return FormatLevel.OPERATIONS.isActiveIn(observation.catalog())
+        && stopped(groups).isEmpty()
+        && groups.stream().noneMatch(GroupRecord::hasChange);
   }
 
   /** Whether the autopilot has a node for a replica of the group, and no job is changing it. */

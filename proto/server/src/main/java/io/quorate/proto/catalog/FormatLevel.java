@@ -59,7 +59,9 @@ public enum FormatLevel {
    */
   LONG_RUNNING(14),
 
-  /** Request ids that outlast their responses, and conditional changes of rights. */
+  /**
+   * Request ids that outlast their responses, conditional changes of rights, and rejoining nodes.
+   */
   OPERATIONS(15);
 
   /** The highest level that this version understands. */

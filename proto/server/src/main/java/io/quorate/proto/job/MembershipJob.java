@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.GroupMembers;
@@ -24,6 +25,8 @@ public record MembershipJob(JobRecord record) implements Job {
   public static final String REPAIR = "member.repair";
   public static final String RECOVERY = "group.recover";
   public static final String DRAIN = "node.drain";
+  public static final String REJOIN = "node.rejoin";
+  public static final String VOTERS = "cluster.voters";
 
   private static final long SMALL_LAG_ENTRIES = 1_000;
   private static final long MEGABYTE = 1_000_000;
@@ -61,6 +64,13 @@ public record MembershipJob(JobRecord record) implements Job {
             .noneMatch(step -> step.getGroupId().equals(group.getGroupId()));
   }
 
+  /** Whether an operator has drained a node. A cancelled drain leaves it replicas, and so ends. */
+  public static boolean isDrained(NodeRecord node, CatalogView view) {
+    return node.getDrained()
+        && Memberships.groupsOf(view, node.getNodeId()).stream()
+            .noneMatch(group -> isIdle(group, view));
+  }
+
   @Override
   public List<Claim> claims() {
     List<Claim> claims = new ArrayList<>();
@@ -72,6 +82,9 @@ public record MembershipJob(JobRecord record) implements Job {
         .flatMap(step -> Memberships.all(step).stream())
         .distinct()
         .forEach(nodeId -> claims.add(Claim.node(Use.NODE_ACCESS, nodeId)));
+    if (record.hasRejoining()) {
+      claims.add(Claim.node(Use.NODE_ACCESS, record.getRejoining().getNodeId()));
+    }
     return claims;
   }
 
@@ -86,6 +99,7 @@ public record MembershipJob(JobRecord record) implements Job {
           case RECOVERY -> "Recover " + name + " without its quorum";
           case "member.promote" -> "Promote a learner of " + name;
           case "member.demote" -> "Demote a voter of " + name;
+          case REJOIN -> "Rejoin " + name + " with a new data directory";
           case REPAIR -> "Repair a replica of " + name;
           default -> stored.isEmpty() ? "Change the replicas of " + name : stored;
         });

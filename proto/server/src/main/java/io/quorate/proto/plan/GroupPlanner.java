@@ -63,9 +63,37 @@ final class GroupPlanner {
     return quorum.plan(first, List.of(), List.of(), 0, List.of());
   }
 
-  Steps add(String node, boolean learner) {
-    requireNew(node);
-    return withRole(node, learner);
+  Steps add(List<String> added, boolean learner) {
+    List<String> nextVoters = new ArrayList<>(voters);
+    List<String> nextLearners = new ArrayList<>(learners);
+    for (String node : added.stream().distinct().toList()) {
+      requireNew(node);
+      (learner ? nextLearners : nextVoters).add(node);
+    }
+    return change(nextVoters, nextLearners);
+  }
+
+  /** Adds the best candidates as voters, or removes the voters that are needed least. */
+  Steps resize(int count) {
+    List<String> next = new ArrayList<>(voters);
+    List<String> candidates = nodes.undrained(members);
+    if (next.size() + candidates.size() < count) {
+      throw ErrorCode.CONFLICT.error(
+          "%s can have only %s voters, because no other node is up and free to take a replica: add nodes%s"
+              .formatted(
+                  groupId,
+                  next.size() + candidates.size(),
+                  learners.isEmpty() ? "" : ", or promote its learners"));
+    }
+    while (next.size() < count) {
+      String node = nodes.best(candidates, next);
+      nodes.countReplica(node);
+      next.add(node);
+    }
+    while (next.size() > count) {
+      next.remove(nodes.leastNeeded(next, quorum.down(next)));
+    }
+    return change(next, learners);
   }
 
   Steps remove(String node) {
@@ -113,8 +141,14 @@ final class GroupPlanner {
 
   /** Deletes a replica and copies it again; meanwhile the others must keep a quorum. */
   Steps repair(String node) {
-    WantedMembers without = remove(node).steps().get(0);
+    Steps steps = rejoin(node);
     nodes.requireUp(node);
+    return steps;
+  }
+
+  /** Removes a member and adds it again, even if the other nodes reject it until then. */
+  Steps rejoin(String node) {
+    WantedMembers without = remove(node).steps().get(0);
     return new Steps(
         quorum.plan(voters, learners, quorum.down(without.getVotersList()), 1, List.of()),
         List.of(without, Memberships.of(groupId, voters, learners)));

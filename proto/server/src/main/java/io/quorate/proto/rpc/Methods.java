@@ -58,6 +58,8 @@ import io.quorate.internal.v1.TrafficReply;
 import io.quorate.internal.v1.TrafficRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.internal.v1.TransferLeaderResponse;
+import io.quorate.internal.v1.TruncateLogRequest;
+import io.quorate.internal.v1.TruncateLogResponse;
 import io.quorate.internal.v1.TxnCall;
 import io.quorate.internal.v1.TxnReply;
 import io.quorate.internal.v1.UsageReport;
@@ -154,6 +156,8 @@ public final class Methods {
           NODE, "TransferLeader", TransferLeaderRequest.parser(), TransferLeaderResponse.parser());
   public static final Method<CreateSnapshotRequest, SnapshotInfo> NODE_CREATE_SNAPSHOT =
       protobuf(NODE, "CreateSnapshot", CreateSnapshotRequest.parser(), SnapshotInfo.parser());
+  public static final Method<TruncateLogRequest, TruncateLogResponse> NODE_TRUNCATE_LOG =
+      protobuf(NODE, "TruncateLog", TruncateLogRequest.parser(), TruncateLogResponse.parser());
   public static final Method<ListSnapshotsRequest, ListSnapshotsResponse> NODE_LIST_SNAPSHOTS =
       protobuf(
           NODE, "ListSnapshots", ListSnapshotsRequest.parser(), ListSnapshotsResponse.parser());

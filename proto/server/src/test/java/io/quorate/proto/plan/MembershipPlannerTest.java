@@ -13,6 +13,7 @@ import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -63,6 +64,69 @@ final class MembershipPlannerTest {
     assertThat(two.voters()).containsExactly("n2", "n3");
     assertThat(two.failuresTolerated()).isZero();
     assertThat(plan(of("member.demote", "n1")).learners()).containsExactly("n1");
+  }
+
+  @Test
+  void severalNodesAreAddedInOneStep() {
+    assertThat(job(of("member.add", "n4").addMoreNodeIds("n5")).getStepsList())
+        .singleElement()
+        .satisfies(step -> assertThat(step.getVotersList()).isEqualTo(NODES));
+    rejects(ErrorCode.MEMBER_EXISTS, "n1 is a member", of("member.add", "n4").addMoreNodeIds("n1"));
+  }
+
+  @Test
+  void groupsGrowOnlyToNodesThatAreUpAndNotDrained() {
+    assertThat(plan(voters(5)).voters()).isEqualTo(NODES);
+    assertThat(result(voters(3)).groups()).isEmpty();
+
+    catalog.getNodesBuilder(4).setDrained(true);
+    rejects(ErrorCode.CONFLICT, "only 4 voters", voters(5));
+    stop("n4");
+    rejects(ErrorCode.CONFLICT, "only 3 voters", voters(5));
+  }
+
+  @Test
+  void aGroupThatShrinksLosesAVoterThatIsDownAndThenOneOfACrowdedZone() {
+    catalog.getNodesBuilder(0).setZone("a");
+    catalog.getNodesBuilder(1).setZone("a");
+    catalog.getNodesBuilder(2).setZone("b");
+    assertThat(plan(voters(2)).voters()).containsExactly("n1", "n3");
+    stop("n3");
+    assertThat(plan(voters(2)).voters()).containsExactly("n1", "n2");
+  }
+
+  @Test
+  void aRejectedNodeRejoinsOnlyWithANewDirectory() {
+    catalog.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    catalog.getNodesBuilder(2).setIncarnation("old");
+    cluster.addRejectedNodes("n3");
+    member("n3").setUp(false);
+    rejects(ErrorCode.NODE_UNREACHABLE, "start it", of("node.rejoin", "n3"));
+    rejects(ErrorCode.CONFLICT, "repair", of("node.rejoin", "n3").setIncarnation("old"));
+
+    ChangeMembersRequest job = job(of("node.rejoin", "n3").setIncarnation("new"));
+
+    assertThat(job.getRejoining().getIncarnation()).isEqualTo("new");
+    assertThat(job.getStepsList()).extracting(step -> step.getVotersCount()).containsExactly(2, 3);
+    stop("n2");
+    rejects(ErrorCode.UNAVAILABLE, "no quorum", of("node.rejoin", "n3").setIncarnation("new"));
+  }
+
+  @Test
+  void noNodeRejoinsDuringAnUpgradeOrWhileItsGroupsAreUnknown() {
+    MembersPlanRequest.Builder rejoin = of("node.rejoin", "n4").setIncarnation("new");
+    rejects(ErrorCode.CONFLICT, "decommission n4", rejoin);
+    catalog.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    g1.setKnownEpoch(1);
+    assertThat(job(rejoin).hasRejoining()).isTrue();
+
+    stop("n1", "n2");
+
+    rejects(ErrorCode.CONFLICT, "a member of g1", rejoin);
+  }
+
+  private static MembersPlanRequest.Builder voters(int count) {
+    return MembersPlanRequest.newBuilder().setKind("cluster.voters").setVoterCount(count);
   }
 
   @Test

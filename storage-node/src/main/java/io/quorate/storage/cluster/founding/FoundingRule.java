@@ -75,7 +75,7 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
     if (!members.isEmpty()) {
       return waiting(
           String.join(", and ", members)
-              + ". If this node had data, bring its data directory back, or replace the node. To"
+              + ". If this node had data, bring its data directory back, or run quorate cluster rejoin. To"
               + " found a new cluster, stop all nodes, empty all their data directories, and only"
               + " then start them again");
     }

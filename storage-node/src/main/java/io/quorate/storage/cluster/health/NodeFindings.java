@@ -3,6 +3,7 @@ package io.quorate.storage.cluster.health;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.CatalogAge;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.finding.Findings;
@@ -85,10 +86,10 @@ public record NodeFindings(
                 Findings.error(
                     "data_directory_replaced",
                     "This node has another data directory than the one the cluster knows.",
-                    "The other nodes reject it, since it may have lost what it acknowledged. Bring"
-                        + " the old directory back, or replace the node by another one: quorate"
-                        + " cluster replace "
-                        + self.nodeId()
-                        + " NEW"));
+                    "The other nodes reject it, since it may have lost what it acknowledged. Bring the old directory back. If that is lost, "
+                        + (FormatLevel.OPERATIONS.isActiveIn(view)
+                            ? "copy its replicas again: quorate cluster rejoin " + self.nodeId()
+                            : "replace the node by another one: quorate cluster replace %s NEW"
+                                .formatted(self.nodeId()))));
   }
 }

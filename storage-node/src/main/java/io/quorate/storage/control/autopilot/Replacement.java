@@ -60,8 +60,7 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
     List<PlacedGroup> placeable =
         repairable.stream().filter(group -> bestRelocation(group, host).isPresent()).toList();
     if (placeable.isEmpty()) {
-      return waiting(
-          "%s, and no other node can take its replicas; add a node, or free disk space", trouble);
+      return waiting("%s, and no other node can take its replicas; %s", trouble, remedy(host));
     }
     List<PlacedGroup> due =
         placeable.stream().filter(group -> host.downMs(group) >= replaceAfterMs).toList();
@@ -69,6 +68,17 @@ record Replacement(CatalogView view, ReplicaLayout layout, long replaceAfterMs, 
         ? waiting(
             "%s, and is replaced after %s", outage(host, placeable), TimeSpan.text(replaceAfterMs))
         : job(host, due);
+  }
+
+  private String remedy(Host down) {
+    return layout.hosts.values().stream()
+        .filter(host -> host.isUp && host.isDrained() && !host.id().equals(down.id()))
+        .findFirst()
+        .map(
+            host ->
+                "%s was drained: use it again with quorate cluster maintenance %s --end, or add a node"
+                    .formatted(host.id(), host.id()))
+        .orElse("add a node, or free disk space");
   }
 
   /** A node on which a replica has just failed gets no other before the waiting time has passed. */

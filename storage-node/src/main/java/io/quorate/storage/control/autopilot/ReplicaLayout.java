@@ -90,7 +90,7 @@ final class ReplicaLayout {
     }
 
     /** After a cancelled drain, a node has replicas that no job takes away. */
-    private boolean isDrained() {
+    boolean isDrained() {
       return record.getDrained() && groups.stream().noneMatch(PlacedGroup::isIdle);
     }
 

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -63,6 +64,8 @@ public final class CatalogService implements Service {
   }
 
   /** The service of one node. */
+  private volatile BiConsumer<CatalogChange, CatalogChanged> committed = (change, response) -> {};
+
   public CatalogService(CatalogFeed feed, Groups groups, Administration administration) {
     this.feed = feed;
     this.groups = groups;
@@ -109,6 +112,11 @@ public final class CatalogService implements Service {
     return submit(meta, request.setActor(CLUSTER_ACTOR).build());
   }
 
+  /** Sets the listener for the changes that succeed on this node. It must not block. */
+  public void onCommit(BiConsumer<CatalogChange, CatalogChanged> listener) {
+    committed = listener;
+  }
+
   /** Adds a preparation of all further changes. */
   public void prepareBy(Preparation next) {
     preparations.add(next);
@@ -121,7 +129,15 @@ public final class CatalogService implements Service {
           prepared.thenCompose(
               change -> preparation.prepare(change, other -> changes.submit(meta, other)));
     }
-    return prepared.thenCompose(change -> changes.submit(meta, change));
+    return prepared.thenCompose(
+        change ->
+            changes
+                .submit(meta, change)
+                .thenApply(
+                    response -> {
+                      committed.accept(change, response);
+                      return response;
+                    }));
   }
 
   /** As {@link #change}, for the recovery that {@code meta} holds all other changes back for. */

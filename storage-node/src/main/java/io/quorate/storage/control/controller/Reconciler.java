@@ -260,7 +260,8 @@ public final class Reconciler {
     if (isReplaced && !wasReplaced) {
       LOG.error(
           "the cluster has a node {} with another data directory, and rejects this one: bring that"
-              + " directory back, or choose another node.id",
+              + " directory back, or if it is lost, run: quorate cluster rejoin {}",
+          self,
           self);
     }
     wasReplaced = isReplaced;

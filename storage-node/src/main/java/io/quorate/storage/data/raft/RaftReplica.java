@@ -80,6 +80,9 @@ public interface RaftReplica extends AutoCloseable {
   /** How often this replica, as the leader, has acted on a follower that made no progress. */
   long followerStalls();
 
+  /** How often this replica has become the leader in this way since it was opened. */
+  long timesLed(LeaderChange cause);
+
   /**
    * Whether this replica leads a follower that is catching up from before the newest snapshot.
    * Further snapshots would truncate the log that the follower needs, so optional ones should wait.
@@ -139,6 +142,13 @@ public interface RaftReplica extends AutoCloseable {
 
     /** Unknown outcome: leadership ended or the replica stopped, and the entry may be committed. */
     void lost(String detail);
+  }
+
+  /** How a replica becomes the leader. */
+  enum LeaderChange {
+    ELECTION,
+    /** The previous leader has asked it to take over. */
+    TRANSFER
   }
 
   enum Rejection {

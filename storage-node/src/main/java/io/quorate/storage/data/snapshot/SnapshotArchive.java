@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,9 @@ public final class SnapshotArchive {
   private final int retained;
   private final Pattern names;
 
+  /** Null until it is first needed. A change replaces it, so that readers never wait for one. */
+  private volatile @Nullable Summary summary;
+
   /**
    * @param groupDirectory the group's directory; the archive is a directory in it
    * @param retained how many snapshots are kept, at least one
@@ -57,6 +61,30 @@ public final class SnapshotArchive {
    * @param bytes the total size of these files
    */
   public record Archived(Path path, List<Path> files, long bytes, SnapshotMetadata info) {}
+
+  /** The number of snapshots, and the index and time of the newest, which are 0 without one. */
+  public record Summary(int count, long newestIndex, long newestAtMs) {}
+
+  /** Only the first call reads the files. Unreadable ones don't count. */
+  public Summary summary() {
+    Summary known = summary;
+    return known == null ? summarize() : known;
+  }
+
+  private synchronized Summary summarize() {
+    Summary found = new Summary(0, 0, 0);
+    try {
+      List<Archived> all = list();
+      if (!all.isEmpty()) {
+        SnapshotMetadata newest = all.get(0).info();
+        found = new Summary(all.size(), newest.position().appliedIndex(), newest.createdAtMs());
+      }
+    } catch (IOException e) {
+      LOG.warn("{} can't be listed: {}", directory, e.getMessage());
+    }
+    summary = found;
+    return found;
+  }
 
   /**
    * Adds a finished snapshot by hard links, and deletes the oldest beyond the limit. It replaces a
@@ -101,6 +129,7 @@ public final class SnapshotArchive {
   public synchronized void deleteNamed(String name) throws IOException {
     if (names.matcher(name + SUFFIX).matches()) {
       delete(directory.resolve(name + SUFFIX));
+      var unused = summarize();
     }
   }
 
@@ -118,6 +147,7 @@ public final class SnapshotArchive {
       }
     }
     DurableFiles.syncDirectory(directory);
+    var unused = summarize();
   }
 
   /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
@@ -129,6 +159,7 @@ public final class SnapshotArchive {
     if (Files.isDirectory(directory)) {
       DurableFiles.syncDirectory(directory);
     }
+    var unused = summarize();
   }
 
   /**

@@ -72,8 +72,8 @@ final class IdentityFile {
     } catch (DecodeException | ClassCastException | NullPointerException e) {
       throw new IdentityException(
           source
-              + " is damaged. It is this node's identity, so the node can't start without it. Replace"
-              + " the node by another one: quorate cluster replace OLD NEW",
+              + " is damaged. It is this node's identity, so the node can't start without it. Start"
+              + " the node with an empty data directory, and run: quorate cluster rejoin NODE",
           e);
     }
   }

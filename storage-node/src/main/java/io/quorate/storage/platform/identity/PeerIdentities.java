@@ -106,8 +106,8 @@ public final class PeerIdentities {
     if (expected != null && !expected.equals(incarnation)) {
       return Optional.of(
           ("node %s now uses another data directory; if it lost its data, it lost its votes and"
-                  + " acknowledged writes. Remove it from the cluster, then add it again")
-              .formatted(nodeId));
+                  + " acknowledged writes. Bring it back with: quorate cluster rejoin %s")
+              .formatted(nodeId, nodeId));
     }
     return Optional.empty();
   }

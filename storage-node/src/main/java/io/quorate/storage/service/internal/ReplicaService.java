@@ -16,6 +16,8 @@ import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.internal.v1.TransferLeaderResponse;
+import io.quorate.internal.v1.TruncateLogRequest;
+import io.quorate.internal.v1.TruncateLogResponse;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.rpc.InboundCall;
@@ -28,6 +30,7 @@ import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.data.replica.SnapshotArchives;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The methods of {@code quorate.internal.v1.Node} that operate on this node's replicas: leadership
@@ -46,6 +49,7 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
     ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
     InboundCall.serveAsync(server, Methods.NODE_TRANSFER_LEADER, onDeadline, this::transferLeader);
     InboundCall.serveAsync(server, Methods.NODE_CREATE_SNAPSHOT, onDeadline, this::createSnapshot);
+    InboundCall.serveAsync(server, Methods.NODE_TRUNCATE_LOG, onDeadline, this::truncateLog);
     InboundCall.serveAsync(server, Methods.NODE_COMPACT, ErrorCode.OUTCOME_UNKNOWN, this::compact);
   }
 
@@ -97,6 +101,15 @@ public record ReplicaService(Replicas replicas, SnapshotArchives archives) imple
         .filter(snapshot -> snapshot.getIndex() >= index)
         .findFirst()
         .orElseGet(() -> archives.add(groupId, replica.snapshotDirectory()));
+  }
+
+  private CompletionStage<TruncateLogResponse> truncateLog(TruncateLogRequest request) {
+    RaftReplica replica = requireServing(request.getGroupId()).replica();
+    if (request.getIndex() > replica.status().snapshotIndex()) {
+      throw ErrorCode.CONFLICT.error("no snapshot has index " + request.getIndex());
+    }
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getWaitMs());
+    return new LogTruncation(replica, request.getIndex(), deadlineNanos).start();
   }
 
   private CompletionStage<CompactResponse> compact(CompactRequest request) {

@@ -93,6 +93,17 @@ public final class NodeMetrics implements AutoCloseable {
         stalledSeconds);
   }
 
+  public void bindRaft(long snapshotLogBytes, Supplier<Number> missingNodes) {
+    gauge(
+        "quorate_snapshot_log_bytes",
+        "The setting raft.snapshot_log_bytes, by which an alert judges the size of a log",
+        () -> snapshotLogBytes);
+    gauge(
+        "quorate_nodes_missing",
+        "Nodes to add, so that each replica has a node and the disks have room; 0 unless the node leads meta",
+        missingNodes);
+  }
+
   public void bindApiKeys(Supplier<Number> expiring) {
     gauge(
         "quorate_api_keys_expiring",

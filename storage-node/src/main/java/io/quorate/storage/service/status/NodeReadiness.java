@@ -100,7 +100,9 @@ public final class NodeReadiness {
   private static String replaced(NodeIdentity self) {
     return "the cluster has a node "
         + self.nodeId()
-        + " with another data directory. Bring that directory back, or replace the node. If all"
+        + " with another data directory. Bring that directory back, or run quorate cluster rejoin "
+        + self.nodeId()
+        + ". If all"
         + " nodes have lost their data, stop them, empty all their data directories, this one too,"
         + " and only then start them again";
   }

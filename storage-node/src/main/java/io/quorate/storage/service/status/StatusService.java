@@ -20,6 +20,8 @@ import io.quorate.storage.control.job.move.MoveDrivers;
 import io.quorate.storage.data.replica.Replica;
 import io.quorate.storage.data.replica.ReplicaState;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.data.replica.SnapshotArchives;
+import io.quorate.storage.data.snapshot.SnapshotArchive;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
 import io.vertx.grpc.server.GrpcServer;
@@ -33,6 +35,7 @@ public record StatusService(
     long startedAtMs,
     ClusterClock clock,
     Replicas replicas,
+    SnapshotArchives archives,
     NodeFindings findings,
     ReadProbes probes,
     NodeBackups backups,
@@ -90,6 +93,11 @@ public record StatusService(
     for (Replica replica : replicas.all()) {
       ReplicaStatus.Builder report = ReplicaStatuses.of(replica, findings.replacedDirectory());
       if (replica.state() instanceof ReplicaState.Serving serving) {
+        SnapshotArchive.Summary snapshots = archives.of(replica.groupId()).summary();
+        report
+            .setSnapshots(snapshots.count())
+            .setNewestSnapshotIndex(snapshots.newestIndex())
+            .setNewestSnapshotAtMs(snapshots.newestAtMs());
         report.addAllAbsentShards(moves.absentShards(serving.group()));
         report.addAllFindings(
             StuckLocks.of(serving.group(), serving.group().nowMs(), findings.feed().tenants()));

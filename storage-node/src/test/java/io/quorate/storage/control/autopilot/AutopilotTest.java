@@ -67,6 +67,13 @@ final class AutopilotTest {
   }
 
   @Test
+  void aReplacementThatLacksANodeNamesADrainedOne() {
+    cluster.nodes.get("n4").setDrained(true);
+    cluster.down.add("n2");
+    assertWaits("quorate cluster maintenance n4 --end");
+  }
+
+  @Test
   void aDrainedNodeStaysEmpty() {
     cluster.nodes.get("n4").setDrained(true);
     assertWaits("n4 was drained");

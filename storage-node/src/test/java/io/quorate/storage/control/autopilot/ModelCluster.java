@@ -169,6 +169,11 @@ final class ModelCluster {
     return verdict.change();
   }
 
+  /** As {@link #observe}, with the outages that the leader of {@code meta} has added up. */
+  ObservedCluster observeWithOutages() {
+    return history.add(view(), observe(), nowMs);
+  }
+
   private void save(SaveAutopilotRequest request) {
     saves++;
     record.putAllAutopilotSettings(request.getSettingsMap());

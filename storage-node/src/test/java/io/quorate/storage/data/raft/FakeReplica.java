@@ -35,6 +35,11 @@ public interface FakeReplica extends RaftReplica {
   }
 
   @Override
+  default long timesLed(LeaderChange cause) {
+    return 0;
+  }
+
+  @Override
   default long followerStalls() {
     return 0;
   }

@@ -1,6 +1,7 @@
 package io.quorate.system.acceptance.operations;
 
 import static io.quorate.system.harness.Await.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Breaks a cluster in nine ways, and requires Prometheus to raise the matching alert each time. To
- * save time, the rules fire without delay and look back for seconds instead of minutes.
+ * Breaks a cluster in eleven ways, and requires Prometheus to raise the matching alert each time.
+ * To save time, the rules fire without delay and look back for seconds instead of minutes.
  */
 @LongTest
 @Order(83)
@@ -51,12 +52,42 @@ final class AlertsIT {
     try (DevCluster cluster = DevCluster.start("alerts", options)) {
       Process server = startPrometheus(cluster);
       try {
+        breakRaft(cluster);
         breakAll(cluster);
       } finally {
         server.destroy();
         server.waitFor();
       }
     }
+  }
+
+  private void breakRaft(DevCluster cluster) throws Exception {
+    for (String node : cluster.nodeIds()) {
+      cluster.node(node).terminate();
+      cluster.node(node).restart();
+      cluster.awaitServing();
+      assertThat(firing()).doesNotContain("QuorateFrequentElections", "QuorateLogLarge");
+    }
+    raises(
+        "QuorateFrequentElections",
+        () -> {
+          for (int i = 0; i < 5; i++) {
+            String leader = cluster.admin().group("g1").leader();
+            cluster.node(leader).suspend();
+            cluster.awaitServingWithout(leader);
+            cluster.node(leader).resume();
+            cluster.awaitServing();
+          }
+          return cluster;
+        });
+    raises(
+        "QuorateLogLarge",
+        () -> {
+          for (int i = 0; i < 3; i++) {
+            var unused = cluster.client("default").kv().put("large", new byte[1 << 20]);
+          }
+          return cluster;
+        });
   }
 
   private void breakAll(DevCluster cluster) throws Exception {
@@ -157,7 +188,10 @@ final class AlertsIT {
     Path rules = cluster.distribution().root().resolve("deploy/prometheus/alerts.yaml");
     Files.writeString(
         directory.resolve("alerts.yaml"),
-        Files.readString(rules).replaceAll("for: \\w+", "for: 0s").replace("[5m]", "[15s]"));
+        Files.readString(rules)
+            .replaceAll("for: \\w+", "for: 0s")
+            .replace("[5m]", "[15s]")
+            .replace("32 * quorate_snapshot_log_bytes", "quorate_snapshot_log_bytes / 32"));
     JsonNode processes = Json.parse(Files.readString(cluster.data().resolve("cluster.json")));
     List<String> nodes = new ArrayList<>();
     processes.required("nodes").forEach(node -> nodes.add(node.required("metrics").asText()));

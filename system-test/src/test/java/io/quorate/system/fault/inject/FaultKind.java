@@ -133,6 +133,10 @@ public enum FaultKind {
   NODE_DRAINED("Drain of a node", Medium.PROCESS, 0, 1, MembershipFault::nodeDrained),
   NODE_REPLACED(
       "Replacement of a dead node", Medium.PROCESS, 0, 1, MembershipFault::deadNodeReplaced),
+  DISK_LOST(
+      "Loss of a node's disk, and its rejoin", Medium.PROCESS, 0, 1, MembershipFault::diskLost),
+  VOTERS_SET(
+      "Change of the voters of all groups", Medium.PROCESS, 0, 1, MembershipFault::votersSet),
   NODES_RESTARTED(
       "Rolling restart as a job", Medium.PROCESS, 0, 1, MembershipFault::nodesRestarted),
   SLOW_CLIENTS("Slow clients", Medium.REQUESTS, 2_000, 6_000, ConnectionFlood::slow),

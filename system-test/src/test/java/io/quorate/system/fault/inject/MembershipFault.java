@@ -1,6 +1,7 @@
 package io.quorate.system.fault.inject;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.storage.platform.file.DurableFiles;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.ServerProcess;
@@ -8,6 +9,7 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.net.NetworkedCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +17,8 @@ import java.util.Optional;
 
 /**
  * Moves replicas between nodes through the admin routes, and then again while the node that runs
- * the job is killed and restarted. Requests with retries must succeed meanwhile. It needs five
- * nodes.
+ * the job is killed and restarted. Requests with retries must succeed meanwhile. Most kinds need
+ * five nodes.
  */
 final class MembershipFault implements Fault {
   private static final int NODES = 5;
@@ -35,6 +37,7 @@ final class MembershipFault implements Fault {
   private final FaultContext context;
   private final Operation operation;
   private final boolean hasDeadNode;
+  private int leastNodes = NODES;
   private String[] down = {};
   private boolean killsRunner;
 
@@ -106,6 +109,46 @@ final class MembershipFault implements Fault {
         true);
   }
 
+  /** A node starts with an empty data directory, and rejoins. Three nodes are enough. */
+  static Fault diskLost(FaultContext context) {
+    MembershipFault fault = new MembershipFault(context, MembershipFault::loseDisk, true);
+    fault.leastNodes = 3;
+    return fault;
+  }
+
+  private String loseDisk() throws Exception {
+    String node = context.takeMember();
+    try {
+      ServerProcess process = context.cluster().process(node);
+      process.kill();
+      down = new String[] {node};
+      // The directory itself may be a mount point.
+      for (Path file : DurableFiles.list(context.cluster().dataOf(node))) {
+        DurableFiles.deleteTree(file);
+      }
+      process.restart();
+      change("POST", "/admin/v1/nodes/" + node + ":rejoin", "{}");
+    } finally {
+      down = new String[] {};
+      context.release(node);
+    }
+    return node;
+  }
+
+  /** All groups grow to five voters, to seven if there are enough nodes, and shrink to three. */
+  static Fault votersSet(FaultContext context) {
+    return new MembershipFault(
+        context,
+        by -> {
+          List<Integer> counts =
+              context.cluster().nodeIds().size() < 7 ? List.of(5, 3) : List.of(5, 7, 3);
+          for (int voters : counts) {
+            by.change("POST", "/admin/v1/cluster:set-voters", "{\"voters\":" + voters + "}");
+          }
+          return "all groups: " + counts + " voters";
+        });
+  }
+
   /** The node that runs the job is one of them. */
   static Fault nodesRestarted(FaultContext context) {
     return new MembershipFault(
@@ -131,8 +174,8 @@ final class MembershipFault implements Fault {
 
   @Override
   public String inject() throws Exception {
-    if (context.cluster().nodeIds().size() < NODES) {
-      throw new NoVictimException("it wants five nodes");
+    if (context.cluster().nodeIds().size() < leastNodes) {
+      throw new NoVictimException("it needs " + leastNodes + " nodes");
     }
     String done = run(TIMEOUT);
     killsRunner = true;

@@ -66,9 +66,7 @@ public final class AutopilotRules {
         .ifPresent(node -> catalog.put(name, change.apply(node.toBuilder()).build()));
   }
 
-  /**
-   * Checks a change by the autopilot, or records which nodes an operator's change empties or fills.
-   */
+  /** Checks a change by the autopilot, or records which nodes an operator drains or fills. */
   public static void beforeMembersChange(ChangeMembersRequest request, CatalogTransaction catalog) {
     if (!request.getAutopilotReason().isEmpty()) {
       requireOn(
@@ -90,18 +88,21 @@ public final class AutopilotRules {
                         : group.getReplicasList()));
     MembershipJob.pendingSteps(catalog.claims().running())
         .forEach(step -> members.put(step.getGroupId(), Memberships.all(step)));
-    Set<String> before = hosts(members);
     request.getStepsList().forEach(step -> members.put(step.getGroupId(), Memberships.all(step)));
     Set<String> after = hosts(members);
     for (NodeRecord node : catalog.listWritten(CatalogKeys.NODES, NodeRecord.parser())) {
       boolean isDrained =
-          !after.contains(node.getNodeId())
-              && (node.getDrained() || before.contains(node.getNodeId()));
+          !after.contains(node.getNodeId()) && (node.getDrained() || isDrainOf(node, request));
       if (isDrained != node.getDrained()) {
         catalog.put(
             CatalogKeys.node(node.getNodeId()), node.toBuilder().setDrained(isDrained).build());
       }
     }
+  }
+
+  private static boolean isDrainOf(NodeRecord node, ChangeMembersRequest request) {
+    return request.getKind().equals(MembershipJob.DRAIN)
+        && request.getTarget().equals("node/" + node.getNodeId());
   }
 
   /** Checks and audits a step of balancing. An empty reason stands for an operator's change. */

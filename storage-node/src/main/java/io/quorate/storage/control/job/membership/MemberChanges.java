@@ -100,6 +100,10 @@ public final class MemberChanges implements JobKind {
                 MemberChangeText.of(
                     request.getStepsList(), groupId -> catalog.group(groupId).getReplicasList()))
             .addAllSteps(request.getStepsList());
+    if (request.hasRejoining()) {
+      FormatLevels.require(FormatLevel.OPERATIONS, "rejoining a node", catalog);
+      job.setRejoining(request.getRejoining());
+    }
     LostHistory.warnOfRecovery(request, job, catalog);
     beginSteps(job, catalog);
     return Jobs.save(job, catalog);
@@ -164,11 +168,14 @@ public final class MemberChanges implements JobKind {
 
   /** Starts the next change of each idle group, up to the concurrency limit. */
   private static void beginSteps(JobRecord.Builder job, CatalogTransaction catalog) {
+    NodeRejoin.acceptIfDue(job, catalog);
     List<WantedMembers> later = new ArrayList<>();
     Set<String> taken = new HashSet<>(job.getChangingList());
     for (WantedMembers step : job.getStepsList()) {
       boolean isFirst = taken.add(step.getGroupId());
-      if (isFirst && job.getChangingCount() < GROUPS_AT_A_TIME) {
+      if (isFirst
+          && job.getChangingCount() < GROUPS_AT_A_TIME
+          && !NodeRejoin.holdsBack(job, step)) {
         job.addChanging(step.getGroupId());
         begin(step, job, catalog);
       } else {
@@ -222,7 +229,7 @@ public final class MemberChanges implements JobKind {
    */
   @Override
   public void cancel(JobRecord.Builder job, CatalogTransaction catalog) {
-    job.clearSteps();
+    job.clearSteps().clearRejoining();
     for (String groupId : job.getChangingList()) {
       GroupRecord.Builder group = catalog.group(groupId).toBuilder();
       GroupChange.Builder change = group.getChangeBuilder();

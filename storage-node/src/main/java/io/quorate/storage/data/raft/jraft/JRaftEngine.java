@@ -237,6 +237,12 @@ public final class JRaftEngine implements AutoCloseable {
     ReplicaStateMachine adapter =
         new ReplicaStateMachine(
             groupId, selfId, machine, logStorage, snapshots, waiters, replay, closed::get);
+    adapter.addLeaderListener(
+        leader -> {
+          if (leader.equals(selfId)) {
+            node.leaderChanges().becameLeader(log.vote().term());
+          }
+        });
     logStorage.serve(
         adapter::snapshotIndex, damage -> scheduler.execute(() -> machine.failed(damage)));
     TransportNodeOptions nodeOptions =

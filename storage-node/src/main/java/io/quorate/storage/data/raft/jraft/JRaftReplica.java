@@ -344,6 +344,11 @@ final class JRaftReplica implements RaftReplica {
   }
 
   @Override
+  public long timesLed(LeaderChange cause) {
+    return node.leaderChanges().count(cause);
+  }
+
+  @Override
   public long followerStalls() {
     return watchdog.stalls();
   }

@@ -19,6 +19,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
@@ -48,6 +49,7 @@ final class ReplicaNode extends NodeImpl {
   private final BooleanSupplier snapshotQueued;
   private final VotingRules voting;
   private final CatchUp catchUp = new CatchUp(System::nanoTime);
+  private final LeaderChanges leaderChanges = new LeaderChanges();
   private volatile long heardTerm;
   private volatile long leaderCommitIndex;
   // The last term in which this node, as the leader, was seen to have committed an entry.
@@ -98,6 +100,19 @@ final class ReplicaNode extends NodeImpl {
 
   VotingRules voting() {
     return voting;
+  }
+
+  LeaderChanges leaderChanges() {
+    return leaderChanges;
+  }
+
+  /** {@link FastFailover} sends this request too, but in the node's own name. */
+  @Override
+  public Message handleTimeoutNowRequest(TimeoutNowRequest request, RpcRequestClosure done) {
+    if (!request.getServerId().equals(getServerId().toString())) {
+      leaderChanges.transferRequested(request.getTerm());
+    }
+    return super.handleTimeoutNowRequest(request, done);
   }
 
   Replicators replicators() {

@@ -61,6 +61,7 @@ final class AutopilotRulesTest {
       change
           .getChangeMembersBuilder()
           .setKind("node.drain")
+          .setTarget("node/n1")
           .setAutopilotReason(reason)
           .addStepsBuilder()
           .setGroupId(group)
@@ -75,6 +76,21 @@ final class AutopilotRulesTest {
     move("", "n3", "g6");
 
     assertThat(nodes()).extracting(NodeRecord::getDrained).containsExactly(true, false, false);
+  }
+
+  @Test
+  void theRemovalOfItsLastReplicaDoesNotDrainANode() {
+    CatalogChange.Builder removal = CatalogChange.newBuilder();
+    removal
+        .getChangeMembersBuilder()
+        .setKind("member.replace")
+        .setTarget("group/g6")
+        .addStepsBuilder()
+        .setGroupId("g6")
+        .addVoters("n3");
+    change(removal);
+
+    assertThat(nodes()).noneMatch(NodeRecord::getDrained);
   }
 
   @Test

@@ -30,7 +30,9 @@ import io.quorate.proto.job.Job;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
+import io.quorate.storage.control.admin.topology.NodeChanges;
 import io.quorate.storage.control.admin.transaction.CatalogNumbers;
+import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,66 @@ class MemberChangesTest {
     assertThat(group().getJoinedMap()).isEqualTo(changing.getJoinedMap());
     assertThat(group().hasChange()).isFalse();
     assertThat(catalog.audit()).extracting(line -> line.getAction()).contains("job.end");
+  }
+
+  @Test
+  void aNewDirectoryIsAcceptedOnlyWhenItsNodeHasLeftAllGroups() {
+    JobRecord job = rejoinN3();
+    assertThat(end(job, group().getChange().getEpoch()).getChangingList()).containsExactly("g2");
+    assertThat(group().getReplicasList()).containsExactly("n1", "n2");
+    assertThat(incarnationOfN3()).isEqualTo("n3");
+
+    assertThat(end(job, "g2", group("g2").getChange().getEpoch()).getChangingList())
+        .containsExactly("g1", "g2");
+
+    assertThat(incarnationOfN3()).isEqualTo("new");
+    assertThat(group().getJoinedMap()).containsOnlyKeys("n3");
+  }
+
+  @Test
+  void aCancelledRejoinKeepsTheOldDirectory() {
+    JobRecord job = cancel(rejoinN3());
+
+    var unused = end(job, group().getChange().getEpoch());
+    assertThat(end(job, "g2", group("g2").getChange().getEpoch()).getResult())
+        .isEqualTo("cancelled");
+
+    assertThat(group().getReplicasList()).isEqualTo(THREE);
+    assertThat(incarnationOfN3()).isEqualTo("n3");
+  }
+
+  @Test
+  void aRejoinFailsIfAnotherJobHasKeptItsNodeInAGroup() {
+    JobRecord job = rejoinN3();
+    WantedMembers alone = members("g2", List.of("n1")).toBuilder().setSurvivor("n1").build();
+    var unused = done(change(THREE, alone));
+
+    JobRecord ended = end(job, group().getChange().getEpoch());
+
+    assertThat(ended.getError()).contains("still a member of g2");
+    assertThat(ended.getEndedAtMs()).isPositive();
+    assertThat(incarnationOfN3()).isEqualTo("n3");
+  }
+
+  private JobRecord rejoinN3() {
+    catalog.put(
+        CatalogKeys.CLUSTER,
+        ClusterRecord.newBuilder().setFormatLevel(FormatLevel.OPERATIONS.number()).build());
+    catalog.put(CatalogKeys.group("g2"), group().toBuilder().setGroupId("g2").build());
+    List<String> two = List.of("n1", "n2");
+    CatalogChange.Builder change =
+        change(
+            THREE,
+            members("g1", two),
+            members("g1", THREE),
+            members("g2", two),
+            members("g2", THREE));
+    change.getChangeMembersBuilder().getRejoiningBuilder().setNodeId("n3").setIncarnation("new");
+    return done(change).getJob();
+  }
+
+  private String incarnationOfN3() {
+    return NodeChanges.node("n3", new CatalogTransaction(catalog, 0)).getIncarnation();
   }
 
   @Test

@@ -1,0 +1,46 @@
+package io.quorate.cli.cluster;
+
+import io.quorate.client.Admin;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.ListBackups;
+import io.quorate.proto.access.Principal;
+import io.quorate.proto.error.QuorateException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest backup that has all keys of a tenant, or of the cluster.
+ *
+ * @param backup null if there is none, or the list could not be read
+ * @param error why the list could not be read
+ */
+record LastBackup(@Nullable BackupInfo backup, @Nullable String error) {
+
+  /** Finds it for a tenant, or for the cluster if the tenant is {@code system}. */
+  static LastBackup of(Admin admin, String tenant) {
+    try {
+      Stream<BackupInfo> backups =
+          admin.call(new ListBackups()).stream()
+              .filter(backup -> backup.group() == null && backup.tenant().equals(tenant));
+      if (tenant.equals(Principal.SYSTEM_TENANT)) {
+        // The store can also have the backups of an earlier cluster.
+        String clusterId = admin.cluster().clusterId();
+        backups = backups.filter(backup -> backup.clusterId().equals(clusterId));
+      }
+      return new LastBackup(backups.findFirst().orElse(null), null);
+    } catch (QuorateException e) {
+      return new LastBackup(null, e.detail());
+    }
+  }
+
+  static LastBackup ofCluster(Admin admin) {
+    return of(admin, Principal.SYSTEM_TENANT);
+  }
+
+  String text() {
+    if (backup != null) {
+      return backup.backupId() + ", created " + backup.createdAt();
+    }
+    return error == null ? "none" : "unknown (" + error + ")";
+  }
+}
