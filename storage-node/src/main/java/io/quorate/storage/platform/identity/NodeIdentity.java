@@ -123,7 +123,7 @@ public record NodeIdentity(
                     && !last.contains(one.getKey())
                     && !lost.containsKey(one.getKey()));
     last.forEach(groupId -> next.removedGroups.putIfAbsent(groupId, view.getEpoch()));
-    last.forEach(next.deletedTerms::remove);
+    next.deletedTerms.keySet().removeAll(last);
     return next;
   }
 

@@ -88,7 +88,7 @@ final class OperatorTasksIT {
         .hasSize(3)
         .allMatch(first -> first.asLong() >= written);
     assertThat(sum("quorate_group_log_first_index{group=\"g1\"}"))
-        .isGreaterThanOrEqualTo(3 * written);
+        .isGreaterThanOrEqualTo(3.0 * written);
     assertThat(cluster.client("default").browse().history("log".getBytes(UTF_8))).hasSize(2);
     Await.until(
         "the snapshots", OperatorTasksIT::group, g -> g.at("/snapshots/count").asInt() >= 3);
