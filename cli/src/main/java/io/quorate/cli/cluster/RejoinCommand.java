@@ -34,6 +34,11 @@ final class RejoinCommand extends MembershipCommand {
   }
 
   @Override
+  void shown(MembershipPlan plan) {
+    shell.say(node + " leaves its groups, and joins them again with new copies");
+  }
+
+  @Override
   String emptyPlanText() {
     return node + " has no replicas to copy";
   }

@@ -122,12 +122,14 @@ public final class StatusCommand extends ResultCommand {
     List<JobInfo> jobs = status.jobs();
     return String.join(
             "\n",
-            "cluster  %s, version %s: %s; it can lose %s"
+            "cluster  %s, version %s: %s%s"
                 .formatted(
                     cluster.name(),
                     cluster.version(),
                     Colours.state(shell, status.health().state()),
-                    Units.count(cluster.failuresTolerated(), "more node")),
+                    status.health().state().equals("no_quorum")
+                        ? ""
+                        : "; it can lose " + Units.count(cluster.failuresTolerated(), "more node")),
             section(
                 "nodes", troubledFirst(status.nodes(), n -> n.findings().isEmpty()), this::text),
             section(
@@ -143,7 +145,10 @@ public final class StatusCommand extends ResultCommand {
     return "%s  %s, %s%s"
         .formatted(
             node.nodeId(),
-            ClusterCommand.state(node),
+            ClusterCommand.state(node)
+                + (node.state().equals("up") && !node.findings().isEmpty()
+                    ? ", needs attention"
+                    : ""),
             Units.count(node.replicas(), "replica"),
             node.diskTotalBytes() == 0 ? "" : ", " + Units.bytes(node.diskFreeBytes()) + " free");
   }

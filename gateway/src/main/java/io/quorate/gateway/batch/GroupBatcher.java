@@ -208,6 +208,12 @@ final class GroupBatcher<O, R> {
     } else if (failure.code().fate() == ErrorCode.Fate.UNKNOWN && !traits.writes()) {
       pending.fail(
           ErrorCode.DEADLINE_EXCEEDED, "group " + group.groupId() + ": " + failure.detail());
+    } else if (failure.code() == ErrorCode.NOT_LEADER) {
+      pending.fail(
+          ErrorCode.UNAVAILABLE,
+          "group "
+              + group.groupId()
+              + " has no leader that this gateway reaches, and may have lost its quorum; retry later");
     } else {
       pending.fail(ErrorCode.UNAVAILABLE, "group " + group.groupId() + ": " + failure.detail());
     }

@@ -168,6 +168,20 @@ final class DispatcherTest {
   }
 
   @Test
+  void aWriteThatFindsNoLeaderNamesTheQuorum() {
+    Future<Outcome> write = put("a");
+    loop.run();
+    for (int answered = 0, ms = 0; ms < 2_000; ms += 10) {
+      while (answered < nodes.calls.size()) {
+        nodes.calls.get(answered++).failed(ErrorCode.NOT_LEADER, "");
+      }
+      loop.advance(10);
+    }
+
+    assertThat(write.cause()).hasMessageContaining("may have lost its quorum");
+  }
+
+  @Test
   void hintsToADeadNodeAreNotFollowed() {
     put("a");
     loop.run();

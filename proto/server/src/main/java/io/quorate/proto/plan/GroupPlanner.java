@@ -79,10 +79,11 @@ final class GroupPlanner {
     List<String> candidates = nodes.undrained(members);
     if (next.size() + candidates.size() < count) {
       throw ErrorCode.CONFLICT.error(
-          "%s can have only %s voters, because no other node is up and free to take a replica: add nodes%s"
+          "%s can have only %s voters, because no other node is up and free to take a replica: add %s more%s"
               .formatted(
                   groupId,
                   next.size() + candidates.size(),
+                  count - next.size() - candidates.size(),
                   learners.isEmpty() ? "" : ", or promote its learners"));
     }
     while (next.size() < count) {

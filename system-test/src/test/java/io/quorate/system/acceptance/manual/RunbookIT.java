@@ -52,9 +52,8 @@ final class RunbookIT {
       runbook.await(HEALTH, "healthy");
       assertThat(runbook.command("quorate cluster nodes")).contains("n4 ").doesNotContain("n3 ");
 
-      // The replacement has made n4 a voter, so n6 takes its place as a new node.
+      // The replacement has removed n3, so five nodes remain.
       runbook.command("quorate dev --detach --nodes 6");
-      runbook.replace("n4", () -> "n6");
       runbook.run(FIVE_VOTERS);
       assertThat(runbook.command("quorate kv get greeting")).startsWith("hello");
     }
