@@ -110,7 +110,7 @@ final class ClockFaultIT {
   /** The gateway's error stays within what tokens allow. */
   private void readByTimeWithWrongClocks() throws Exception {
     cluster.admin("gw1").makeLeaderOfAllGroups("n1");
-    cluster.clock("n1").set(Duration.ofMillis(1_500));
+    cluster.clock("n1").set(Duration.ofSeconds(2));
     cluster.clock("gw1").set(Duration.ofSeconds(-40));
     Await.until(
         "health names both clocks",
