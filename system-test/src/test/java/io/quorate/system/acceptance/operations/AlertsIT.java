@@ -84,7 +84,12 @@ final class AlertsIT {
         "QuorateLogLarge",
         () -> {
           for (int i = 0; i < 3; i++) {
-            var unused = cluster.client("default").kv().put("large", new byte[1 << 20]);
+            String ca = cluster.data().resolve("certs/ca.pem").toString();
+            Cli.runInProcess(
+                    new Cli(cluster, cluster.session()).environment(),
+                    new byte[1 << 20],
+                    List.of("kv", "put", "large", "-", "--ca", ca))
+                .orFail();
           }
           return cluster;
         });
