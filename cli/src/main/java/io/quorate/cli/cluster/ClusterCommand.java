@@ -84,7 +84,7 @@ public final class ClusterCommand extends CommandGroup {
     return exitCode(health);
   }
 
-  static int exitCode(Health health) {
+  public static int exitCode(Health health) {
     return switch (health.state()) {
       case "healthy" -> ExitCode.OK;
       case "degraded" -> ExitCode.DEGRADED;
@@ -100,7 +100,7 @@ public final class ClusterCommand extends CommandGroup {
     options.print(nodeTable(), options.admin().nodes());
   }
 
-  static String state(NodeInfo node) {
+  public static String state(NodeInfo node) {
     return node.state()
         + (node.maintenance() ? ", maintenance" : "")
         + (node.drained() ? ", drained" : "");
@@ -407,7 +407,8 @@ public final class ClusterCommand extends CommandGroup {
         + text(shell, health.notices());
   }
 
-  static String text(Shell shell, List<Finding> findings) {
+  /** Findings with their remedies, each after an empty line. */
+  public static String text(Shell shell, List<Finding> findings) {
     StringBuilder text = new StringBuilder();
     for (Finding finding : findings) {
       text.append("\n\n")

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param backup null if there is none, or the list could not be read
  * @param error why the list could not be read
  */
-record LastBackup(@Nullable BackupInfo backup, @Nullable String error) {
+public record LastBackup(@Nullable BackupInfo backup, @Nullable String error) {
 
   /** Finds it for a tenant, or for the cluster if the tenant is {@code system}. */
-  static LastBackup of(Admin admin, String tenant) {
+  public static LastBackup of(Admin admin, String tenant) {
     try {
       Stream<BackupInfo> backups =
           admin.call(new ListBackups()).stream()
@@ -33,11 +33,11 @@ record LastBackup(@Nullable BackupInfo backup, @Nullable String error) {
     }
   }
 
-  static LastBackup ofCluster(Admin admin) {
+  public static LastBackup ofCluster(Admin admin) {
     return of(admin, Principal.SYSTEM_TENANT);
   }
 
-  String text() {
+  public String text() {
     if (backup != null) {
       return backup.backupId() + ", created " + backup.createdAt();
     }
