@@ -23,7 +23,7 @@ final class SimulatedTransactionsTest {
 
   /** Only a long run is certain to reach these cases. */
   private static final EnumSet<Coverage> RARE =
-      EnumSet.of(Coverage.PREPARE_OF_OVERDUE_KEY, Coverage.EARLIER_POSITION);
+      EnumSet.of(Coverage.PREPARE_OF_OVERDUE_KEY, Coverage.EARLIER_POSITION, Coverage.PINNED_LEASE);
 
   @TempDir(factory = MemoryDirectory.class)
   private Path home;
@@ -69,6 +69,14 @@ final class SimulatedTransactionsTest {
   @ValueSource(longs = {1_504, 1_732})
   void theModelKnowsRareCases(long seed) {
     assertThat(run(seed).history()).isNotEmpty();
+  }
+
+  /** After a change of the simulation, this may need another seed. */
+  @Test
+  @SlowTest
+  @Tag(Suite.CONTROL)
+  void anIntentDelaysTheEndOfALease() {
+    assertThat(run(27).coverage()).containsKey(Coverage.PINNED_LEASE);
   }
 
   @ParameterizedTest
