@@ -38,10 +38,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 final class OpenApiIT {
   /**
-   * Those that want a spare node, or a broken cluster: see {@code MembersIT}; or a backup: see
-   * {@code BackupGuideIT}; or a history that no example has compacted: see {@code RevertIT}; or an
-   * identity provider: see {@code SingleSignOnIT}; or a group that other tests don't share: see
-   * {@code GroupBackupIT}.
+   * Those that want a spare node, or a broken cluster: see {@code MembersIT} and {@code
+   * OperatorTasksIT}; or a backup: see {@code BackupGuideIT}; or a history that no example has
+   * compacted: see {@code RevertIT}; or an identity provider: see {@code SingleSignOnIT}; or a
+   * group that other tests don't share: see {@code GroupBackupIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -49,6 +49,7 @@ final class OpenApiIT {
           "promoteMember",
           "replaceMember",
           "drainNode",
+          "rejoinNode",
           "recoverGroup",
           "acceptLoss",
           "reserveGroups",
