@@ -209,7 +209,9 @@ function facts(group) {
     [
       'Raft log',
       html`${reported(group, group.log_bytes, bytes)}${detail(
-        `index ${count(group.log_first_index)} to ${count(group.log_last_index)}`,
+        group.log_first_index > group.log_last_index
+          ? `empty after index ${count(group.log_last_index)}`
+          : `index ${count(group.log_first_index)} to ${count(group.log_last_index)}`,
       )}`,
     ],
     [

@@ -140,6 +140,18 @@ final class GroupPageIT {
     assertThat(snapshots("g2")).doesNotContain(snapshot);
   }
 
+  @Test
+  @Order(4)
+  void theLogsOfAllMembersAreTruncated() throws IOException {
+    open("/ui/groups/g2").button("Truncate the logs…").click();
+    screen.button("Truncate the logs").click();
+
+    screen.waitForText("Logs truncated on ");
+    screen.waitForText("entries since");
+    assertThat(snapshots("g2").findValuesAsText("node_id")).contains("n1", "n2", "n3");
+    assertThat(screen.shoot("group-truncated").axe()).isEmpty();
+  }
+
   /**
    * Raft writes no second snapshot at one index. The cluster's own writes can advance the index, so
    * this may take several attempts.
