@@ -117,7 +117,7 @@ public final class BackupCommand extends CommandGroup {
       @Mixin PriorityOption priority) {
     Admin admin = options.admin();
     JobInfo job = admin.call(scope.request(priority.name));
-    String backupId = job.target().substring(job.target().indexOf('/') + 1);
+    String backupId = backupIdOf(job);
     if (waitOption.waits) {
       job = new JobWait(shell, admin).untilEnded(job);
       if (job.state().equals("ok")) {
@@ -127,6 +127,10 @@ public final class BackupCommand extends CommandGroup {
     }
     print(options, backupId, JobCommand.table(), job);
     return waitOption.waits ? ExitCode.CONFLICT : ExitCode.OK;
+  }
+
+  static String backupIdOf(JobInfo creation) {
+    return creation.target().substring(creation.target().indexOf('/') + 1);
   }
 
   private static <T> void print(ResultOptions options, String backupId, Table<T> table, T item) {

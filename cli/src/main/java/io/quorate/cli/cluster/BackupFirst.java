@@ -24,6 +24,6 @@ final class BackupFirst {
           "the backup did not succeed, so no members were changed: "
               + Objects.requireNonNullElse(job.error(), job.state()));
     }
-    shell.say("created the backup " + job.target().substring(job.target().indexOf('/') + 1));
+    shell.say("created the backup " + BackupCommand.backupIdOf(job));
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Shell;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Colours;
@@ -12,7 +11,6 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.ClusterInfo;
-import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.Health;
 import io.quorate.client.admin.JoinTokenInfo;
@@ -81,15 +79,7 @@ public final class ClusterCommand extends CommandGroup {
   int health(@Mixin ResultOptions options) {
     Health health = options.admin().health();
     options.print(health, this::text);
-    return exitCode(health);
-  }
-
-  public static int exitCode(Health health) {
-    return switch (health.state()) {
-      case "healthy" -> ExitCode.OK;
-      case "degraded" -> ExitCode.DEGRADED;
-      default -> ExitCode.UNAVAILABLE;
-    };
+    return HealthText.exitCode(health);
   }
 
   @Command(
@@ -100,16 +90,10 @@ public final class ClusterCommand extends CommandGroup {
     options.print(nodeTable(), options.admin().nodes());
   }
 
-  public static String state(NodeInfo node) {
-    return node.state()
-        + (node.maintenance() ? ", maintenance" : "")
-        + (node.drained() ? ", drained" : "");
-  }
-
   static Table<NodeInfo> nodeTable() {
     return Table.of(NodeInfo.class)
         .text("NODE", NodeInfo::nodeId)
-        .text("STATE", ClusterCommand::state)
+        .text("STATE", HealthText::state)
         .text("ADDRESS", NodeInfo::address)
         .text("VERSION", ifReachable(NodeInfo::version))
         .number("LEADERS", ifReachable(NodeInfo::leaders))
@@ -361,7 +345,7 @@ public final class ClusterCommand extends CommandGroup {
         + (member.copiedBytes() == null
             ? ""
             : "\ncopied        " + Units.bytes(member.copiedBytes()))
-        + text(shell, member.findings());
+        + HealthText.findings(shell, member.findings());
   }
 
   private String text(ClusterInfo cluster) {
@@ -403,23 +387,7 @@ public final class ClusterCommand extends CommandGroup {
 
   private String text(Health health) {
     return Colours.state(shell, health.state())
-        + text(shell, health.findings())
-        + text(shell, health.notices());
-  }
-
-  /** Findings with their remedies, each after an empty line. */
-  public static String text(Shell shell, List<Finding> findings) {
-    StringBuilder text = new StringBuilder();
-    for (Finding finding : findings) {
-      text.append("\n\n")
-          .append(Colours.state(shell, finding.severity()))
-          .append("  ")
-          .append(finding.subject())
-          .append(": ")
-          .append(finding.message())
-          .append("\n  ")
-          .append(finding.remedy());
-    }
-    return text.toString();
+        + HealthText.findings(shell, health.findings())
+        + HealthText.findings(shell, health.notices());
   }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The newest backup that has all keys of a tenant, or of the cluster.
  *
- * @param backup null if there is none, or the list could not be read
- * @param error why the list could not be read
+ * @param backup null if no backup exists, or if the request for the list failed
+ * @param error the error of that request; null if it succeeded
  */
 public record LastBackup(@Nullable BackupInfo backup, @Nullable String error) {
 

@@ -1,7 +1,7 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.cluster.ClusterCommand;
+import io.quorate.cli.cluster.HealthText;
 import io.quorate.cli.cluster.LastBackup;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultCommand;
@@ -68,7 +68,7 @@ public final class StatusCommand extends ResultCommand {
     }
     ClusterStatus status = ofCluster(client.admin());
     print(status, this::text);
-    return ClusterCommand.exitCode(status.health());
+    return HealthText.exitCode(status.health());
   }
 
   private static TenantStatus ofTenant(Admin admin, Auth.Identity who) {
@@ -140,14 +140,14 @@ public final class StatusCommand extends ResultCommand {
                 ? "jobs     unknown (meta has no quorum)"
                 : section("jobs", jobs, job -> job.jobId() + "  " + job.description()),
             "backup   " + status.lastBackup().text())
-        + ClusterCommand.text(shell, status.health().findings());
+        + HealthText.findings(shell, status.health().findings());
   }
 
   private String text(NodeInfo node) {
     return "%s  %s, %s%s"
         .formatted(
             node.nodeId(),
-            ClusterCommand.state(node)
+            HealthText.state(node)
                 + (node.state().equals("up") && !node.findings().isEmpty()
                     ? ", needs attention"
                     : ""),

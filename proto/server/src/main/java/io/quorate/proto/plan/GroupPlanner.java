@@ -64,13 +64,8 @@ final class GroupPlanner {
   }
 
   Steps add(List<String> added, boolean learner) {
-    List<String> nextVoters = new ArrayList<>(voters);
-    List<String> nextLearners = new ArrayList<>(learners);
-    for (String node : added.stream().distinct().toList()) {
-      requireNew(node);
-      (learner ? nextLearners : nextVoters).add(node);
-    }
-    return change(nextVoters, nextLearners);
+    added.forEach(this::requireNew);
+    return withRole(added, learner);
   }
 
   /** Adds the best candidates as voters, or removes the voters that are needed least. */
@@ -115,7 +110,7 @@ final class GroupPlanner {
           "%s is %s entries behind in %s: promote it when it has caught up"
               .formatted(node, lag, groupId));
     }
-    return withRole(node, learner);
+    return withRole(List.of(node), learner);
   }
 
   /**
@@ -242,10 +237,12 @@ final class GroupPlanner {
     return nodes.best(candidates, without(members, node));
   }
 
-  private Steps withRole(String node, boolean learner) {
-    List<String> nextVoters = new ArrayList<>(without(voters, node));
-    List<String> nextLearners = new ArrayList<>(without(learners, node));
-    (learner ? nextLearners : nextVoters).add(node);
+  private Steps withRole(List<String> changed, boolean learner) {
+    List<String> nextVoters = new ArrayList<>(voters);
+    List<String> nextLearners = new ArrayList<>(learners);
+    nextVoters.removeAll(changed);
+    nextLearners.removeAll(changed);
+    (learner ? nextLearners : nextVoters).addAll(changed.stream().distinct().toList());
     return change(nextVoters, nextLearners);
   }
 
