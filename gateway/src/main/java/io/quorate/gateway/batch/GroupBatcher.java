@@ -125,6 +125,9 @@ final class GroupBatcher<O, R> {
   private boolean backingOff;
   private @Nullable QuorateException lastFailure;
 
+  /** Whether a member has denied that it leads, and only unreachable members were tried since. */
+  private boolean isLeaderless;
+
   GroupBatcher(
       GroupRoute group,
       BatchType<O, R> type,
@@ -208,12 +211,14 @@ final class GroupBatcher<O, R> {
     } else if (failure.code().fate() == ErrorCode.Fate.UNKNOWN && !traits.writes()) {
       pending.fail(
           ErrorCode.DEADLINE_EXCEEDED, "group " + group.groupId() + ": " + failure.detail());
-    } else if (failure.code() == ErrorCode.NOT_LEADER) {
+    } else if (isLeaderless) {
       pending.fail(
           ErrorCode.UNAVAILABLE,
           "group "
               + group.groupId()
-              + " has no leader that this gateway reaches, and may have lost its quorum; retry later");
+              + " has no quorum, or no leader that this gateway reaches"
+              + (failure.code() == ErrorCode.NOT_LEADER ? "" : " (" + failure.detail() + ")")
+              + "; retry later");
     } else {
       pending.fail(ErrorCode.UNAVAILABLE, "group " + group.groupId() + ": " + failure.detail());
     }
@@ -455,6 +460,7 @@ final class GroupBatcher<O, R> {
       rotation.served(frame.nodeId());
     }
     lastFailure = null;
+    isLeaderless = false;
     List<PendingOperation<O, R>> stale = new ArrayList<>(0);
     List<PendingOperation<O, R>> leftOut = new ArrayList<>(0);
     for (int i = 0; i < results.size(); i++) {
@@ -492,6 +498,7 @@ final class GroupBatcher<O, R> {
     long now = timer.nanoTime();
     recordTimes(frame, code, null);
     lastFailure = code.error(detail);
+    isLeaderless = code == ErrorCode.NOT_LEADER || (isLeaderless && code == ErrorCode.UNAVAILABLE);
     rotation.failed(frame.nodeId(), now);
     switch (code) {
       case NOT_LEADER -> retry(frame, leader.refused(frame.nodeId(), hint, now));

@@ -39,6 +39,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Batches and retries by the clock of a test. */
 final class DispatcherTest {
@@ -167,18 +169,20 @@ final class DispatcherTest {
     }
   }
 
-  @Test
-  void aWriteThatFindsNoLeaderNamesTheQuorum() {
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_LEADER", "UNAVAILABLE"})
+  void aWriteThatFindsNoLeaderNamesTheQuorum(ErrorCode ofLaterAttempts) {
     Future<Outcome> write = put("a");
     loop.run();
     for (int answered = 0, ms = 0; ms < 2_000; ms += 10) {
       while (answered < nodes.calls.size()) {
-        nodes.calls.get(answered++).failed(ErrorCode.NOT_LEADER, "");
+        ErrorCode code = answered == 0 ? ErrorCode.NOT_LEADER : ofLaterAttempts;
+        nodes.calls.get(answered++).failed(code, "");
       }
       loop.advance(10);
     }
 
-    assertThat(write.cause()).hasMessageContaining("may have lost its quorum");
+    assertThat(write.cause()).hasMessageContaining(" has no quorum");
   }
 
   @Test

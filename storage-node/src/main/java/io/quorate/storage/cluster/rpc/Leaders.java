@@ -2,6 +2,7 @@ package io.quorate.storage.cluster.rpc;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
@@ -20,16 +21,9 @@ public record Leaders(CatalogView view, Groups groups) {
    * @param anyReplica a follower will do
    */
   public Group require(String groupId, boolean anyReplica) {
-    Group group =
-        groups
-            .serving(groupId)
-            .orElseThrow(
-                () ->
-                    notLeader(
-                        groups.whyNotServing(groupId),
-                        address(Placement.preferredLeader(view, groupId))));
+    Group group = groups.serving(groupId).orElseThrow(() -> notServing(groupId));
     if (!anyReplica && !group.replica().isLeader()) {
-      throw notLeader("this node does not lead group " + groupId, leader(group));
+      throw notLeader(groupId, "this node does not lead group " + groupId, leader(group));
     }
     return group;
   }
@@ -64,6 +58,7 @@ public record Leaders(CatalogView view, Groups groups) {
       return new GrpcFailure(code.error(detail), "", view.getEpoch());
     }
     return notLeader(
+        groupId,
         detail,
         leaderId.isEmpty()
             ? groups.serving(groupId).map(this::leader).orElse("")
@@ -79,8 +74,31 @@ public record Leaders(CatalogView view, Groups groups) {
     return GrpcFailure.of(error, "a request for group " + groupId);
   }
 
-  private GrpcFailure notLeader(String detail, String address) {
-    return new GrpcFailure(ErrorCode.NOT_LEADER.error(detail), address, view.getEpoch());
+  /** Without a replica, this node knows only which node should lead. */
+  private GrpcFailure notServing(String groupId) {
+    String address = address(Placement.preferredLeader(view, groupId));
+    return redirect(
+        groupId,
+        groups.whyNotServing(groupId),
+        address.isEmpty() ? "" : "; try the node at " + address,
+        address);
+  }
+
+  private GrpcFailure notLeader(String groupId, String detail, String address) {
+    String advice =
+        address.isEmpty()
+            ? "; group " + groupId + " has no quorum, or no leader that this node reaches"
+            : "; the leader is at " + address;
+    return redirect(groupId, detail, advice, address);
+  }
+
+  /**
+   * Tools such as grpcurl show no trailers, so the message has the advice too. The catalog's errors
+   * don't, because gateways pass them on to callers that have not signed in.
+   */
+  private GrpcFailure redirect(String groupId, String detail, String advice, String address) {
+    String message = groupId.equals(CatalogKeys.GROUP) ? detail : detail + advice;
+    return new GrpcFailure(ErrorCode.NOT_LEADER.error(message), address, view.getEpoch());
   }
 
   private String leader(Group group) {
