@@ -38,6 +38,22 @@ def test_a_key_expires(client):
     eventually(lambda: not list(client.scan()))
 
 
+def test_a_ttl_changes_without_the_value(client):
+    lease = client.lease(600)
+    first = client.put("k", "v", lease=lease)
+    client.expire("k", 300, if_revision=first.mod_revision)
+    assert 200 < client.ttl("k").seconds <= 300
+    with pytest.raises(quorate.PreconditionFailedError):
+        client.persist("k", if_revision=first.mod_revision)
+    assert client.persist("k").version == 3
+    assert client.ttl("k") == quorate.Expiry(None, lease.id)
+    assert client.get("k").text == "v"
+    client.transaction(then=[op.persist("k"), op.expire("k", 1)])
+    eventually(lambda: client.ttl("k") is None)
+    with pytest.raises(quorate.QuorateError, match="no such key"):
+        client.expire("k", 1)
+
+
 def test_the_callers_idempotency_key_is_used(client):
     for _ in range(2):
         client.append("log", "x", idempotency_key="first")

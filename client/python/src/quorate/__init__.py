@@ -19,7 +19,7 @@ from ._errors import (
 from ._lease import Lease
 from ._live_map import LiveMap
 from ._lock import Lock
-from ._records import Change, Record, WatchEvent, WriteResult
+from ._records import Change, Expiry, Record, WatchEvent, WriteResult
 from ._scan import Scan
 from ._transaction import Comparison, Operation, Rows, TransactionResult
 from ._watch import Watch
@@ -34,6 +34,7 @@ __all__ = [
     "CompactedError",
     "Comparison",
     "Difference",
+    "Expiry",
     "Lease",
     "LeaseLostError",
     "LiveMap",

@@ -6,7 +6,14 @@ from functools import partial
 from ._encoding import Data, Query, to_bytes, to_duration, to_path
 from ._errors import QuorateError
 from ._lease import Lease, to_lease_id
-from ._records import Record, WriteResult, record_from_response, write_from_response
+from ._records import (
+    Expiry,
+    Record,
+    WriteResult,
+    expiry_from_response,
+    record_from_response,
+    write_from_response,
+)
 from ._scan import Scan
 from ._transaction import Comparison, Operation, TransactionResult, commit
 from ._transport import Request, Transport, once
@@ -94,6 +101,49 @@ class Keys:
             idempotency_key=once(idempotency_key),
         )
         return self._transport.call(request, write_from_response)
+
+    def expire(
+        self,
+        key: Data,
+        ttl: float,
+        *,
+        if_revision: int | None = None,
+        idempotency_key: str | None = None,
+    ) -> WriteResult:
+        """Sets a key's TTL in seconds from now, and keeps its value and its lease.
+
+        An absent key raises a `QuorateError` with the code `not_found`.
+        """
+        query: Query = {"op": "expire", "ttl": to_duration(ttl)}
+        return self._change_ttl(key, query, if_revision, idempotency_key)
+
+    def persist(
+        self, key: Data, *, if_revision: int | None = None, idempotency_key: str | None = None
+    ) -> WriteResult:
+        """Removes a key's TTL, by the rules of `expire`. The key still expires with its lease."""
+        return self._change_ttl(key, {"op": "persist"}, if_revision, idempotency_key)
+
+    def _change_ttl(
+        self, key: Data, query: Query, if_revision: int | None, idempotency_key: str | None
+    ) -> WriteResult:
+        request = Request(
+            "POST",
+            _path(key),
+            query,
+            headers=_condition(if_revision),
+            idempotency_key=once(idempotency_key),
+        )
+        return self._transport.call(request, write_from_response)
+
+    def ttl(self, key: Data) -> Expiry | None:
+        """Reads when a key expires, without its value. Returns None if the key is absent."""
+        request = Request("GET", _path(key), {"keys_only": True})
+        try:
+            return self._transport.call(request, expiry_from_response)
+        except QuorateError as error:
+            if error.code != "not_found":
+                raise
+            return None
 
     def scan(
         self,

@@ -34,6 +34,14 @@ class Record:
 
 
 @dataclass(frozen=True, slots=True)
+class Expiry:
+    """A key's remaining TTL and its lease. Each is None if the key has none."""
+
+    seconds: float | None
+    lease: int | None
+
+
+@dataclass(frozen=True, slots=True)
 class Change:
     """The change of one key. `record` is None if the key was deleted or has expired."""
 
@@ -59,9 +67,15 @@ def write_from_response(response: httpx.Response) -> WriteResult:
     )
 
 
+def expiry_from_response(response: httpx.Response) -> Expiry:
+    ms = response.headers.get("Quorate-Expires-In-Ms")
+    lease = int(response.headers.get("Quorate-Lease", 0)) or None
+    return Expiry(None if ms is None else int(ms) / 1000, lease)
+
+
 def record_from_response(key: bytes, response: httpx.Response) -> Record:
     write = write_from_response(response)
-    lease = int(response.headers.get("Quorate-Lease", 0)) or None
+    lease = expiry_from_response(response).lease
     return Record(
         key, response.content, write.mod_revision, write.create_revision, write.version, lease
     )

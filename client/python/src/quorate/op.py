@@ -42,6 +42,16 @@ def increment(key: Data, by: int = 1) -> Operation:
     return Operation("increment", {"key": to_json(key), "by": by}, itemgetter("value"))
 
 
+def expire(key: Data, ttl: float) -> Operation:
+    """Its result is a `WriteResult`. An absent key fails the whole transaction."""
+    return Operation("expire", {"key": to_json(key), "ttl": to_duration(ttl)}, write_from_json)
+
+
+def persist(key: Data) -> Operation:
+    """Its result is a `WriteResult`. An absent key fails the whole transaction."""
+    return Operation("persist", {"key": to_json(key)}, write_from_json)
+
+
 def delete(key: Data) -> Operation:
     """Its result is 1, or 0 if the key was absent."""
     return Operation("delete", {"key": to_json(key)}, itemgetter("deleted"))

@@ -28,6 +28,14 @@ export function whyNotEditable(value) {
   return text.includes('\r') && /(^|[^\r])\n/.test(text) ? 'it has mixed line ends, which the editor would change' : '';
 }
 
+/** A TTL such as "1 h 30 min" in the API's syntax. @param {string} text */
+export function typedTtl(text) {
+  return text
+    .replace(/(?<=[a-z]) +| +(?=[a-z])/g, '')
+    .replace('min', 'm')
+    .trim();
+}
+
 /** The TTL of a put that leaves a key's expiry as it is. @param {Stored | null | undefined} stored */
 export function remainingTtl(stored) {
   return stored?.expiresAt === undefined ? undefined : ttlOf({ expires_in_ms: stored.expiresAt - Date.now() });
@@ -100,11 +108,6 @@ export class Draft {
   /** The TTL to save with. An untouched field keeps the expiry, unless the key is gone. */
   savedTtl() {
     if (this.base && (this.base.lease || this.ttl === null)) return remainingTtl(this.base);
-    return (
-      this.shownTtl()
-        .replace(/(?<=[a-z]) +| +(?=[a-z])/g, '')
-        .replace('min', 'm')
-        .trim() || undefined
-    );
+    return typedTtl(this.shownTtl()) || undefined;
   }
 }

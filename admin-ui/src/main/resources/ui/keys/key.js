@@ -17,6 +17,7 @@ import { byAuthor } from './author.js';
 import { Draft, drafts, remainingTtl, whyNotEditable } from './draft.js';
 import { single, withDeadline } from './kv.js';
 import { expiryOf } from './times.js';
+import { expireAction, persistAction } from './ttl-actions.js';
 import { syntaxChoice, syntaxOf, valueView } from './values.js';
 import './key-editor.js';
 import './versions.js';
@@ -210,6 +211,7 @@ export class Key extends Page {
         `/v1/kv/${escaped(this.key)}`,
         `kv delete --if-revision ${revision} ${argument(this.key)}`,
         {
+          done: 'Deleted',
           headers: { 'If-Match': `"${revision}"` },
           send: () => single(this.exchange, { delete: { key, if_match: [revision] } }),
         },
@@ -218,9 +220,10 @@ export class Key extends Page {
   }
 
   async done() {
+    const { done, method } = this.action ?? {};
     await this.load();
-    this.ending = '';
-    this.outcome = 'Deleted.';
+    if (method === 'DELETE') this.ending = '';
+    this.outcome = `${done ?? 'Done'}.`;
     this.dispatchEvent(new Event('saved'));
   }
 
@@ -299,6 +302,7 @@ export class Key extends Page {
           >
             Download
           </button>
+          ${this.mayWrite ? this.ttlButtons(stored) : nothing}
           ${
             this.mayWrite
               ? html`<button class="small quiet" @click=${() => this.askToDelete(stored)}>Delete…</button>`
@@ -319,6 +323,14 @@ export class Key extends Page {
                   })
             }`
       }`;
+  }
+
+  /** @param {Stored} stored */
+  ttlButtons(stored) {
+    const expire = () => this.open(expireAction(this.exchange, stored));
+    const persist = () => this.open(persistAction(this.exchange, stored));
+    return html`<button class="small quiet" @click=${expire}>Set TTL…</button>
+      ${stored.expiresAt === undefined ? nothing : html`<button class="small quiet" @click=${persist}>Remove TTL…</button>`}`;
   }
 
   /** @param {string} obstacle */

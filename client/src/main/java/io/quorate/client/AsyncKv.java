@@ -7,8 +7,11 @@ import static io.quorate.client.SingleKey.path;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.RequestId;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,6 +132,55 @@ public final class AsyncKv {
         call,
         ResponseDecoder.of(SingleKey::written),
         () -> NodeOperations.append(key.clone(), suffix, condition, call.requestId()));
+  }
+
+  public CompletableFuture<WriteResult> expire(String key, Duration ttl) {
+    return expire(bytes(key), ttl);
+  }
+
+  public CompletableFuture<WriteResult> expire(byte[] key, Duration ttl) {
+    return expire(key, ttl, Condition.ALWAYS);
+  }
+
+  /** Sets a key's TTL, as {@link Kv#expire(byte[], Duration, Condition)} does. */
+  public CompletableFuture<WriteResult> expire(byte[] key, Duration ttl, Condition condition) {
+    return changeTtl(key, Lifetime.checkTtl(ttl.toMillis()), condition);
+  }
+
+  public CompletableFuture<WriteResult> persist(String key) {
+    return persist(bytes(key));
+  }
+
+  public CompletableFuture<WriteResult> persist(byte[] key) {
+    return persist(key, Condition.ALWAYS);
+  }
+
+  /** Removes a key's TTL, as {@link Kv#persist(byte[], Condition)} does. */
+  public CompletableFuture<WriteResult> persist(byte[] key, Condition condition) {
+    return changeTtl(key, 0, condition);
+  }
+
+  private CompletableFuture<WriteResult> changeTtl(byte[] key, long ttlMs, Condition condition) {
+    String query = ttlMs == 0 ? "?op=persist" : "?op=expire&ttl=" + ttlMs + "ms";
+    HttpCall call = ofOneRevision(HttpCall.post(path(key) + query), condition).once();
+    return transport.send(
+        call,
+        ResponseDecoder.of(SingleKey::written),
+        () -> NodeOperations.expire(key.clone(), ttlMs, condition, call.requestId()));
+  }
+
+  public CompletableFuture<Optional<Entry.End>> ttl(String key) {
+    return ttl(bytes(key));
+  }
+
+  /** Reads a key's remaining TTL and its lease, as {@link Kv#ttl(byte[])} does. */
+  public CompletableFuture<Optional<Entry.End>> ttl(byte[] key) {
+    ResponseDecoder<Optional<Entry.End>> found =
+        ResponseDecoder.of(response -> Optional.of(SingleKey.end(response)));
+    return transport.send(
+        HttpCall.get(path(key) + "?keys_only=true"),
+        found.orIfAbsent(Optional.empty()),
+        () -> NodeOperations.ttl(key.clone()));
   }
 
   /** Commits a transaction, as {@link Kv#commit} does. */

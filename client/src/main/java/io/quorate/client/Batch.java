@@ -3,12 +3,14 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -122,18 +124,49 @@ public final class Batch {
     return add(json, condition, "", message);
   }
 
+  public Batch expire(byte[] key, Duration ttl) {
+    return expire(key, ttl, Condition.ALWAYS);
+  }
+
+  /** Sets a key's TTL, as {@link Kv#expire(byte[], Duration, Condition)} does. */
+  public Batch expire(byte[] key, Duration ttl, Condition condition) {
+    return changeTtl("expire", key, Lifetime.checkTtl(ttl.toMillis()), condition);
+  }
+
+  public Batch persist(byte[] key) {
+    return persist(key, Condition.ALWAYS);
+  }
+
+  /** Removes a key's TTL, as {@link Kv#persist(byte[], Condition)} does. */
+  public Batch persist(byte[] key, Condition condition) {
+    return changeTtl("persist", key, 0, condition);
+  }
+
+  private Batch changeTtl(String name, byte[] key, long ttlMs, Condition condition) {
+    return add(
+        start(name, key),
+        condition,
+        Operations.members(Lifetime.ofTtl(ttlMs)),
+        BatchOperation.newBuilder()
+            .setExpire(NodeMessages.expire(key, ttlMs).setCondition(ofOneRevision(condition))));
+  }
+
   private static io.quorate.v1.Condition.Builder ofOneRevision(Condition condition) {
     if (!NodeMessages.isSupported(condition)) {
-      throw new IllegalArgumentException("an increment or append can require only one revision");
+      throw new IllegalArgumentException(
+          "an increment, append, expire or persist can require only one revision");
     }
     return NodeMessages.condition(condition);
   }
 
-  /** Whether it has increments or appends, which must never be applied twice. */
+  /** Whether it has increments, appends or changes of TTLs, which must never be applied twice. */
   boolean hasUpdates() {
     return operations.stream()
         .map(Encoded::message)
-        .anyMatch(message -> message != null && (message.hasIncrement() || message.hasAppend()));
+        .anyMatch(
+            message ->
+                message != null
+                    && (message.hasIncrement() || message.hasAppend() || message.hasExpire()));
   }
 
   /** Whether another put of that key and value would keep the batch within the server's limits. */

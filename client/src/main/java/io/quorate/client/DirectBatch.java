@@ -49,6 +49,7 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
       case DELETE -> operation.getDelete().getKey().toByteArray();
       case INCREMENT -> operation.getIncrement().getKey().toByteArray();
       case APPEND -> operation.getAppend().getKey().toByteArray();
+      case EXPIRE -> operation.getExpire().getKey().toByteArray();
       case OPERATION_NOT_SET -> throw new IllegalStateException("an empty operation");
     };
   }

@@ -3,7 +3,9 @@ package io.quorate.client;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,6 +123,52 @@ public final class Kv {
    */
   public WriteResult append(byte[] key, byte[] suffix, Condition condition) {
     return Blocking.write(async.append(key, suffix, condition));
+  }
+
+  public WriteResult expire(String key, Duration ttl) {
+    return expire(bytes(key), ttl);
+  }
+
+  public WriteResult expire(byte[] key, Duration ttl) {
+    return expire(key, ttl, Condition.ALWAYS);
+  }
+
+  /**
+   * Sets a key's TTL, counted from now. The key gets a new revision, and keeps its value and its
+   * lease.
+   *
+   * @param ttl from 1 second to 10 years
+   * @param condition may name at most one revision
+   * @throws QuorateException with {@link ErrorCode#PRECONDITION_FAILED} if the condition does not
+   *     hold, or else with {@link ErrorCode#NOT_FOUND} if the key is absent
+   */
+  public WriteResult expire(byte[] key, Duration ttl, Condition condition) {
+    return Blocking.write(async.expire(key, ttl, condition));
+  }
+
+  public WriteResult persist(String key) {
+    return persist(bytes(key));
+  }
+
+  public WriteResult persist(byte[] key) {
+    return persist(key, Condition.ALWAYS);
+  }
+
+  /**
+   * Removes a key's TTL, by the rules of {@link #expire(byte[], Duration, Condition)}. A key with a
+   * lease still expires with that lease.
+   */
+  public WriteResult persist(byte[] key, Condition condition) {
+    return Blocking.write(async.persist(key, condition));
+  }
+
+  public Optional<Entry.End> ttl(String key) {
+    return ttl(bytes(key));
+  }
+
+  /** Reads a key's remaining TTL and its lease, without its value; empty if the key is absent. */
+  public Optional<Entry.End> ttl(byte[] key) {
+    return Blocking.read(async.ttl(key));
   }
 
   /**
@@ -262,7 +310,7 @@ public final class Kv {
    * Sends a batch of idempotent operations, such as puts of fixed values, without an idempotency
    * key. The request is retried even after an unknown outcome, so operations may be applied more
    * than once. The caller retries operations that failed individually ({@link Batch#subset}). A
-   * batch with increments or appends still gets an idempotency key.
+   * batch with increments, appends or changes of TTLs still gets an idempotency key.
    */
   public List<BatchResult> batchRepeatable(Batch batch) {
     return Blocking.write(async.batchRepeatable(batch));

@@ -121,7 +121,7 @@ final class KvResponses {
   private static Step step(Kind kind, JsonNode result) {
     return switch (kind) {
       case GET -> new Got(result.isNull() ? Optional.empty() : Optional.of(keyValue(result)));
-      case PUT, APPEND -> new Wrote(written(result));
+      case PUT, APPEND, EXPIRE, PERSIST -> new Wrote(written(result));
       case DELETE, DELETE_RANGE -> new Deleted(number(result, "deleted"));
       case RANGE ->
           new TransactionResult.Rows(

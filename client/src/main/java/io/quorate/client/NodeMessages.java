@@ -9,6 +9,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.v1.BatchResponse;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.TxnGetResult;
@@ -53,6 +54,12 @@ final class NodeMessages {
         .setKey(ByteString.copyFrom(key))
         .setCondition(condition(condition))
         .setRequestId(requestId);
+  }
+
+  /** A {@code ttlMs} of 0 removes the TTL. */
+  static ExpireRequest.Builder expire(byte[] key, long ttlMs) {
+    ExpireRequest.Builder expire = ExpireRequest.newBuilder().setKey(ByteString.copyFrom(key));
+    return ttlMs == 0 ? expire.setPersist(true) : expire.setTtlMs(ttlMs);
   }
 
   /** The protobuf messages support at most one revision in a condition. */
@@ -130,7 +137,7 @@ final class NodeMessages {
         switch (operation.getOperationCase()) {
           case GET ->
               result.hasGet() ? got(result.getGet(), !operation.getGet().getKeysOnly()) : null;
-          case PUT, APPEND ->
+          case PUT, APPEND, EXPIRE ->
               result.hasPut() ? new TransactionResult.Wrote(written(result.getPut())) : null;
           case DELETE, DELETE_RANGE ->
               result.hasDelete()

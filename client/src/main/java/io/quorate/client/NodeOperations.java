@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.quorate.proto.grpc.PublicMethods;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.Compare;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.TxnDeleteRange;
@@ -69,6 +71,25 @@ final class NodeOperations {
     TxnOperation.Builder step = TxnOperation.newBuilder();
     step.getAppendBuilder().setKey(ByteString.copyFrom(key)).setValue(ByteString.copyFrom(suffix));
     return update(key, condition, step, requestId, result -> NodeMessages.written(result.getPut()));
+  }
+
+  static DirectCall<?, ?, WriteResult> expire(
+      byte[] key, long ttlMs, Condition condition, String requestId) {
+    ExpireRequest expire =
+        NodeMessages.expire(key, ttlMs)
+            .setCondition(NodeMessages.condition(condition))
+            .setRequestId(requestId)
+            .build();
+    return new DirectCall<>(key, PublicMethods.KV_EXPIRE, expire, NodeMessages::written, null);
+  }
+
+  static DirectCall<?, ?, Optional<Entry.End>> ttl(byte[] key) {
+    return new DirectCall<>(
+        key,
+        PublicMethods.KV_GET,
+        GetRequest.newBuilder().setKey(ByteString.copyFrom(key)).setKeysOnly(true).build(),
+        response -> Optional.of(NodeMessages.record(response.getKv(), false).end()),
+        Optional.empty());
   }
 
   /** A read-modify-write of one key: the same transaction that a gateway builds for it. */
@@ -133,6 +154,7 @@ final class NodeOperations {
       case DELETE -> only(operation.getDelete().getKey());
       case INCREMENT -> only(operation.getIncrement().getKey());
       case APPEND -> only(operation.getAppend().getKey());
+      case EXPIRE -> only(operation.getExpire().getKey());
       case RANGE -> range(read.getPrefix(), read.getStart(), read.getEnd());
       case DELETE_RANGE -> range(deleted.getPrefix(), deleted.getStart(), deleted.getEnd());
       case CONDITIONAL -> keysOf(operation.getConditional().getWrite());

@@ -12,6 +12,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.TxnStep.DeleteRange;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,9 @@ public final class Operations {
     DELETE_RANGE,
     INCREMENT,
     APPEND,
-    RANGE;
+    RANGE,
+    EXPIRE,
+    PERSIST;
 
     /** All names, for error messages. */
     static final String NAMES =
@@ -168,6 +171,39 @@ public final class Operations {
     return start(Kind.INCREMENT, "key", Keys.check(key))
         .text(",\"by\":" + by)
         .end(operation -> operation.getIncrementBuilder().setKey(bytes(key)).setBy(by));
+  }
+
+  public Operations expire(byte[] key, Duration ttl, Condition condition) {
+    return conditional(key, condition, () -> expire(key, ttl));
+  }
+
+  public Operations expire(String key, Duration ttl) {
+    return expire(key.getBytes(UTF_8), ttl);
+  }
+
+  /**
+   * Sets a key's TTL, as {@link Kv#expire}; its result is a {@link TransactionResult.Wrote}. An
+   * absent key fails the whole transaction.
+   */
+  public Operations expire(byte[] key, Duration ttl) {
+    long ttlMs = Lifetime.checkTtl(ttl.toMillis());
+    return start(Kind.EXPIRE, "key", Keys.check(key))
+        .text(members(Lifetime.ofTtl(ttlMs)))
+        .end(operation -> operation.getExpireBuilder().setKey(bytes(key)).setTtlMs(ttlMs));
+  }
+
+  public Operations persist(byte[] key, Condition condition) {
+    return conditional(key, condition, () -> persist(key));
+  }
+
+  public Operations persist(String key) {
+    return persist(key.getBytes(UTF_8));
+  }
+
+  /** Removes a key's TTL, by the rules of {@link #expire(byte[], Duration)}. */
+  public Operations persist(byte[] key) {
+    return start(Kind.PERSIST, "key", Keys.check(key))
+        .end(operation -> operation.getExpireBuilder().setKey(bytes(key)).setPersist(true));
   }
 
   public Operations delete(byte[] key, Condition condition) {

@@ -41,7 +41,7 @@ final class SingleKey {
   static HttpCall ofOneRevision(HttpCall call, Condition condition) {
     if (condition instanceof Condition.Revisions wanted && wanted.revisions().length > 1) {
       throw new IllegalArgumentException(
-          "the condition of an increment or append can have only one revision");
+          "the condition of an increment, append, expire or persist can have only one revision");
     }
     return conditional(call, condition);
   }
@@ -77,10 +77,15 @@ final class SingleKey {
   }
 
   /** Decodes a key's remaining TTL and lease from the response headers. */
-  private static Entry.End end(HttpResponse<byte[]> response) {
+  static Entry.End end(HttpResponse<byte[]> response) {
+    // Gateways up to 0.6.0 send only the seconds.
     String seconds = response.headers().firstValue("Quorate-Expires-In").orElse("");
     return new Entry.End(
-        seconds.isEmpty() ? -1 : 1_000 * number(seconds),
+        response
+            .headers()
+            .firstValue("Quorate-Expires-In-Ms")
+            .map(SingleKey::number)
+            .orElseGet(() -> seconds.isEmpty() ? -1 : 1_000 * number(seconds)),
         number(response.headers().firstValue("Quorate-Lease").orElse("0")));
   }
 

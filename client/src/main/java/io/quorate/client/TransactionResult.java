@@ -23,7 +23,7 @@ public record TransactionResult(
   /** The result of a get; empty if the key is absent. */
   public record Got(Optional<KeyValue> item) implements Step {}
 
-  /** The result of a put or an append. */
+  /** The result of a put, an append, an expire or a persist. */
   public record Wrote(WriteResult write) implements Step {}
 
   /** The result of a delete or a range delete: the number of keys deleted. */

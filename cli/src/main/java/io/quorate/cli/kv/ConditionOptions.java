@@ -24,8 +24,13 @@ final class ConditionOptions {
       return Condition.ALWAYS;
     }
     if (given.revision != null) {
-      return new Condition.Revisions(new long[] {given.revision});
+      return ofRevision(given.revision);
     }
     return given.absent ? Condition.ABSENT : given.present ? Condition.EXISTS : Condition.ALWAYS;
+  }
+
+  /** Returns the condition of {@code --if-revision}, which may be absent. */
+  static Condition ofRevision(@Nullable Long revision) {
+    return revision == null ? Condition.ALWAYS : new Condition.Revisions(new long[] {revision});
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
 import io.quorate.client.admin.GrantInfo;
 import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Modification;
 import io.quorate.proto.op.RangeDigest;
 import io.quorate.proto.time.Timestamps;
@@ -46,13 +47,18 @@ public final class RecordFormatter {
     json.put("mod_revision", record.modRevision())
         .put("create_revision", record.createRevision())
         .put("version", record.version());
-    if (record.end().hasTtl()) {
-      json.put("expires_in_ms", record.end().expiresInMs());
+    return withModification(withEnd(json, record.end()), record.modified());
+  }
+
+  /** Adds a key's remaining TTL and its lease, if it has them. */
+  public static ObjectNode withEnd(ObjectNode json, Entry.End end) {
+    if (end.hasTtl()) {
+      json.put("expires_in_ms", end.expiresInMs());
     }
-    if (record.end().leaseId() != 0) {
-      json.put("lease", Long.toString(record.end().leaseId()));
+    if (end.leaseId() != 0) {
+      json.put("lease", Long.toString(end.leaseId()));
     }
-    return withModification(json, record.modified());
+    return json;
   }
 
   /** Adds the time and the author of a change in the API's format, as far as they are known. */

@@ -1,7 +1,10 @@
 package io.quorate.cli.txn;
 
+import io.quorate.cli.TimeSpanArgument;
 import io.quorate.cli.txn.TxnLine.Word;
 import io.quorate.client.Operations;
+import java.time.Duration;
+import picocli.CommandLine.TypeConversionException;
 
 /** Parses an operation such as {@code put key "some text"}. */
 final class OperationText {
@@ -18,6 +21,8 @@ final class OperationText {
       case "append" -> operations.append(line.key(), line.operand("VALUE").bytes());
       case "increment" ->
           operations.increment(line.key(), line.atEnd() ? 1 : line.number(line.operand("N")));
+      case "expire" -> operations.expire(line.key(), ttl(line));
+      case "persist" -> operations.persist(line.key());
       case "range" -> operations.range(line.operand("PREFIX").bytes(), Integer.MAX_VALUE);
       case "count" -> operations.range(line.operand("PREFIX").bytes(), 0);
       case "del", "delete" -> delete(line, operations);
@@ -26,7 +31,16 @@ final class OperationText {
               name.start(),
               "unknown operation "
                   + name.shown()
-                  + "; there are get, range, count, put, del, increment and append");
+                  + "; there are get, range, count, put, del, increment, append, expire and persist");
+    }
+  }
+
+  private static Duration ttl(TxnLine line) throws TxnSyntaxException {
+    Word time = line.operand("TIME");
+    try {
+      return new TimeSpanArgument().convert(time.text());
+    } catch (TypeConversionException e) {
+      throw line.error(time.start(), "expected a duration such as 30s, not " + time.shown());
     }
   }
 

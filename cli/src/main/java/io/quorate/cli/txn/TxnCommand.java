@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
       "               create(KEY) = N, mod(KEY) = N, lease(KEY) = ID, count(PREFIX) = N,",
       "               digest(PREFIX) = HEX; operators: = != < <= > >=",
       "  Requests     get KEY, put KEY VALUE, append KEY VALUE, increment KEY [N], del KEY,",
-      "               del --prefix PREFIX, range PREFIX, count PREFIX",
+      "               del --prefix PREFIX, range PREFIX, count PREFIX, expire KEY TIME, persist KEY",
       "",
       "value compares bytes, so 9 is above 10. number compares integers, and counts an absent key",
       "as 0. range prints a digest, which changes when a key is written, added or deleted.",

@@ -154,7 +154,7 @@ class TxnCommandTest {
             "error: "
                 + file
                 + ", line 2, column 4: unknown operation \"pot\"; known are get, put, delete,"
-                + " delete_range, increment, append, range\n");
+                + " delete_range, increment, append, range, expire, persist\n");
     Files.write(file, new byte[] {'\n', 'g', 'e', 't', ' ', (byte) 0xc3, (byte) 0xbc, (byte) 0xff});
     assertThat(cli.run("kv", "txn", file.toString()).err())
         .contains(file + ", line 2, column 6: this is not UTF-8; save the text as UTF-8");

@@ -134,6 +134,7 @@ public final class Dispatcher {
         origin.tenantId(),
         (table, tenant) -> {
           Operation requested = routed.operation(origin.tenantId(), tenant.shards(), table.epoch());
+          table.checkTtlChange(requested);
           ErrorCode tooNew =
               table.hasEtcdApi() ? null : OperationLevel.refusalBelowEtcdApi(requested);
           if (tooNew != null) {

@@ -23,6 +23,7 @@ import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
@@ -42,6 +43,7 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
     methods.unary(PublicMethods.KV_GET, Permission.DATA_READ, this::get);
     methods.unary(PublicMethods.KV_PUT, Permission.DATA_WRITE, this::put);
     methods.unary(PublicMethods.KV_DELETE, Permission.DATA_WRITE, this::delete);
+    methods.unary(PublicMethods.KV_EXPIRE, Permission.DATA_WRITE, this::expire);
     methods.unaryCall(PublicMethods.KV_BATCH, Permission.DATA_USE, this::batch);
     methods.unaryCall(PublicMethods.KV_TXN, Permission.DATA_USE, this::txn);
   }
@@ -77,6 +79,13 @@ public record GrpcKv(DataPlane plane, TxnRoute transactions) {
     delete.requireRights(caller);
     WriteOrigin origin = RequestKey.of(caller, request.getRequestId()).only();
     return plane.dispatcher().write(origin, delete, deadline).map(KeyMessages::delete);
+  }
+
+  private Future<PutResponse> expire(Principal caller, ExpireRequest request, long deadline) {
+    KeyOperation.Update expire = KeyMessages.operation(request);
+    expire.requireRights(caller);
+    WriteOrigin origin = RequestKey.of(caller, request.getRequestId()).only();
+    return plane.dispatcher().write(origin, expire, deadline).map(KeyMessages::updated);
   }
 
   private Future<BatchResponse> batch(GrpcCall<BatchResponse> call, BatchRequest request) {

@@ -21,16 +21,19 @@ import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.TxnStep;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /v1/kv/{key}}: atomic increments and appends, which spare clients a compare-and-set
- * loop. Each is a transaction of one step.
+ * {@code POST /v1/kv/{key}}: atomic increments, appends and changes of a TTL, which spare clients a
+ * compare-and-set loop. Each is a transaction of one step.
  */
 public record KeyUpdates(DataPlane plane) {
-  private static final Set<String> PARAMETERS = Set.of("op", "by");
+  private static final Set<String> PARAMETERS = Set.of("op", "by", "ttl");
+  private static final String KEEPS_VALUE =
+      "expire and persist must not have a body; to change the value too, use PUT";
 
   public void handle(Exchange exchange) {
     byte[] key = KvRoutes.key(exchange);
@@ -56,25 +59,44 @@ public record KeyUpdates(DataPlane plane) {
   /** Validates the query before the body is read; returns a function from the body to the step. */
   private static Function<byte[], TxnStep.OnKey> step(
       Principal caller, RawQuery query, byte[] key) {
-    String op = query.text("op");
-    if ("increment".equals(op)) {
-      Authorizer.requireRead(caller, key); // the response is the value
-      TxnStep.OnKey step = new TxnStep.Increment(key, by(query.text("by")));
-      return body -> {
-        if (body.length > 0) {
-          throw invalid(
-              "an increment must not have a body; give the amount in the query parameter 'by'");
-        }
-        return step;
-      };
-    }
-    if (!"append".equals(op)) {
-      throw ErrorCode.OPERATION_UNKNOWN.error("'op' must be increment or append");
-    }
-    if (query.text("by") != null) {
+    String op = Objects.requireNonNullElse(query.text("op"), "");
+    String ttl = query.text("ttl");
+    Function<byte[], TxnStep.OnKey> step =
+        switch (op) {
+          case "increment" -> {
+            Authorizer.requireRead(caller, key); // the response is the value
+            yield withoutBody(
+                new TxnStep.Increment(key, by(query.text("by"))),
+                "an increment must not have a body; give the amount in the query parameter 'by'");
+          }
+          case "append" -> body -> new TxnStep.Append(key, body);
+          case "expire" -> {
+            if (ttl == null) {
+              throw Lifetimes.missingTtl();
+            }
+            yield withoutBody(new TxnStep.Expire(key, Lifetimes.ttlMs(ttl)), KEEPS_VALUE);
+          }
+          case "persist" -> withoutBody(TxnStep.Expire.never(key), KEEPS_VALUE);
+          default ->
+              throw ErrorCode.OPERATION_UNKNOWN.error(
+                  "'op' must be increment, append, expire or persist");
+        };
+    if (query.text("by") != null && !op.equals("increment")) {
       throw invalidField("by", "is only valid with op=increment");
     }
-    return body -> new TxnStep.Append(key, body);
+    if (ttl != null && !op.equals("expire")) {
+      throw invalidField("ttl", "is only valid with op=expire");
+    }
+    return step;
+  }
+
+  private static Function<byte[], TxnStep.OnKey> withoutBody(TxnStep.OnKey step, String error) {
+    return body -> {
+      if (body.length > 0) {
+        throw invalid(error);
+      }
+      return step;
+    };
   }
 
   private static long by(@Nullable String text) {

@@ -37,11 +37,14 @@ public final class KvRoutes {
 
   private static final Set<String> NO_PARAMETERS = Set.of();
   private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease");
-  private static final Set<String> READ_PARAMETERS = Set.of("revision", "consistency", "wait");
+  private static final Set<String> READ_PARAMETERS =
+      Set.of("revision", "consistency", "wait", "keys_only");
   private static final CharSequence CREATE_REVISION =
       HttpHeaders.createOptimized("Quorate-Create-Revision");
   private static final CharSequence VERSION = HttpHeaders.createOptimized("Quorate-Version");
   private static final CharSequence EXPIRES_IN = HttpHeaders.createOptimized("Quorate-Expires-In");
+  private static final CharSequence EXPIRES_IN_MS =
+      HttpHeaders.createOptimized("Quorate-Expires-In-Ms");
   private static final CharSequence LEASE = HttpHeaders.createOptimized("Quorate-Lease");
   private static final CharSequence OCTET_STREAM =
       HttpHeaders.createOptimized("application/octet-stream");
@@ -96,13 +99,15 @@ public final class KvRoutes {
     RawQuery query = exchange.query(READ_PARAMETERS);
     long revision = query.number("revision", 1, Long.MAX_VALUE, 0);
     boolean stale = stale(query);
+    boolean keysOnly = query.flag("keys_only");
     Preconditions.checkRead(exchange.request().headers());
     byte[] key = key(exchange);
     Authorizer.requireRead(caller, key);
     String wait = query.text("wait");
     if (wait != null) {
-      if (revision != 0 || stale) {
-        throw invalidField("wait", "can't be combined with revision or consistency=stale");
+      if (revision != 0 || stale || keysOnly) {
+        throw invalidField(
+            "wait", "can't be combined with keys_only, revision or consistency=stale");
       }
       polls
           .await(exchange, caller, key, wait)
@@ -111,13 +116,13 @@ public final class KvRoutes {
     }
     int tenantId = caller.tenantId();
     boolean isHead = HttpMethod.HEAD.equals(exchange.request().method());
-    BooleanSupplier hasRoom = () -> isHead || plane.hasRoomForValue(tenantId);
+    BooleanSupplier hasRoom = () -> isHead || keysOnly || plane.hasRoomForValue(tenantId);
     if (!hasRoom.getAsBoolean()) {
       throw DataPlane.noRoom();
     }
     plane
         .dispatcher()
-        .get(tenantId, key, revision, false, stale, plane.deadline(), hasRoom)
+        .get(tenantId, key, revision, keysOnly, stale, plane.deadline(), hasRoom)
         .onComplete(result -> found(exchange, result), exchange::fail);
   }
 
@@ -222,6 +227,7 @@ public final class KvRoutes {
     if (end.hasTtl()) {
       // Remaining whole seconds: 0 during the last second.
       response.headers().set(EXPIRES_IN, Long.toString(end.expiresInMs() / 1_000));
+      response.headers().set(EXPIRES_IN_MS, Long.toString(end.expiresInMs()));
     }
     if (end.leaseId() != 0) {
       response.headers().set(LEASE, Long.toString(end.leaseId()));

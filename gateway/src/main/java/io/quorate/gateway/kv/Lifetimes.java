@@ -50,6 +50,11 @@ public final class Lifetimes {
     return Lifetime.checkTtl(ms.getAsLong());
   }
 
+  static QuorateException missingTtl() {
+    return ErrorCode.TTL_INVALID.error(
+        "expire needs a 'ttl', such as 30s; to remove a time to live, use persist");
+  }
+
   /**
    * Parses a wait duration, which has the syntax of a TTL but may be 0.
    *

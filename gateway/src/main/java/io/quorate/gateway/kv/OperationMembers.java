@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperationMembers {
   /** The operations that batches and transactions share. */
-  static final String ON_KEY = "get, put, delete, increment, append";
+  static final String ON_KEY = "get, put, delete, increment, append, expire, persist";
 
   private byte @Nullable [] key;
   private byte @Nullable [] value;
@@ -62,6 +62,18 @@ final class OperationMembers {
         OperationMembers append = read(json, "key, value, if_match, if_absent");
         yield new KeyOperation.Update(
             new TxnStep.Append(append.key(), append.value()), append.condition());
+      }
+      case "expire" -> {
+        OperationMembers expire = read(json, "key, ttl, if_match");
+        if (expire.ttlMs == 0) {
+          throw Lifetimes.missingTtl();
+        }
+        yield new KeyOperation.Update(
+            new TxnStep.Expire(expire.key(), expire.ttlMs), expire.condition());
+      }
+      case "persist" -> {
+        OperationMembers persist = read(json, "key, if_match");
+        yield new KeyOperation.Update(TxnStep.Expire.never(persist.key()), persist.condition());
       }
       default -> null;
     };

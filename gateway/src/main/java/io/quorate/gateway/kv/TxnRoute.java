@@ -130,8 +130,7 @@ public final class TxnRoute {
           json.writeArrayFieldStart("results");
           for (int i = 0; i < steps.size(); i++) {
             json.writeStartObject();
-            // The operation's name as in the request.
-            json.writeFieldName(steps.get(i).kind().name().toLowerCase(Locale.ROOT));
+            json.writeFieldName(name(steps.get(i)));
             StepResult result = committed.results().get(i);
             if (result instanceof StepResult.Got got) {
               got(out, json, got.entry(), (TxnStep.Get) steps.get(i));
@@ -144,6 +143,13 @@ public final class TxnRoute {
           }
           json.writeEndArray();
         });
+  }
+
+  /** The operation's name as in the request. */
+  private static String name(TxnStep step) {
+    return step instanceof TxnStep.Expire expire && expire.ttlMs() == 0
+        ? "persist"
+        : step.kind().name().toLowerCase(Locale.ROOT);
   }
 
   private static void got(

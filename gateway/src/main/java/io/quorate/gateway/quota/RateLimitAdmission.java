@@ -175,7 +175,8 @@ public final class RateLimitAdmission {
       case GRPC ->
           switch (path) {
             case "/quorate.v1.Kv/Get" -> RouteClass.KV_READ;
-            case "/quorate.v1.Kv/Put", "/quorate.v1.Kv/Delete" -> RouteClass.KV_WRITE;
+            case "/quorate.v1.Kv/Put", "/quorate.v1.Kv/Delete", "/quorate.v1.Kv/Expire" ->
+                RouteClass.KV_WRITE;
             case "/quorate.v1.Kv/Scan",
                 "/quorate.v1.Kv/History",
                 "/quorate.v1.Lock/List",

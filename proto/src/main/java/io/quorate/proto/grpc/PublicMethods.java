@@ -10,6 +10,7 @@ import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ElectionListRequest;
 import io.quorate.v1.ElectionListResponse;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.HistoryRequest;
@@ -61,6 +62,8 @@ public final class PublicMethods {
       protobuf(KV, "Put", PutRequest.parser(), PutResponse.parser());
   public static final Method<DeleteRequest, DeleteResponse> KV_DELETE =
       protobuf(KV, "Delete", DeleteRequest.parser(), DeleteResponse.parser());
+  public static final Method<ExpireRequest, PutResponse> KV_EXPIRE =
+      protobuf(KV, "Expire", ExpireRequest.parser(), PutResponse.parser());
   public static final Method<BatchRequest, BatchResponse> KV_BATCH =
       protobuf(KV, "Batch", BatchRequest.parser(), BatchResponse.parser());
   public static final Method<ScanRequest, ScanResponse> KV_SCAN =

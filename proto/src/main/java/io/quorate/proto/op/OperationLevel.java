@@ -18,6 +18,12 @@ public final class OperationLevel {
         && revise.action() == Operation.Revise.Action.PURGE;
   }
 
+  /** Whether an operation sets or removes a TTL alone, which needs the level {@code OPERATIONS}. */
+  public static boolean changesTtl(Operation operation) {
+    return operation.plain() instanceof Operation.OfTxn of
+        && of.txn().steps().anyMatch(TxnStep.Expire.class::isInstance);
+  }
+
   /** Whether an operation needs the level {@code TRANSACTIONS}. */
   public static boolean needsTransactions(Operation operation) {
     return operation.plain() instanceof Operation.TransactShards
@@ -66,7 +72,7 @@ public final class OperationLevel {
       case APPEND -> ofValue(((TxnStep.Append) step).suffix().length);
       case DELETE_RANGE ->
           ((TxnStep.DeleteRange) step).isLarge() ? ErrorCode.OPERATION_UNKNOWN : null;
-      case RANGE, UPDATE, NESTED, FAIL -> ErrorCode.OPERATION_UNKNOWN;
+      case RANGE, UPDATE, NESTED, FAIL, EXPIRE -> ErrorCode.OPERATION_UNKNOWN;
       case GET, DELETE, INCREMENT -> null;
     };
   }

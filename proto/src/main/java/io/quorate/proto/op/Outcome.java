@@ -154,10 +154,11 @@ public sealed interface Outcome {
 
     private String why() {
       return switch (code) {
+        case NOT_FOUND -> "there is no such key";
         case NOT_A_COUNTER -> "the value is not a decimal integer of 64 bits";
         case COUNTER_OVERFLOW -> "the counter would overflow 64 bits";
         case RANGE_TOO_LARGE ->
-            "range deletes in one transaction are limited to %s keys, and its other ranges to %s keys and 8 MiB"
+            "range deletes in one transaction are limited to %s keys, and its other ranges to %s keys and 8 MiB, including the values whose TTL it changes"
                 .formatted(Limits.MAX_DELETE_STEP, Limits.MAX_TXN_RANGE_KEYS);
         case PAYLOAD_TOO_LARGE ->
             "an appended value would be too large, or the reads would return more than %s MiB; the limit is %s KiB with an idempotency key, which the Java client and the CLI send with writes"

@@ -112,7 +112,7 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
 
   private static int bytes(TxnStep step) {
     return switch (step.kind()) {
-      case GET, DELETE, INCREMENT -> ((TxnStep.OnKey) step).key().length;
+      case GET, DELETE, INCREMENT, EXPIRE -> ((TxnStep.OnKey) step).key().length;
       case PUT -> ((TxnStep.Put) step).key().length + ((TxnStep.Put) step).value().length;
       case APPEND -> ((TxnStep.Append) step).key().length + ((TxnStep.Append) step).suffix().length;
       case DELETE_RANGE ->

@@ -30,6 +30,7 @@ import java.util.List;
  *            minMod:varint maxMod:varint minCreate:varint maxCreate:varint (range)
  *          | 9 key:bytes (0 | 1 value:bytes) (0 | 1 ttlMs:varint leaseId:varint) (update)
  *          | 10 txn (nested)                     | 11 error:u8 (fail)
+ *          | 12 key:bytes ttlMs:varint (expire)
  * order    = 0 (key) | 1 (version) | 2 (create) | 3 (mod) | 4 (value)
  * </pre>
  */
@@ -51,6 +52,7 @@ final class TxnCodec {
   private static final int UPDATE = 9;
   private static final int NESTED = 10;
   private static final int FAIL = 11;
+  private static final int EXPIRE = 12;
 
   private static final List<Order> ORDERS =
       List.of(Order.KEY, Order.VERSION, Order.CREATE_REVISION, Order.MOD_REVISION, Order.VALUE);
@@ -180,6 +182,10 @@ final class TxnCodec {
       }
       case RANGE -> write(((TxnStep.Range) step).query(), out.u8(RANGE));
       case UPDATE -> write((TxnStep.Update) step, out.u8(UPDATE));
+      case EXPIRE -> {
+        TxnStep.Expire expire = (TxnStep.Expire) step;
+        yield out.u8(EXPIRE).bytes(expire.key()).varint(expire.ttlMs());
+      }
       case NESTED -> write(((TxnStep.Nested) step).txn(), out.u8(NESTED));
       case FAIL -> out.u8(FAIL).u8(((TxnStep.Fail) step).code().id());
     };
@@ -226,6 +232,7 @@ final class TxnCodec {
               key(in),
               in.flag() ? in.bytes("value", Limits.MAX_VALUE_BYTES) : null,
               in.flag() ? new Lifetime(number("time to live", in), number("lease", in)) : null);
+      case EXPIRE -> new TxnStep.Expire(key(in), number("time to live", in));
       case NESTED -> new TxnStep.Nested(read(in, depth + 1));
       case FAIL -> new TxnStep.Fail(code(in.u8()));
       default -> throw new MalformedException("unknown step kind " + kind);

@@ -21,7 +21,8 @@ public sealed interface TxnStep {
     RANGE,
     UPDATE,
     NESTED,
-    FAIL
+    FAIL,
+    EXPIRE
   }
 
   Kind kind();
@@ -129,6 +130,23 @@ public sealed interface TxnStep {
     }
   }
 
+  /**
+   * Sets or removes the TTL of a key that must exist. The key keeps its value and its lease, so it
+   * can't outlive that lease. It needs the format level {@code OPERATIONS}.
+   *
+   * @param ttlMs counted from this step, in the group's time; 0 removes the TTL
+   */
+  record Expire(byte[] key, long ttlMs) implements OnKey {
+    public static Expire never(byte[] key) {
+      return new Expire(key, 0);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.EXPIRE;
+    }
+  }
+
   /** Runs a transaction within this one. Its comparisons see the state before the outermost one. */
   record Nested(Txn txn) implements TxnStep {
     @Override
@@ -149,6 +167,8 @@ public sealed interface TxnStep {
   default Lifetime newLifetime() {
     if (this instanceof Update update) {
       return Objects.requireNonNullElse(update.lifetime(), Lifetime.FOREVER);
+    } else if (this instanceof Expire expire) {
+      return Lifetime.ofTtl(expire.ttlMs());
     }
     return this instanceof Put put ? put.lifetime() : Lifetime.FOREVER;
   }
@@ -161,7 +181,7 @@ public sealed interface TxnStep {
   /** Whether it can grow the stored data itself. */
   default boolean adds() {
     return switch (kind()) {
-      case PUT, INCREMENT, APPEND, UPDATE -> true;
+      case PUT, INCREMENT, APPEND, UPDATE, EXPIRE -> true;
       case GET, DELETE, DELETE_RANGE, RANGE, NESTED, FAIL -> false;
     };
   }

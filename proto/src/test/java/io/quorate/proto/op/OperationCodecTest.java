@@ -155,6 +155,16 @@ class OperationCodecTest {
         "txn-shards",
         new Operation.TransactShards(
             7, 3, 2, 16, new Txn(sums, List.of(new TxnStep.Delete(key)), List.of())));
+    samples.put(
+        "txn-expire",
+        new Operation.Transact(
+            7,
+            3,
+            2,
+            new Txn(
+                List.of(),
+                List.of(new TxnStep.Expire(key, 30_000)),
+                List.of(TxnStep.Expire.never(key)))));
     return samples;
   }
 

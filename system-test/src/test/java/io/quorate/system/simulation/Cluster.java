@@ -125,6 +125,12 @@ final class Cluster {
         .toList();
   }
 
+  boolean hasExpiringKeys() {
+    return catalog.routes().stream()
+        .anyMatch(
+            route -> reference(route.getValue().groupId()).state().hasExpiringKeys(route.getKey()));
+  }
+
   SimulatedNode node(String id) {
     SimulatedNode node = nodes.get(id);
     if (node == null) {

@@ -11,6 +11,10 @@ enum Coverage {
   THREE_GROUPS,
   /** A step has failed, so the decide has committed nothing. */
   FAILED_STEP,
+  TTL_SET,
+  TTL_REMOVED,
+  TTL_OF_LEASED_KEY,
+  TTL_OF_ABSENT_KEY,
   /** An intent is discarded. */
   ABORT,
   /** An inquiry has found an intent without a coordinator. */

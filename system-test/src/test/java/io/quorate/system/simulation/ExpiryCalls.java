@@ -10,7 +10,7 @@ import io.quorate.proto.op.ReadResult;
 /**
  * A client's operations on keys with TTLs and on leases. These keys are not part of the history,
  * whose checkers know no expiration. Only the reference model checks them, and all of them are gone
- * at the end of a run.
+ * at the end of a run, unless their TTL was removed.
  */
 final class ExpiryCalls {
   static final String PREFIX = "e";

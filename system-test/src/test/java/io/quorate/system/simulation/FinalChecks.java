@@ -68,10 +68,14 @@ final class FinalChecks {
             () -> operation + ", the logs have it at revision " + revision);
       }
     }
+    world.require(
+        !cluster.hasExpiringKeys(),
+        Invariant.NOTHING_ACKNOWLEDGED_IS_LOST,
+        () -> "a key with a TTL or a lease remains");
     Map<String, String> stored = new TreeMap<>();
     for (int tenantId : Catalog.TENANTS) {
       cluster.rowsOf(tenantId).stream()
-          .filter(row -> !RandomTxns.isOwn(row.key()))
+          .filter(row -> !RandomTxns.isOwn(row.key()) && !row.key().startsWith(ExpiryCalls.PREFIX))
           .forEach(
               row ->
                   stored.put(

@@ -142,6 +142,20 @@ record RandomTxns(SimulatedClient client) {
     return new Txn(world().chance(600) ? List.of(few) : List.of(), puts, List.of());
   }
 
+  /** Sets or removes the TTLs of the keys that were read, or of any key, which may be absent. */
+  Txn ttlChanges(StepResult.Rows read) {
+    Stream<byte[]> keys =
+        read.entries().isEmpty() || world().chance(200)
+            ? keys(ExpiryCalls.PREFIX, 2).stream()
+            : read.entries().stream().map(Entry::key).limit(1L + world().below(3));
+    return unconditional(
+        keys.<TxnStep>map(
+                key ->
+                    new TxnStep.Expire(
+                        key, world().chance(300) ? 0 : world().between(1_000, 3_000)))
+            .toList());
+  }
+
   Txn leasedPuts(long leaseId) {
     return unconditional(
         keys(ExpiryCalls.PREFIX, 2).stream()

@@ -106,7 +106,9 @@ final class ReferenceCommits {
     ReferenceTxn run = start(operation.tenantId(), shards);
     boolean succeeded = operation.txn().compares().stream().allMatch(run::holds);
     if (!run.run(operation.txn().branch(succeeded))) {
-      return new Outcome.StepRefused(succeeded, run.results().size(), ErrorCode.LEASE_NOT_FOUND);
+      int step = run.results().size();
+      return new Outcome.StepRefused(
+          succeeded, step, ReferenceTxn.errorOf(operation.txn().branch(succeeded).get(step)));
     }
     if (!run.writes().isEmpty()) {
       state.advanceBeyond(0);

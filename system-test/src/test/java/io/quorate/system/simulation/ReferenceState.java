@@ -254,6 +254,12 @@ final class ReferenceState {
     return ends.getOrDefault(place, Map.of()).getOrDefault(key, new End(0, 0, 0, 0));
   }
 
+  /** Whether any key has a TTL or a lease. */
+  boolean hasExpiringKeys(Place place) {
+    return ends.getOrDefault(place, Map.of()).values().stream()
+        .anyMatch(end -> end.expiresAtMs() != 0 || end.leaseId() != 0);
+  }
+
   /** All that each key of a shard ever was, in order. */
   Collection<List<Row>> versions(Place place) {
     return rows.getOrDefault(place, new TreeMap<>()).values();
@@ -534,12 +540,27 @@ final class ReferenceState {
     String value = write.value();
     if (value == null) {
       erase(place, rows.computeIfAbsent(place, first -> new TreeMap<>()), key);
+    } else if (write.isOfTtl()) {
+      Lifetime lifetime = new Lifetime(write.lifetime().ttlMs(), endOf(place, key).leaseId());
+      world.count(lifetime.ttlMs() == 0 ? Coverage.TTL_REMOVED : Coverage.TTL_SET);
+      if (lifetime.leaseId() != 0) {
+        world.count(Coverage.TTL_OF_LEASED_KEY);
+      }
+      addVersion(place, key, value, lifetime);
     } else {
       store(place, key, value, write.lifetime());
     }
   }
 
   private Row store(Place place, String key, String value, Lifetime lifetime) {
+    // All values but those of accounts are unique.
+    if (!key.startsWith(RandomTxns.ACCOUNTS) && written.put(value, revision) != null) {
+      twice = value;
+    }
+    return addVersion(place, key, value, lifetime);
+  }
+
+  private Row addVersion(Place place, String key, String value, Lifetime lifetime) {
     Map<String, List<Row>> shard = rows.computeIfAbsent(place, first -> new TreeMap<>());
     Row before = present(shard, key);
     long ttlMs = lifetime.ttlMs();
@@ -555,10 +576,6 @@ final class ReferenceState {
             ? new Row(key, value, revision, revision, 1)
             : new Row(key, value, revision, before.create(), before.version() + 1);
     shard.computeIfAbsent(key, k -> new ArrayList<>()).add(next);
-    // All values but those of accounts are unique.
-    if (!key.startsWith(RandomTxns.ACCOUNTS) && written.put(value, revision) != null) {
-      twice = value;
-    }
     return next;
   }
 

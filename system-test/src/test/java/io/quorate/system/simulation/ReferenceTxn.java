@@ -3,6 +3,7 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.ReferenceState.text;
 
 import io.quorate.internal.v1.TxnVote;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Lifetime;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,8 +29,16 @@ import org.jspecify.annotations.Nullable;
  * they were before. Simulated clients never use a key again in the branch that has written it.
  */
 final class ReferenceTxn {
-  /** A change of a key; without a value, its deletion. */
-  record Write(@Nullable String value, Lifetime lifetime) {}
+  /**
+   * A change of a key; without a value, its deletion.
+   *
+   * @param isOfTtl whether only the TTL changes, so that the key keeps its lease
+   */
+  record Write(@Nullable String value, Lifetime lifetime, boolean isOfTtl) {
+    Write(@Nullable String value, Lifetime lifetime) {
+      this(value, lifetime, false);
+    }
+  }
 
   private static final Write DELETION = new Write(null, Lifetime.FOREVER);
 
@@ -107,8 +117,14 @@ final class ReferenceTxn {
     return true;
   }
 
+  /** The only error with which a simulated client's step can fail. */
+  static ErrorCode errorOf(TxnStep step) {
+    return step instanceof TxnStep.Expire ? ErrorCode.NOT_FOUND : ErrorCode.LEASE_NOT_FOUND;
+  }
+
   private boolean fails(TxnStep step) {
     return step instanceof TxnStep.Fail
+        || (step instanceof TxnStep.Expire expire && get(expire.key()) == null)
         || (step instanceof TxnStep.Put put
             && put.lifetime().leaseId() != 0
             && !mayHaveLease.test(text(put.key()), put.lifetime().leaseId()));
@@ -120,6 +136,10 @@ final class ReferenceTxn {
     } else if (step instanceof TxnStep.Put put) {
       read.add(text(put.key()));
       writes.put(text(put.key()), new Write(text(put.value()), put.lifetime()));
+      return "written";
+    } else if (step instanceof TxnStep.Expire expire) {
+      Row row = Objects.requireNonNull(get(expire.key()));
+      writes.put(row.key(), new Write(row.value(), Lifetime.ofTtl(expire.ttlMs()), true));
       return "written";
     } else if (step instanceof TxnStep.Increment increment) {
       long count = counter(increment.key()) + increment.by();

@@ -179,9 +179,7 @@ final class Simulation {
                 state ->
                     !state.leases.isEmpty()
                         || Catalog.TENANTS.stream().anyMatch(state.commits::has))
-        || Catalog.TENANTS.stream()
-            .flatMap(tenantId -> cluster.rowsOf(tenantId).stream())
-            .anyMatch(row -> row.key().startsWith(ExpiryCalls.PREFIX));
+        || cluster.hasExpiringKeys();
   }
 
   private interface Condition {

@@ -18,6 +18,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
 import io.quorate.system.simulation.SerialModel.Request;
 import io.quorate.system.workload.history.Result;
 import io.vertx.core.AsyncResult;
@@ -51,7 +52,7 @@ final class TransactionCalls {
   }
 
   void start() {
-    switch (world.below(24)) {
+    switch (world.below(changesTtls() ? 28 : 24)) {
       case 0, 1, 2, 3 -> run(txns.transfer());
       case 4 -> run(txns.gets());
       case 5 -> run(txns.rangeRead());
@@ -67,8 +68,17 @@ final class TransactionCalls {
       case 18, 19 -> duringCommit(world.below(3), new PagedScan(client, scannedPrefix())::start);
       case 20 -> duringCommit(2, new PagedScan(client, scannedPrefix())::startInThePast);
       case 21 -> new ExpiryCalls(client).start();
+      case 24, 25, 26, 27 ->
+          run(
+              txns.readOfAll(ExpiryCalls.PREFIX),
+              read -> run(txns.ttlChanges((StepResult.Rows) read.results().get(0))));
       default -> retryEarlier();
     }
+  }
+
+  /** Changes of TTLs put off the expiries that other cases need, so most runs have none. */
+  private boolean changesTtls() {
+    return client.cluster().mistake() == Mistake.NONE && Math.floorMod(world.seed(), 3) == 2;
   }
 
   /** Commits are short, so an operation waits a little until so many groups have an open one. */
@@ -220,10 +230,13 @@ final class TransactionCalls {
   }
 
   private void judge(Request request, Outcome.StepRefused refused) {
+    TxnStep step = request.txn.branch(refused.succeeded()).get(refused.step());
+    if (step instanceof TxnStep.Expire) {
+      world.count(Coverage.TTL_OF_ABSENT_KEY);
+    }
     world.require(
-        refused.code() == ErrorCode.LEASE_NOT_FOUND
-            && request.txn.branch(refused.succeeded()).get(refused.step()).newLifetime().leaseId()
-                != 0,
+        refused.code() == ReferenceTxn.errorOf(step)
+            && (step instanceof TxnStep.Expire || step.newLifetime().leaseId() != 0),
         Invariant.STRICTLY_SERIALIZABLE,
         () -> request + " got " + refused);
     world.require(

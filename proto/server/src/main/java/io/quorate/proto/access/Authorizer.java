@@ -118,7 +118,8 @@ public final class Authorizer {
       }
       // The caller visits the steps of a nested transaction too.
       case NESTED, FAIL -> {}
-      case PUT, DELETE, APPEND, UPDATE -> requireWrite(caller, ((TxnStep.OnKey) step).key());
+      case PUT, DELETE, APPEND, UPDATE, EXPIRE ->
+          requireWrite(caller, ((TxnStep.OnKey) step).key());
       case DELETE_RANGE -> {
         TxnStep.DeleteRange range = (TxnStep.DeleteRange) step;
         requireWrite(caller, range.start(), range.end());

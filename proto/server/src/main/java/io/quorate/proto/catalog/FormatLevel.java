@@ -60,7 +60,8 @@ public enum FormatLevel {
   LONG_RUNNING(14),
 
   /**
-   * Request ids that outlast their responses, conditional changes of rights, and rejoining nodes.
+   * Request ids that outlast their responses, conditional changes of rights, rejoining nodes, and
+   * changes of a TTL without the value.
    */
   OPERATIONS(15);
 

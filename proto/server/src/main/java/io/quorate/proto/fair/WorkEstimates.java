@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Predicts the work of an operation from its tenant's earlier operations of the same shape. A
- * request does not show how many keys its range has, or how large the value is that it appends to.
- * An estimate rises quickly and falls slowly, so a few cheap requests don't hide costly ones.
+ * request does not show how many keys its range has, or how large the value is that it rewrites. An
+ * estimate rises quickly and falls slowly, so a few cheap requests don't hide costly ones.
  *
  * <p>The estimates are in a direct-mapped table, which is bounded and allocates nothing.
  * Thread-safe; of two concurrent corrections, one may be lost.
@@ -26,7 +26,7 @@ public final class WorkEstimates {
   private static final int LARGE_PUT = 1 << 5;
   private static final int READ = 1 << 6;
   private static final int RANGE = 1 << 7;
-  private static final int APPEND = 1 << 8;
+  private static final int REWRITE = 1 << 8;
   private static final int WITHOUT_VALUES = 1 << 9;
   private static final int CHANGES = READ | 1;
   private static final int OTHER_READ = READ | 2;
@@ -78,7 +78,7 @@ public final class WorkEstimates {
   }
 
   private static int firstGuess(int shape) {
-    return (shape & (RANGE | APPEND)) == 0 ? 0 : FIRST_GUESS;
+    return (shape & (RANGE | REWRITE)) == 0 ? 0 : FIRST_GUESS;
   }
 
   /** Fibonacci hashing. */
@@ -127,7 +127,7 @@ public final class WorkEstimates {
       flags |=
           switch (step.kind()) {
             case RANGE, DELETE_RANGE -> RANGE;
-            case APPEND -> APPEND;
+            case APPEND, EXPIRE -> REWRITE;
             case NESTED -> flagsOf(((TxnStep.Nested) step).txn());
             case GET, PUT, DELETE, INCREMENT, UPDATE, FAIL -> 0;
           };

@@ -44,7 +44,7 @@ public sealed interface KeyOperation {
         long[] revisions = ((Condition.Revisions) condition).revisions();
         if (revisions.length > 1) {
           throw QuorateException.invalid(
-              "the condition of an increment, an append or a transaction's write can have only one revision");
+              "the condition of an increment, an append, a change of a TTL or a transaction's write can have only one revision");
         }
         yield List.of(
             new Compare.OfNumber(key, Compare.Field.MOD_REVISION, Relation.EQUAL, revisions[0]));
@@ -117,7 +117,10 @@ public sealed interface KeyOperation {
     }
   }
 
-  /** An increment or an append. Outside a transaction, it is a transaction of one step. */
+  /**
+   * An increment, an append or a change of a TTL. Outside a transaction, it is a transaction of one
+   * step.
+   */
   record Update(TxnStep.OnKey step, Condition condition) implements Write {
     public Update {
       // An invalid condition must be rejected before any other write of a batch is sent.

@@ -278,6 +278,15 @@ public final class RoutingTable {
     return operation;
   }
 
+  /** Rejects a change of a TTL, with OPERATION_UNKNOWN, until all nodes can apply it. */
+  public void checkTtlChange(Operation operation) {
+    if (!FormatLevel.OPERATIONS.isActiveIn(directory.view())
+        && OperationLevel.changesTtl(operation)) {
+      throw ErrorCode.OPERATION_UNKNOWN.error(
+          "expire and persist need all storage nodes to be upgraded; finish the upgrade, or put the value again");
+    }
+  }
+
   /** The catalog from which this table was built. */
   public TenantDirectory directory() {
     return directory;

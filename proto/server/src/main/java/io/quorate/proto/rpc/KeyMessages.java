@@ -5,6 +5,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
@@ -18,6 +19,7 @@ import io.quorate.v1.BatchResponse;
 import io.quorate.v1.BatchResult;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
@@ -39,7 +41,8 @@ public final class KeyMessages {
   /** Validates an operation of a batch. A get's revision and staleness are left to the caller. */
   public static KeyOperation operation(BatchOperation message) {
     if (!message.getPut().getRequestId().isEmpty()
-        || !message.getDelete().getRequestId().isEmpty()) {
+        || !message.getDelete().getRequestId().isEmpty()
+        || !message.getExpire().getRequestId().isEmpty()) {
       throw QuorateException.invalid("set request_id on the batch, not on its operations");
     }
     return switch (message.getOperationCase()) {
@@ -48,6 +51,7 @@ public final class KeyMessages {
               Keys.check(message.getGet().getKey().toByteArray()), message.getGet().getKeysOnly());
       case PUT -> operation(message.getPut());
       case DELETE -> operation(message.getDelete());
+      case EXPIRE -> operation(message.getExpire());
       case INCREMENT -> {
         BatchIncrement increment = message.getIncrement();
         yield new KeyOperation.Update(
@@ -78,6 +82,29 @@ public final class KeyMessages {
   public static KeyOperation.Delete operation(DeleteRequest delete) {
     return new KeyOperation.Delete(
         Keys.check(delete.getKey().toByteArray()), condition(delete.getCondition()));
+  }
+
+  public static KeyOperation.Update operation(ExpireRequest expire) {
+    return new KeyOperation.Update(
+        expire(expire.getKey().toByteArray(), expire.getTtlMs(), expire.getPersist()),
+        condition(expire.getCondition()));
+  }
+
+  /** Only {@code persist} removes a TTL, so that a forgotten field can't make a key permanent. */
+  static TxnStep.Expire expire(byte[] key, long ttlMs, boolean persist) {
+    if (ttlMs == 0 && !persist) {
+      throw ErrorCode.TTL_INVALID.error("set ttl_ms, or set persist to remove the time to live");
+    }
+    return new TxnStep.Expire(Keys.check(key), persist ? 0 : Lifetime.checkTtl(ttlMs));
+  }
+
+  /** Builds the response to a change of a TTL; throws if it was not applied. */
+  public static PutResponse updated(Outcome outcome) {
+    Object result = KeyOperation.Update.resultOf(outcome);
+    if (result instanceof QuorateException error) {
+      throw error;
+    }
+    return put((Outcome) result);
   }
 
   /**

@@ -19,6 +19,7 @@ import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.v1.DeletedCount;
 import io.quorate.v1.TxnDeleteRange;
+import io.quorate.v1.TxnExpire;
 import io.quorate.v1.TxnGetResult;
 import io.quorate.v1.TxnIncrementResult;
 import io.quorate.v1.TxnOperation;
@@ -64,7 +65,7 @@ public final class TxnMessages {
 
   private static QuorateException misplacedCondition() {
     return QuorateException.invalid(
-        "only a put, delete, increment or append in success can have a condition");
+        "only a put, delete, increment, append or expire in success can have a condition");
   }
 
   private static <Q, T> List<T> each(String name, List<Q> messages, Function<Q, T> reader) {
@@ -147,6 +148,11 @@ public final class TxnMessages {
       case APPEND ->
           new TxnStep.Append(
               key(message.getAppend().getKey()), value(message.getAppend().getValue()));
+      case EXPIRE -> {
+        TxnExpire expire = message.getExpire();
+        yield KeyMessages.expire(
+            expire.getKey().toByteArray(), expire.getTtlMs(), expire.getPersist());
+      }
       case OPERATION_NOT_SET ->
           throw ErrorCode.OPERATION_UNKNOWN.error(
               "unknown operation; the server may run an older version");

@@ -8,10 +8,12 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Compare;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import java.util.List;
@@ -44,6 +46,20 @@ final class RoutingTableTest {
     assertUnavailable(() -> table.tenant(1)); // "system" has no shards and holds no data.
     assertUnavailable(() -> table.tenant(3).groupOf(0));
     assertUnavailable(() -> table.tenant(3).groups());
+  }
+
+  @Test
+  void aChangeOfATtlNeedsAllNodesToBeUpgraded() {
+    Operation persist =
+        new Operation.Transact(
+            2, 0, 9, new Txn(List.of(), List.of(), List.of(TxnStep.Expire.never(new byte[1]))));
+    CatalogView.Builder view = view();
+    view.getClusterBuilder().setFormatLevel(FormatLevel.LONG_RUNNING.number());
+    assertThatThrownBy(() -> RoutingTable.of(view.build()).checkTtlChange(persist))
+        .hasMessageContaining("finish the upgrade");
+
+    view.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    RoutingTable.of(view.build()).checkTtlChange(persist);
   }
 
   @Test

@@ -46,6 +46,7 @@ public final class TenantRules implements Admission {
   private volatile boolean hasTransactions;
   private volatile boolean hasAuthors;
   private volatile boolean hasKeyPurges;
+  private volatile boolean hasTtlChanges;
   private volatile boolean keepsRequestIds;
 
   public TenantRules(UsageLedger ledger) {
@@ -58,6 +59,7 @@ public final class TenantRules implements Admission {
     hasTransactions = FormatLevel.TRANSACTIONS.isActiveIn(learned.view());
     hasAuthors = FormatLevel.AUTHORS.isActiveIn(learned.view());
     hasKeyPurges = FormatLevel.LONG_RUNNING.isActiveIn(learned.view());
+    hasTtlChanges = FormatLevel.OPERATIONS.isActiveIn(learned.view());
     keepsRequestIds = FormatLevel.OPERATIONS.isActiveIn(learned.view());
   }
 
@@ -107,6 +109,7 @@ public final class TenantRules implements Admission {
   @Override
   public @Nullable ErrorCode refusalOfFormat(Operation operation) {
     if ((!hasTransactions && OperationLevel.needsTransactions(operation))
+        || (!hasTtlChanges && OperationLevel.changesTtl(operation))
         || (!hasKeyPurges && OperationLevel.isKeyPurge(operation))) {
       // The sender has checked the level, so this node's catalog is about to have it too.
       return ErrorCode.UNAVAILABLE;

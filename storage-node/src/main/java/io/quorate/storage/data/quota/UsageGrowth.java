@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a write adds to its tenant's usage. A tenant at its quota can still make writes that add
- * nothing: delete, increment, and put a value that is no larger than the current one, unless a rule
- * keeps that. Pure.
+ * nothing: delete, increment, change a TTL, and put a value that is no larger than the current one,
+ * unless a rule keeps that. Pure.
  */
 enum UsageGrowth {
   NONE,
@@ -77,6 +77,8 @@ enum UsageGrowth {
         UsageGrowth growth = ofPut(present, update.key(), value == null ? 0 : value.length);
         yield growth == KEYS ? NONE : growth;
       }
+      // A rule keeps copies of a permanent value, and the expiry does not free them.
+      case EXPIRE -> ofPut(present, ((TxnStep.Expire) step).key(), 0) == BYTES ? BYTES : NONE;
       // The caller visits the steps of a nested transaction too.
       case GET, DELETE, DELETE_RANGE, RANGE, NESTED, FAIL -> NONE;
     };

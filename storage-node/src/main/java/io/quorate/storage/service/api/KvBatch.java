@@ -101,6 +101,7 @@ final class KvBatch {
           case DELETE -> message.getDelete().getKey();
           case INCREMENT -> message.getIncrement().getKey();
           case APPEND -> message.getAppend().getKey();
+          case EXPIRE -> message.getExpire().getKey();
           case GET, OPERATION_NOT_SET -> null;
         };
     if (written != null) {

@@ -33,6 +33,7 @@ import io.quorate.storage.data.group.Groups;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
@@ -121,6 +122,7 @@ public final class KvService implements Service {
       unary(PublicMethods.KV_GET, Permission.DATA_READ, readLate, KvService::get);
       unary(PublicMethods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
       unary(PublicMethods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
+      unary(PublicMethods.KV_EXPIRE, Permission.DATA_WRITE, writeLate, KvService::expire);
       unary(PublicMethods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
       unary(PublicMethods.KV_TXN, Permission.DATA_USE, writeLate, KvService.this::txn);
       unary(PublicMethods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
@@ -231,6 +233,12 @@ public final class KvService implements Service {
       KvSession session, InboundCall<DeleteRequest, DeleteResponse> call, DeleteRequest request) {
     Operation delete = session.route(KeyMessages.operation(request));
     session.write(delete, request.getRequestId(), call, KeyMessages::delete);
+  }
+
+  private static void expire(
+      KvSession session, InboundCall<ExpireRequest, PutResponse> call, ExpireRequest request) {
+    Operation expire = session.route(KeyMessages.operation(request));
+    session.write(expire, request.getRequestId(), call, KeyMessages::updated);
   }
 
   private void txn(

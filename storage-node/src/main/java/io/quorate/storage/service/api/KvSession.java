@@ -115,6 +115,7 @@ record KvSession(
    * if it has one.
    */
   byte[] encode(Operation operation, @Nullable RequestId id) {
+    routing.checkTtlChange(operation);
     Operation logged = id == null ? operation : Operation.Idempotent.of(id, operation);
     return OperationCodec.encode(
         routing.change(tenantId(), caller.author()).narrowedTo(operation), logged);

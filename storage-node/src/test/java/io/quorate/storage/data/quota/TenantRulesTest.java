@@ -174,6 +174,30 @@ class TenantRulesTest {
     assertThat(rules.refusalOfFormat(purge)).isNull();
   }
 
+  private static Operation expire(String key) {
+    return transact(new TxnStep.Expire(key.getBytes(UTF_8), 1_000));
+  }
+
+  @Test
+  void aChangeOfATtlWaitsForItsFormatLevel() {
+    Operation expire = Operation.Idempotent.of(new RequestId(1, 1), expire("a"));
+    CatalogView.Builder view = CatalogView.newBuilder();
+    view.getClusterBuilder().setFormatLevel(FormatLevel.LONG_RUNNING.number());
+    rules.learn(TenantDirectory.of(view.build()));
+    assertThat(rules.refusalOfFormat(expire)).isEqualTo(ErrorCode.UNAVAILABLE);
+
+    view.getClusterBuilder().setFormatLevel(FormatLevel.OPERATIONS.number());
+    rules.learn(TenantDirectory.of(view.build()));
+    assertThat(rules.refusalOfFormat(expire)).isNull();
+  }
+
+  @Test
+  void aFullTenantCanExpireKeys() {
+    limit(1, 1);
+    assertThat(refusal(expire("a"))).isNull();
+    assertThat(refusal(expire("absent"))).isNull();
+  }
+
   @Test
   void withAllKeysOnlyNewOnesAreRefused() {
     limit(0, 2);
@@ -284,6 +308,7 @@ class TenantRulesTest {
         .isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
     assertThat(refusal(transact(new TxnStep.Update("a".getBytes(UTF_8), null, null))))
         .isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(expire("a"))).isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
     assertThat(refusal(put("b", "4321"))).isNull();
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.v1.BatchRequest;
 import io.quorate.v1.Compare;
 import io.quorate.v1.Condition;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.quorate.v1.LeaseRevokeRequest;
@@ -46,6 +47,7 @@ final class GrpcAttempts {
     return List.of(
         this::get,
         this::delete,
+        this::expire,
         this::conditional,
         this::repeatAWrite,
         this::batch,
@@ -66,6 +68,13 @@ final class GrpcAttempts {
   private void delete(SplittableRandom random) {
     DeleteRequest delete = DeleteRequest.newBuilder().setKey(key(random)).build();
     assertThat(only(PublicMethods.KV_DELETE, delete).getDeleted()).isFalse();
+  }
+
+  private void expire(SplittableRandom random) {
+    refused(
+        "not_found",
+        PublicMethods.KV_EXPIRE,
+        ExpireRequest.newBuilder().setKey(key(random)).setTtlMs(1_000).build());
   }
 
   private void conditional(SplittableRandom random) {

@@ -12,6 +12,7 @@ import io.quorate.v1.BatchRequest;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ElectionListRequest;
+import io.quorate.v1.ExpireRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.HistoryRequest;
 import io.quorate.v1.LeaderRequest;
@@ -217,6 +218,7 @@ final class Operations {
     return Map.ofEntries(
         entry(PublicMethods.KV_GET, GetRequest.newBuilder().setKey(KEY)),
         entry(PublicMethods.KV_PUT, put.toBuilder()),
+        entry(PublicMethods.KV_EXPIRE, ExpireRequest.newBuilder().setKey(KEY).setPersist(true)),
         entry(PublicMethods.KV_DELETE, DeleteRequest.newBuilder().setKey(KEY)),
         entry(
             PublicMethods.KV_BATCH,

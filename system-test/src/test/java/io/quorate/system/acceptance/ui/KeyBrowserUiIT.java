@@ -213,6 +213,29 @@ final class KeyBrowserUiIT {
   }
 
   @Test
+  void theTtlButtonsSendNoValue() throws IOException {
+    kv.put("buttons/a", "unsent");
+    open("prefix=buttons/&key=buttons/a").button("Set TTL…").click();
+    List<String> bodies = new ArrayList<>();
+    screen.page.onRequest(request -> bodies.add(String.valueOf(request.postData())));
+    screen.page.getByLabel("Time to live").fill("1 h 30 min");
+    assertThat(screen.shoot("keys-set-ttl").axe()).isEmpty();
+    screen.button("Set TTL").click();
+    screen.waitForText("TTL set.");
+    screen.waitForText("expires in 1 h 30 min");
+    screen.shoot("keys-ttl").page.setViewportSize(360, 780);
+    assertThat(screen.shoot("keys-ttl-narrow").overflows()).isFalse();
+
+    screen.button("Remove TTL…").click();
+    screen.button("Remove TTL").click();
+    screen.waitForText("TTL removed.");
+    assertThat(kv.items("/v1/kv?prefix=buttons/").get(0).has("expires_in_ms")).isFalse();
+    assertThat(bodies)
+        .anyMatch(body -> body.contains("persist"))
+        .noneMatch(body -> body.contains("unsent"));
+  }
+
+  @Test
   void anOldDraftShowsTheTtlThatItSaves() throws IOException {
     putWith("ttl=30m", "aged/a", "old");
     open("prefix=aged/&key=aged/a").button("Edit").click();

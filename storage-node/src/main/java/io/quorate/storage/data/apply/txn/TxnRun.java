@@ -126,6 +126,7 @@ final class TxnRun {
       case RANGE -> reads.range(((TxnStep.Range) step).query());
       case PUT -> put((TxnStep.Put) step);
       case UPDATE -> update((TxnStep.Update) step);
+      case EXPIRE -> expire((TxnStep.Expire) step);
       case DELETE -> delete((TxnStep.Delete) step);
       case DELETE_RANGE -> deleteRange((TxnStep.DeleteRange) step);
       case INCREMENT -> increment((TxnStep.Increment) step);
@@ -145,10 +146,7 @@ final class TxnRun {
 
   private StepResult update(TxnStep.Update update) throws StepRejected {
     requireLease(update.key(), update.newLifetime());
-    Version present = overlay.present(overlay.storeKey(update.key()));
-    if (present == null) {
-      throw new StepRejected(ErrorCode.NOT_FOUND);
-    }
+    Version present = existing(update.key());
     // A kept value is written again, although the log entry does not hold it.
     budget.visits(update.value() == null ? present.value().length : 0);
     byte[] value = Objects.requireNonNullElse(update.value(), present.value());
@@ -156,6 +154,29 @@ final class TxnRun {
     return lifetime == null
         ? written(change(update.key(), present, value))
         : put(new TxnStep.Put(update.key(), value, lifetime));
+  }
+
+  /**
+   * A key whose TTL has passed exists until its deletion is applied, as it does for reads. The time
+   * must not decide: a part of a transaction runs at its vote, and again at its commit.
+   */
+  private StepResult expire(TxnStep.Expire expire) throws StepRejected {
+    Version present = existing(expire.key());
+    budget.visits(present.value().length);
+    return written(
+        put(expire.key(), present.value(), expiresAtMs(expire.ttlMs()), present.leaseId()));
+  }
+
+  private Version existing(byte[] key) throws StepRejected {
+    Version present = overlay.present(overlay.storeKey(key));
+    if (present == null) {
+      throw new StepRejected(ErrorCode.NOT_FOUND);
+    }
+    return present;
+  }
+
+  private long expiresAtMs(long ttlMs) {
+    return ttlMs == 0 ? 0 : stampMs + ttlMs;
   }
 
   private void requireLease(byte[] key, Lifetime lifetime) throws StepRejected {
@@ -168,8 +189,7 @@ final class TxnRun {
   private StepResult put(TxnStep.Put put) throws StepRejected {
     Lifetime lifetime = put.lifetime();
     requireLease(put.key(), lifetime);
-    long expiresAtMs = lifetime.ttlMs() == 0 ? 0 : stampMs + lifetime.ttlMs();
-    return written(put(put.key(), put.value(), expiresAtMs, lifetime.leaseId()));
+    return written(put(put.key(), put.value(), expiresAtMs(lifetime.ttlMs()), lifetime.leaseId()));
   }
 
   private StepResult delete(TxnStep.Delete delete) {
