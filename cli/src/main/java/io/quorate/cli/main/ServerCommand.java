@@ -25,6 +25,12 @@ abstract sealed class ServerCommand implements Callable<Integer> {
               + " raft.history_ms.")
   Path config;
 
+  @Option(
+      names = "--discover",
+      description =
+          "Do not start the server. List the addresses that its configuration finds, and the node at each. No cluster is needed.")
+  boolean discover;
+
   @Override
   public Integer call() {
     throw CliException.usage(
@@ -59,7 +65,7 @@ abstract sealed class ServerCommand implements Callable<Integer> {
         names = "--found-without",
         paramLabel = "NODES",
         description =
-            "Do not start the node. Let the running, empty node found a new cluster without these peers, such as n4,n5. Use only if they have no data.")
+            "Do not start the node. Let the running, empty node found a new cluster without these peers, such as n4,n5, or without these discovered addresses. Use only if they have no data.")
     @Nullable String foundWithout;
   }
 

@@ -10,11 +10,13 @@ import io.quorate.proto.catalog.ClusterIds;
 import io.quorate.proto.catalog.SourceRotation;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.Discovery;
+import io.quorate.proto.discovery.NodeSource;
+import io.quorate.proto.discovery.SourceAnswer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.grpc.GrpcTrailers;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.rpc.ServiceRecords;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -62,8 +64,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   private record Published(CatalogView view, TenantDirectory tenants, RoutingTable table) {}
 
-  private final List<HostPort> seeds;
-  private final ServiceRecords services;
+  private final Discovery discovery;
   private final UpstreamOptions options;
   private final Context context;
   private final GrpcClient client;
@@ -86,15 +87,19 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   /** Binds to the caller's event loop, or to a new one. */
   public CatalogWatcher(
-      Vertx vertx, UpstreamOptions options, List<HostPort> seeds, CatalogAge age) {
+      Vertx vertx, UpstreamOptions options, List<NodeSource> seeds, CatalogAge age) {
     this.age = age;
     this.rotation = new SourceRotation(age);
-    this.seeds = seeds;
-    this.services = new ServiceRecords(vertx);
     this.options = options;
     this.context = vertx.getOrCreateContext();
+    this.discovery = new Discovery(context, seeds);
     this.client = options.grpcClient(vertx, MAX_CATALOG_BYTES);
-    this.next = seeds.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(seeds.size());
+    this.next =
+        ThreadLocalRandom.current()
+            .nextInt(
+                seeds.stream().allMatch(seed -> seed.fixed().isPresent())
+                    ? Math.max(1, seeds.size())
+                    : SourceAnswer.MAX_ADDRESSES);
     this.suspectedAtNanos = System.nanoTime() - SUSPICION_NANOS;
   }
 
@@ -393,7 +398,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     if (known != null) {
       addresses.addAll(known.table().nodes().values());
     }
-    addresses.addAll(services.resolve(seeds));
+    addresses.addAll(discovery.addresses());
     return new ArrayList<>(addresses);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.NodeSource;
 import io.quorate.proto.tls.TlsFiles;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public record GatewayConfig(
     HostPort listen,
     HostPort metricsListen,
     long maxCatalogAgeMs,
-    List<HostPort> seeds,
+    List<NodeSource> seeds,
     Tls tls,
     UpstreamOptions upstream,
     Limits limits,

@@ -10,6 +10,8 @@ import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.DiscoverySettings;
+import io.quorate.proto.discovery.NodeSource;
 import io.quorate.proto.settings.Setting;
 import io.quorate.proto.settings.Settings;
 import java.nio.file.Path;
@@ -53,7 +55,8 @@ public final class GatewayConfigFile {
         Setting.text(
             "nodes[]",
             "Addresses of some storage nodes, from which the gateway learns the others,"
-                + " or a name of SRV records, such as `_quorate._tcp.example.com`"),
+                + " each as "
+                + DiscoverySettings.FORMS),
         Setting.text(
             "upstream_tls.certificate",
             "PEM file with the certificate shown to nodes. Read again when it changes"),
@@ -165,7 +168,7 @@ public final class GatewayConfigFile {
   private static GatewayConfig config(Settings settings) {
     HostPort listen = settings.address("gateway.listen");
     HostPort metrics = settings.address("gateway.metrics_listen");
-    List<HostPort> seeds = settings.addressList("nodes");
+    List<NodeSource> seeds = DiscoverySettings.sources(settings, "nodes");
     if (seeds.isEmpty()) {
       throw new ConfigException("nodes is empty: name at least one storage node as host:port");
     }

@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.NodeSource;
 import io.quorate.proto.settings.Settings;
 import io.quorate.proto.tls.TlsFiles;
 import java.util.List;
@@ -19,7 +20,7 @@ final class TlsSettings {
       HostPort listen,
       HostPort metrics,
       Optional<HostPort> etcd,
-      List<HostPort> seeds) {
+      List<NodeSource> seeds) {
     Optional<TlsFiles> edge = settings.tls("tls", false);
     Optional<TlsFiles> upstream = settings.tls("upstream_tls", true);
     boolean plaintext = settings.flag("plaintext");
@@ -29,7 +30,11 @@ final class TlsSettings {
       etcd.ifPresent(address -> requireLoopback("etcd.listen", address, "tls"));
     }
     if (!plaintext && upstream.isEmpty()) {
-      seeds.forEach(node -> requireLoopback("nodes", node, "upstream_tls"));
+      for (NodeSource seed : seeds) {
+        HostPort node =
+            seed.fixed().orElseThrow(() -> needsTls("nodes", seed.toString(), "upstream_tls"));
+        requireLoopback("nodes", node, "upstream_tls");
+      }
     }
     boolean metricsTls = edge.isPresent() && !plaintext && !metrics.isLoopback();
     return new GatewayConfig.Tls(edge, metricsTls, upstream);
@@ -37,13 +42,17 @@ final class TlsSettings {
 
   private static void requireLoopback(String key, HostPort address, String section) {
     if (!address.isLoopback()) {
-      throw new ConfigException(
-          key
-              + " has "
-              + address.host()
-              + ", which is not a loopback address, so it requires TLS: add a section "
-              + section
-              + ", or set plaintext: true if the network is trusted");
+      throw needsTls(key, address.host(), section);
     }
+  }
+
+  private static ConfigException needsTls(String key, String host, String section) {
+    return new ConfigException(
+        key
+            + " has "
+            + host
+            + ", which is not a loopback address, so it requires TLS: add a section "
+            + section
+            + ", or set plaintext: true if the network is trusted");
   }
 }

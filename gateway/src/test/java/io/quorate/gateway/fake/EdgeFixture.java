@@ -19,6 +19,7 @@ import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.FixedAddress;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Vertx;
@@ -163,7 +164,8 @@ public final class EdgeFixture implements AutoCloseable {
         new HostPort("127.0.0.1", 0),
         new HostPort("127.0.0.1", 0),
         maxCatalogAgeMs,
-        cluster.nodes().stream().map(node -> new HostPort("127.0.0.1", node.port())).toList(),
+        FixedAddress.all(
+            cluster.nodes().stream().map(node -> new HostPort("127.0.0.1", node.port())).toList()),
         GatewayConfig.Tls.NONE,
         new UpstreamOptions(FakeCluster.SECRET, Optional.empty(), upstreamMs, upstreamMs),
         limits,

@@ -11,6 +11,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.FixedAddress;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -177,7 +178,7 @@ final class CatalogWatcherTest {
     return new CatalogWatcher(
         vertx,
         new UpstreamOptions(FakeCluster.SECRET, Optional.empty(), 10_000, 10_000),
-        List.of(new HostPort(host, server.actualPort())),
+        List.of(new FixedAddress(new HostPort(host, server.actualPort()))),
         new CatalogAge());
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.FixedAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -72,6 +73,7 @@ final class GatewayConfigFileTest {
     assertThat(config.listen()).isEqualTo(new HostPort("127.0.0.1", 8080));
     assertThat(config.metricsListen().host()).isEqualTo("::1");
     assertThat(config.seeds())
+        .map(seed -> seed.fixed().orElseThrow())
         .containsExactly(new HostPort("127.0.0.1", 7101), new HostPort("::1", 7102));
     assertThat(config.upstream().clusterKey()).isEqualTo("0123456789abcdef");
     assertThat(config.limits().requestTimeoutMs()).isEqualTo(5_000);
@@ -101,7 +103,7 @@ final class GatewayConfigFileTest {
                 "QUORATE_LIMITS_REQUEST_TIMEOUT_MS", "900",
                 "QUORATE_NODES", "10.0.0.1:1, 10.0.0.2:2"));
     assertThat(config.limits().requestTimeoutMs()).isEqualTo(900);
-    assertThat(config.seeds()).hasSize(2).contains(new HostPort("10.0.0.2", 2));
+    assertThat(config.seeds()).hasSize(2).contains(new FixedAddress(new HostPort("10.0.0.2", 2)));
   }
 
   @Test

@@ -45,7 +45,9 @@ class GatewayConfigFuzzTest {
                   directory.resolve("gateway.yaml"), mark >= 0 ? text.substring(0, mark) : text),
               environment);
       assertThat(config.seeds()).isNotEmpty();
-      config.seeds().forEach(seed -> assertThat(HostPort.parse(seed.toString())).isEqualTo(seed));
+      config.seeds().stream()
+          .flatMap(seed -> seed.fixed().stream())
+          .forEach(seed -> assertThat(HostPort.parse(seed.toString())).isEqualTo(seed));
       assertThat(config.settings().toString()).doesNotContain(SECRET);
     } catch (ConfigException refused) {
       assertThat(refused.getMessage()).isNotBlank();

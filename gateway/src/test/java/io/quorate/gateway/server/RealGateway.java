@@ -6,6 +6,7 @@ import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.FixedAddress;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ public final class RealGateway {
             anyPort,
             anyPort,
             maxCatalogAgeMs,
-            nodes,
+            FixedAddress.all(nodes),
             GatewayConfig.Tls.NONE,
             new UpstreamOptions(secret, Optional.empty(), 1_000, 1_000),
             new GatewayConfig.Limits(

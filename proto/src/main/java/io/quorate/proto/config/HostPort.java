@@ -5,10 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
-/**
- * A TCP address: {@code host:port} or {@code [::1]:port}. Where any of several nodes will do, it
- * can also be a DNS SRV name, such as {@code _quorate._tcp.example.com}, with port 0.
- */
+/** A TCP address: {@code host:port} or {@code [::1]:port}. */
 public record HostPort(String host, int port) {
 
   public HostPort {
@@ -37,16 +34,8 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /** Whether it is a DNS SRV name. */
-  public boolean isService() {
-    return host.startsWith("_");
-  }
-
   /** Whether only this machine can reach it. Resolves the host's name. */
   public boolean isLoopback() {
-    if (isService()) {
-      return false;
-    }
     try {
       return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
     } catch (UnknownHostException e) {
@@ -61,9 +50,6 @@ public record HostPort(String host, int port) {
 
   @Override
   public String toString() {
-    if (isService()) {
-      return host;
-    }
     return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
   }
 }

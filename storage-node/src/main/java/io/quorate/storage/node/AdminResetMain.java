@@ -3,23 +3,21 @@ package io.quorate.storage.node;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.DiscoveryReport;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.Passwords;
-import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFileException;
 import io.quorate.storage.cluster.client.LeaderSearch;
 import io.quorate.storage.cluster.client.PeerClient;
-import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.platform.config.NodeAccess;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpClientOptions;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -95,19 +93,14 @@ public final class AdminResetMain {
         .getResetAdminBuilder()
         .setUsername(username)
         .setPasswordHash(Passwords.hash(password));
-    // Without class path resolving, Vert.x needs no writable directory.
-    FileSystemOptions files = new FileSystemOptions().setClassPathResolvingEnabled(false);
-    Vertx vertx =
-        Vertx.vertx(
-            new VertxOptions()
-                .setEventLoopPoolSize(1)
-                .setFileSystemOptions(files)
-                .setMaxEventLoopExecuteTime(RETRY_FOR.toNanos()));
+    Vertx vertx = DiscoveryReport.newVertx();
     try {
-      HttpClientOptions http = RaftTransportOptions.httpClientOptions();
-      node.tls().ifPresent(tls -> LiveCredentials.open(vertx, tls).client(http));
-      PeerClient client = new PeerClient(vertx, http, node.secret().reveal());
-      new LeaderSearch(vertx, client, node.addresses()).submit(change.build(), RETRY_FOR);
+      PeerClient client = NetworkWiring.commandClient(vertx, node);
+      List<HostPort> addresses = new ArrayList<>(node.addresses());
+      DiscoveryReport.collect(vertx, node.sources(), client::status).nodes().stream()
+          .filter(found -> found.mayBeOf(node.clusterName()))
+          .forEach(found -> addresses.add(found.address()));
+      new LeaderSearch(vertx, client, addresses).submit(change.build(), RETRY_FOR);
       return password;
     } finally {
       vertx.close();

@@ -116,6 +116,7 @@ final class ControllerWiring {
             process.directory,
             network.peers,
             peerCalls,
+            network.discovery::current,
             () -> replicas.open(CatalogKeys.GROUP, config.metaMembers(), 0));
     CutParticipant participant = new CutParticipant(replicas);
     CutCoordinator coordinator =
@@ -167,6 +168,7 @@ final class ControllerWiring {
                 jobs,
                 expiringKeys,
                 network.peers,
+                network.addresses::initial,
                 replicas,
                 catalog),
             floors,
@@ -320,6 +322,9 @@ final class ControllerWiring {
                     replica.getKey(),
                     replica.getValue(),
                     known.joined().getOrDefault(replica.getKey(), 0L)));
+    if (process.config.discovers()) {
+      process.everySecond("discovering nodes", 0, network.discovery::tick);
+    }
     founding.start(process.scheduler);
     reconciler.start();
     follower.start();

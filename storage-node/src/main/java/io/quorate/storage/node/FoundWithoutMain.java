@@ -69,12 +69,21 @@ public final class FoundWithoutMain {
   }
 
   private static Path dataDir(Settings settings, List<String> nodeIds) {
-    Set<String> peers = settings.addresses("peers").keySet();
+    List<String> founders = settings.list("founders.ids");
+    Set<String> peers =
+        founders.isEmpty() ? settings.addresses("peers").keySet() : Set.copyOf(founders);
     for (String nodeId : nodeIds) {
+      if (!founders.isEmpty() && nodeId.matches(".+:[0-9]+")) {
+        continue; // A discovered address at which no node replies.
+      }
       // A shell in a node's container lacks the peers that the start script sets.
       boolean isPeer = peers.isEmpty() ? !nodeId.isEmpty() : peers.contains(nodeId);
       if (!isPeer || nodeId.equals(settings.required("node.id"))) {
-        throw new ConfigException("\"" + nodeId + "\" is not one of the other nodes in peers");
+        throw new ConfigException(
+            "\""
+                + nodeId
+                + "\" is not one of the other nodes in "
+                + (founders.isEmpty() ? "peers" : "founders.ids"));
       }
     }
     return settings.path("node.data_dir");

@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RaftHello;
+import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.grpc.NodeConnections;
@@ -9,14 +10,17 @@ import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.link.RelayingClient;
 import io.quorate.proto.metrics.ProcessMeters;
-import io.quorate.proto.rpc.ServiceRecords;
+import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.client.NodeAddresses;
+import io.quorate.storage.cluster.client.NodeDiscovery;
 import io.quorate.storage.cluster.client.PeerClient;
 import io.quorate.storage.data.raft.transport.RaftTransport;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
+import io.quorate.storage.platform.config.NodeAccess;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.quorate.storage.platform.identity.PeerIdentities;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import java.util.HashSet;
@@ -26,6 +30,7 @@ import java.util.Set;
 final class NetworkWiring {
   private static final int LINK_PING_INTERVAL_MS = 1_000;
 
+  final NodeDiscovery discovery;
   final NodeAddresses addresses;
   final LinkMonitor links;
   final PeerIdentities peers;
@@ -33,13 +38,19 @@ final class NetworkWiring {
 
   NetworkWiring(ProcessWiring process) {
     this.process = process;
+    this.discovery =
+        new NodeDiscovery(
+            process.vertx,
+            process.config.cluster().name(),
+            process.config.sources(),
+            client(newDirectClient())::status,
+            () ->
+                process.feed.current().isEmpty()
+                    || !process.feed.age().isWithin(CatalogAge.PROMISED_MS));
     this.addresses =
-        new NodeAddresses(
-            process.config,
-            process.feed,
-            process.directory::identity,
-            new ServiceRecords(process.vertx));
-    this.peers = new PeerIdentities(process.directory.identity(), process.config.peers().keySet());
+        new NodeAddresses(process.config, process.feed, process.directory::identity, discovery);
+    this.peers =
+        new PeerIdentities(process.directory.identity(), Set.copyOf(process.config.initialNodes()));
     this.links =
         new LinkMonitor(
             process.vertx,
@@ -50,14 +61,25 @@ final class NetworkWiring {
     ProcessMeters.bindLinks(process.registry, links);
   }
 
+  /** The client of a command that runs beside a node, with that node's credentials. */
+  static PeerClient commandClient(Vertx vertx, NodeAccess node) {
+    HttpClientOptions http = RaftTransportOptions.httpClientOptions();
+    node.tls().ifPresent(tls -> LiveCredentials.open(vertx, tls).client(http));
+    return new PeerClient(vertx, http, node.secret().reveal());
+  }
+
   HttpClient newDirectClient() {
     return new ProbedClient(process.vertx, clientOptions(), NodeConnections.PING_INTERVAL_MS);
   }
 
   PeerClient newClient() {
+    return client(new RelayingClient(newDirectClient(), links));
+  }
+
+  private PeerClient client(HttpClient http) {
     return new PeerClient(
         process.vertx,
-        new RelayingClient(newDirectClient(), links),
+        http,
         process.config.cluster().secret().reveal(),
         process::clusterId,
         "node " + process.nodeId);

@@ -161,7 +161,7 @@ public final class StorageNode {
                 new RpcServer.Services(
                     new ClusterAdmission(process::clusterId, controller.founding::waitingFor),
                     internalServices(),
-                    new IdentityService(process.directory::identity, controller.founding::finding),
+                    new IdentityService(process.directory::identity, controller.founding::describe),
                     publicServices()))
             .recover(e -> PortGuard.notBound("node.listen", config.node().listen(), e))
             .compose(port -> status.metricsServer.start())

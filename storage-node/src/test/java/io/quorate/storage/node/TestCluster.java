@@ -159,7 +159,8 @@ public final class TestCluster implements AutoCloseable {
     start(nodeId, "peers: {" + peers + "}");
   }
 
-  private void start(String nodeId, String others) {
+  /** Starts a node with these lines in place of {@code peers}. */
+  void start(String nodeId, String others) {
     Path file = directory.resolve(nodeId + ".yaml");
     try {
       Files.writeString(

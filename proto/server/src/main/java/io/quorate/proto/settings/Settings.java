@@ -69,6 +69,20 @@ public final class Settings {
           Setting.number("cluster.max_catalog_age_ms", 0, 0, 86_400_000)
               .means(
                   "A process rejects clients if no quorum of `meta` has confirmed its catalog for this long, which must be at least 5 seconds; 0: it continues to serve"),
+          Setting.text(
+              "discovery.dns_servers[]",
+              "DNS servers for discovery, each as `IP` or `IP:PORT`; default: those of the system"),
+          Setting.text(
+              "discovery.consul.url",
+              "http://127.0.0.1:8500",
+              "Consul's HTTP API, for addresses of the form `consul+SERVICE`"),
+          Setting.text("discovery.consul.tag", "Only the instances with this tag are used"),
+          Setting.text(
+              "discovery.consul.token_file",
+              "File with an ACL token of Consul. Read again when it changes"),
+          Setting.text(
+              "discovery.consul.ca",
+              "PEM file that Consul's certificate is verified with; default: the JVM's CAs. Read again when it changes"),
           Setting.flag(
               "plaintext",
               "Whether other machines may be served without TLS, in a trusted network"),
@@ -254,17 +268,6 @@ public final class Settings {
         .toList();
   }
 
-  /** Addresses of interchangeable nodes. DNS SRV names are allowed. */
-  public List<HostPort> addressList(String key) {
-    return list(key).stream()
-        .map(
-            text ->
-                text.startsWith("_")
-                    ? new HostPort(text.replaceFirst(":.*", ""), 0)
-                    : address(key, text))
-        .toList();
-  }
-
   public Path path(String key) {
     String text = required(key);
     if (text.startsWith("~") || text.startsWith("$")) {
@@ -388,7 +391,7 @@ public final class Settings {
   private static HostPort address(String key, String text) {
     try {
       HostPort address = HostPort.parse(text);
-      if (address.isService()) {
+      if (text.startsWith("_")) {
         throw new ConfigException(
             "\"" + text + "\" is a DNS SRV name; this setting takes one host:port");
       }

@@ -33,6 +33,12 @@ public final class NodeRecordPlan {
       if (node.getIncarnation().isEmpty()) {
         next.setIncarnation(seen.getOrDefault(node.getNodeId(), ""));
       }
+      if (next.getIncarnation().isEmpty()) {
+        // A founder that was never discovered has no address yet at which it could be seen.
+        configured.stream()
+            .filter(self -> self.getNodeId().equals(node.getNodeId()))
+            .forEach(self -> next.setAddress(self.getAddress()));
+      }
       configured.stream()
           .filter(self -> self.getNodeId().equals(node.getNodeId()))
           .filter(self -> self.getIncarnation().equals(next.getIncarnation()))

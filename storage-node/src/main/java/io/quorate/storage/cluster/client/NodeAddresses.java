@@ -1,10 +1,10 @@
 package io.quorate.storage.cluster.client;
 
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.HostPort;
-import io.quorate.proto.rpc.ServiceRecords;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.NodeIdentity;
@@ -14,16 +14,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the addresses of other nodes. They come from the catalog once it is known, and until then
- * from the configuration and from the catalog of the previous run. Thread-safe.
+ * from the configuration, from discovery and from the catalog of the previous run. Thread-safe.
  */
 public record NodeAddresses(
-    NodeConfig config, CatalogFeed feed, Supplier<NodeIdentity> identity, ServiceRecords services) {
+    NodeConfig config, CatalogFeed feed, Supplier<NodeIdentity> identity, NodeDiscovery discovery) {
+  /** Stands in the catalog for a founder that was never discovered, until that node reports. */
+  private static final HostPort UNKNOWN = new HostPort("0.0.0.0", 0);
 
   /**
    * A node's candidate addresses, from the catalog and the configuration: either may be stale if
@@ -39,7 +42,7 @@ public record NodeAddresses(
             .flatMap(view -> view.getNodesList().stream())
             .filter(node -> node.getNodeId().equals(nodeId))
             .map(node -> HostPort.parse(node.getAddress()));
-    Stream<HostPort> configured = Stream.ofNullable(config.peers().get(nodeId));
+    Stream<HostPort> configured = configured(nodeId);
     // Last, since a copied data directory has the original's addresses.
     Stream<HostPort> remembered =
         Stream.ofNullable(identity.get().addresses().get(nodeId)).map(HostPort::parse);
@@ -48,6 +51,23 @@ public record NodeAddresses(
         .distinct()
         .map(HostPort::socketAddress)
         .toList();
+  }
+
+  /** The address with which the first catalog records an initial node. */
+  public HostPort initial(String nodeId) {
+    return configured(nodeId)
+        .findFirst()
+        .orElse(nodeId.equals(config.node().id()) ? config.node().advertise() : UNKNOWN);
+  }
+
+  private Stream<HostPort> configured(String nodeId) {
+    return Stream.concat(
+        Stream.ofNullable(config.peers().get(nodeId)),
+        discovered(node -> node.getNodeId().equals(nodeId)));
+  }
+
+  private Stream<HostPort> discovered(Predicate<NodeStatus> which) {
+    return discovery.current().advertised(identity.get().clusterId(), which);
   }
 
   /** Addresses of the other replicas of {@code meta}; of all other nodes if none is known. */
@@ -91,12 +111,24 @@ public record NodeAddresses(
     nodeIds.addAll(identity.get().addresses().keySet());
     feed.current().ifPresent(view -> view.getNodesList().forEach(n -> nodeIds.add(n.getNodeId())));
     nodeIds.remove(config.node().id());
-    List<SocketAddress> known = nodeIds.stream().flatMap(nodeId -> of(nodeId).stream()).toList();
-    return known.isEmpty()
-        ? config.join().stream()
-            .flatMap(join -> services.resolve(join.addresses()).stream())
-            .map(HostPort::socketAddress)
-            .toList()
-        : known;
+    Stream<SocketAddress> members =
+        discovered(
+                node ->
+                    !node.getClusterId().isEmpty() && !node.getNodeId().equals(config.node().id()))
+            .map(HostPort::socketAddress);
+    List<SocketAddress> known =
+        Stream.concat(nodeIds.stream().flatMap(nodeId -> of(nodeId).stream()), members)
+            .distinct()
+            .toList();
+    return known.isEmpty() && config.join().isPresent() ? joinAddresses() : known;
+  }
+
+  /** Where a join is tried while no member is known, so that its failures say what is wrong. */
+  private List<SocketAddress> joinAddresses() {
+    Stream<HostPort> addresses =
+        config.discovers()
+            ? discovery.current().silent()
+            : config.sources().stream().flatMap(source -> source.fixed().stream());
+    return addresses.map(HostPort::socketAddress).toList();
   }
 }

@@ -1,6 +1,9 @@
 package io.quorate.storage.cluster.client;
 
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.ClusterIds;
+import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.grpc.GrpcTrailers;
@@ -8,6 +11,7 @@ import io.quorate.proto.grpc.Method;
 import io.quorate.proto.grpc.NodeConnections;
 import io.quorate.proto.grpc.ProbedClient;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.cluster.rpc.NotLeaderException;
 import io.quorate.storage.platform.identity.ClusterKey;
 import io.vertx.core.Future;
@@ -29,6 +33,7 @@ import java.util.function.Supplier;
  */
 public final class PeerClient {
   private static final long MAX_MESSAGE_BYTES = 16 << 20;
+  private static final long STATUS_TIMEOUT_MS = 3_000;
 
   private final GrpcClient client;
   private final String secret;
@@ -83,6 +88,15 @@ public final class PeerClient {
   /** Makes one unary call, which fails with a {@link QuorateException} if the node rejects it. */
   <Q, R> Future<R> call(SocketAddress node, Method<Q, R> method, Q request, long deadlineMs) {
     return open(node, method).compose(call -> send(call, request, deadlineMs));
+  }
+
+  /** Requests the status of whichever node has this address. */
+  public Future<NodeStatus> status(HostPort address) {
+    return call(
+        address.socketAddress(),
+        Methods.NODE_STATUS,
+        StatusRequest.getDefaultInstance(),
+        STATUS_TIMEOUT_MS);
   }
 
   /** The node enforces the deadline. The local timeout is for a node that does not respond. */

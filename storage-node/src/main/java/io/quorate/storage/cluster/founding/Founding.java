@@ -1,11 +1,12 @@
 package io.quorate.storage.cluster.founding;
 
-import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.proto.health.StatusPoll;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.cluster.client.DiscoveredNodes;
 import io.quorate.storage.cluster.client.PeerCalls;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.identity.DataDirectory;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,7 @@ public final class Founding {
   private final DataDirectory directory;
   private final PeerIdentities peers;
   private final StatusPoll poll;
+  private final Supplier<DiscoveredNodes> discovered;
   private final FoundingOverride override;
   private final Runnable openMeta;
   private final QuietPeriod quietPeriod = new QuietPeriod();
@@ -64,10 +67,12 @@ public final class Founding {
       DataDirectory directory,
       PeerIdentities peers,
       PeerCalls calls,
+      Supplier<DiscoveredNodes> discovered,
       Runnable openMeta) {
     this.config = config;
     this.directory = directory;
     this.peers = peers;
+    this.discovered = discovered;
     this.openMeta = openMeta;
     this.override = new FoundingOverride(directory.path());
     StatusRequest request = StatusRequest.getDefaultInstance();
@@ -81,14 +86,24 @@ public final class Founding {
 
   /** Why this initial node has not founded a cluster; empty once it has, or has found one. */
   public Optional<String> waitingFor() {
-    return directory.identity().isEmpty() && config.peers().containsKey(config.node().id())
+    return directory.identity().isEmpty() && config.initialNodes().contains(config.node().id())
         ? Optional.of(reason)
         : Optional.empty();
   }
 
-  /** Present while this node is empty and a member of a cluster calls it. */
-  public Optional<Finding> finding() {
-    return peers.recentMember().map(hello -> MemberCallFinding.of(config.node().id(), hello));
+  /** Adds what the other initial nodes decide by to this node's status. */
+  public void describe(NodeStatus.Builder status) {
+    status.setAddress(config.node().advertise().toString());
+    peers
+        .recentMember()
+        .ifPresent(hello -> status.addFindings(MemberCallFinding.of(config.node().id(), hello)));
+    if (config.founders().isPresent() && status.getClusterId().isEmpty()) {
+      status.putSharedSettings(DiscoveryRule.VIEW, discoveryRule().view());
+    }
+  }
+
+  private DiscoveryRule discoveryRule() {
+    return new DiscoveryRule(config.initialNodes(), discovered.get());
   }
 
   /** Runs until the node is no longer empty. A step blocks while the founders are synced. */
@@ -121,17 +136,19 @@ public final class Founding {
     CompletableFuture<Map<String, NodeAnswer>> answers = round;
     if (answers == null) {
       List<String> others =
-          config.peers().keySet().stream().filter(id -> !id.equals(self.nodeId())).toList();
+          config.initialNodes().stream().filter(id -> !id.equals(self.nodeId())).toList();
       answers = poll.round(others);
     }
     round = answers.isDone() ? null : answers;
     if (round != null) {
       return;
     }
+    FoundingRule rule = new FoundingRule(self, config.metaMembers(), override.read());
     FoundingRule.Decision decision =
-        new FoundingRule(self, config.metaMembers(), override.read())
-            .decide(answers.join(), peers.recentMember());
-    if (config.peers().size() > 1) {
+        config.founders().isPresent()
+            ? discoveryRule().decide(rule, answers.join(), peers.recentMember())
+            : rule.decide(answers.join(), peers.recentMember());
+    if (config.peers().size() > 1 || config.founders().isPresent()) {
       decision = quietPeriod.apply(decision, System.nanoTime());
     }
     if (decision instanceof FoundingRule.Wait wait) {

@@ -90,7 +90,7 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
       return new Found(founders);
     }
     return waiting(
-        "it waits for %s, which may have a cluster's data. Start all nodes of peers (%s)"
+        "it waits for %s, which may have a cluster's data. Start all initial nodes (%s)"
             .formatted(String.join(", ", silent.keySet()), String.join("; ", silent.values())));
   }
 
@@ -111,7 +111,7 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
   }
 
   /** Nodes of releases up to 0.6.0 record no founders, and open {@code meta} at once. */
-  private static boolean isEmpty(NodeStatus peer) {
+  static boolean isEmpty(NodeStatus peer) {
     return peer.getClusterId().isEmpty()
         && peer.getRecordedIncarnationsCount() == 0
         && peer.getReplicasList().stream()
@@ -122,7 +122,7 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
                             .contains(replica.getRole()));
   }
 
-  private static String member(NodeStatus peer) {
+  static String member(NodeStatus peer) {
     String nodeId = peer.getNodeId();
     if (peer.getClusterId().isEmpty()) {
       return nodeId + " has begun to found a cluster";
@@ -134,7 +134,7 @@ record FoundingRule(NodeIdentity self, List<String> metaMembers, Set<String> exc
             .formatted(nodeId, peer.getClusterId());
   }
 
-  private Wait waiting(String why) {
+  Wait waiting(String why) {
     return new Wait(
         "%s has an empty data directory, and founds no cluster: %s".formatted(self.nodeId(), why));
   }

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,7 @@ public final class MetaLeader {
 
   private final NodeConfig config;
   private final PeerIdentities peers;
+  private final Function<String, HostPort> initialAddress;
   private final Replicas replicas;
   private final CatalogService catalogService;
   private final NodeStates states;
@@ -87,6 +89,7 @@ public final class MetaLeader {
       JobRunner jobs,
       ExpiringApiKeys expiringKeys,
       PeerIdentities peers,
+      Function<String, HostPort> initialAddress,
       Replicas replicas,
       CatalogService catalogService) {
     this.catalogService = catalogService;
@@ -101,6 +104,7 @@ public final class MetaLeader {
     this.config = config;
     this.clock = clock;
     this.peers = peers;
+    this.initialAddress = initialAddress;
     this.replicas = replicas;
   }
 
@@ -281,13 +285,13 @@ public final class MetaLeader {
   private BootstrapPlan bootstrapPlan(long nowMs) {
     Map<String, String> seen = peers.firstSeen();
     List<NodeRecord> nodes = new ArrayList<>();
-    for (Map.Entry<String, HostPort> peer : config.peers().entrySet()) {
-      boolean self = peer.getKey().equals(config.node().id());
+    for (String nodeId : config.initialNodes()) {
+      boolean self = nodeId.equals(config.node().id());
       nodes.add(
           NodeRecord.newBuilder()
-              .setNodeId(peer.getKey())
-              .setAddress(peer.getValue().toString())
-              .setIncarnation(seen.getOrDefault(peer.getKey(), ""))
+              .setNodeId(nodeId)
+              .setAddress(initialAddress.apply(nodeId).toString())
+              .setIncarnation(seen.getOrDefault(nodeId, ""))
               .setMetricsAddress(self ? config.node().metricsListen().toString() : "")
               .build());
     }

@@ -2,25 +2,27 @@ package io.quorate.storage.platform.config;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.NodeSource;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.settings.Secret;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.platform.memory.MemoryBudget;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The configuration of a storage node. Durations are milliseconds, sizes are bytes, paths are
  * absolute.
  *
  * @param peers the addresses of the cluster's initial nodes by node id, this one included; none for
- *     a node that joins
+ *     a node that joins or discovers them
+ * @param founders the initial nodes, if their addresses are discovered
  * @param join how this node joins an existing cluster
  * @param tls if set, the port requires a client certificate signed by the CA
  * @param plaintext whether connections to other machines are allowed without TLS
@@ -30,6 +32,7 @@ public record NodeConfig(
     Cluster cluster,
     Node node,
     SortedMap<String, HostPort> peers,
+    Optional<Founders> founders,
     Optional<Join> join,
     Bootstrap bootstrap,
     Raft raft,
@@ -98,7 +101,7 @@ public record NodeConfig(
    * @param addresses of any of the cluster's nodes
    * @param token from {@code quorate cluster join-token}
    */
-  public record Join(List<HostPort> addresses, Secret token) {
+  public record Join(List<NodeSource> addresses, Secret token) {
     public Join {
       addresses = List.copyOf(addresses);
     }
@@ -168,10 +171,14 @@ public record NodeConfig(
   public NodeConfig {
     peers = new TreeMap<>(peers);
     peers.keySet().forEach(id -> requireName("a node id in peers", id));
-    if (peers.isEmpty() == join.isEmpty()) {
+    founders.ifPresent(
+        all -> all.ids().forEach(id -> requireName("a node id in founders.ids", id)));
+    if (Stream.of(!peers.isEmpty(), founders.isPresent(), join.isPresent())
+            .filter(isSet -> isSet)
+            .count()
+        != 1) {
       throw new ConfigException(
-          "set either peers, the cluster's initial nodes, or join, for a new node of a cluster that"
-              + " exists");
+          "set either peers or founders, the cluster's initial nodes, or join, for a new node of a cluster that exists");
     }
     if (tls.isEmpty() && !plaintext) {
       requireLoopback("node.listen", node.listen());
@@ -209,12 +216,29 @@ public record NodeConfig(
     }
   }
 
+  /** The ids of the cluster's initial nodes, ascending; none for a node that joins. */
+  public List<String> initialNodes() {
+    return founders.map(Founders::ids).orElseGet(() -> List.copyOf(peers.keySet()));
+  }
+
+  /**
+   * Whether this node has to find out which nodes are where. A plain list in join is only called.
+   */
+  public boolean discovers() {
+    return founders.isPresent() || sources().stream().anyMatch(source -> source.fixed().isEmpty());
+  }
+
+  /** Where this node discovers others; nowhere if it has {@code peers}. */
+  public List<NodeSource> sources() {
+    return founders.map(Founders::addresses).or(() -> join.map(Join::addresses)).orElse(List.of());
+  }
+
   /**
    * The voters of group {@code meta} before there is a catalog: the first five of the initial nodes
    * by name, or the first three when there are fewer than five; all nodes compute the same.
    */
   public List<String> metaMembers() {
-    List<String> sorted = new ArrayList<>(peers.keySet());
+    List<String> sorted = initialNodes();
     int members = sorted.size() >= 5 ? 5 : Math.min(3, sorted.size());
     return List.copyOf(sorted.subList(0, members));
   }

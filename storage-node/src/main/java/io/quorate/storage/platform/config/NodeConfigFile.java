@@ -2,6 +2,7 @@ package io.quorate.storage.platform.config;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.DiscoverySettings;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.settings.Secret;
 import io.quorate.proto.settings.Setting;
@@ -52,8 +53,15 @@ public final class NodeConfigFile {
               "peers.*",
               "Addresses of the cluster's first nodes, by node id; the same in all of them"),
           Setting.text(
+              "founders.ids[]",
+              "Instead of `peers`: the ids of the cluster's first nodes; the same in all of them"),
+          Setting.text(
+              "founders.addresses[]",
+              "Where the nodes of `founders.ids` are discovered, each as "
+                  + DiscoverySettings.FORMS),
+          Setting.text(
               "join.addresses[]",
-              "For a new node instead of `peers`: any nodes of the cluster, or a name of SRV records"),
+              "For a new node instead of `peers`: any nodes of the cluster, in the forms of `founders.addresses`"),
           Setting.text("join.token_file", "File with the output of `quorate cluster join-token`"),
           Setting.number("bootstrap.groups", 4, 1, 256)
               .means("Raft groups for data of a new cluster"),
@@ -162,6 +170,10 @@ public final class NodeConfigFile {
     return new NodeAccess(
         settings.required("node.id"),
         Stream.concat(Stream.of(advertised(settings)), peers).distinct().toList(),
+        Stream.of("founders.addresses", "join.addresses")
+            .flatMap(key -> DiscoverySettings.sources(settings, key).stream())
+            .toList(),
+        settings.text("cluster.name").orElse(""),
         settings.clusterSecret(),
         settings.tls("tls", true));
   }
@@ -197,11 +209,13 @@ public final class NodeConfigFile {
             settings.number("node.memory_budget_bytes"),
             settings.number("log.slow_write_ms")),
         peers,
+        Founders.read(settings, advertised(settings)),
         settings.text("join.addresses").isEmpty()
             ? Optional.empty()
             : Optional.of(
                 new NodeConfig.Join(
-                    settings.addressList("join.addresses"), settings.secret("join.token_file", 1))),
+                    DiscoverySettings.sources(settings, "join.addresses"),
+                    settings.secret("join.token_file", 1))),
         new NodeConfig.Bootstrap(
             settings.integer("bootstrap.groups"),
             settings.integer("bootstrap.default_shards"),

@@ -1,6 +1,5 @@
 package io.quorate.storage.service.status;
 
-import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.settings.SoftwareVersion;
@@ -8,17 +7,17 @@ import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;
 import io.quorate.storage.platform.identity.NodeIdentity;
 import io.vertx.grpc.server.GrpcServer;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * {@code Node/Status} for servers outside this node's cluster. It says who this node is, and
  * nothing about its replicas, tenants or clock. Thread-safe.
  *
- * @param founding what an empty node knows against the founding of a cluster
+ * @param founding adds what other nodes need to know for the founding of a cluster
  */
-public record IdentityService(Supplier<NodeIdentity> identity, Supplier<Optional<Finding>> founding)
-    implements Service {
+public record IdentityService(
+    Supplier<NodeIdentity> identity, Consumer<NodeStatus.Builder> founding) implements Service {
 
   @Override
   public void bind(GrpcServer server) {
@@ -27,7 +26,7 @@ public record IdentityService(Supplier<NodeIdentity> identity, Supplier<Optional
 
   private NodeStatus status() {
     NodeStatus.Builder status = of(identity.get());
-    founding.get().ifPresent(status::addFindings);
+    founding.accept(status);
     return status.build();
   }
 

@@ -1,0 +1,101 @@
+package io.quorate.storage.cluster.client;
+
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.discovery.Discovery;
+import io.quorate.proto.discovery.NodeSource;
+import io.quorate.proto.discovery.ProbedAddress;
+import io.quorate.proto.discovery.SourceAnswer;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out which nodes are at the discovered addresses, while this node has no current catalog. An
+ * address that has left the answers is kept while a node replies there, so partial answers add up.
+ * Thread-safe; rounds run on one event loop.
+ */
+public final class NodeDiscovery {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
+
+  /** Rounds continue for so many ticks with a current catalog, while it gets the new addresses. */
+  private static final int LINGER_TICKS = 10;
+
+  private final String clusterName;
+  private final Context context;
+  private final Discovery discovery;
+  private final ProbedAddress.StatusCall call;
+  private final BooleanSupplier isNeeded;
+  private volatile DiscoveredNodes current = DiscoveredNodes.NONE;
+  private Future<?> round = Future.succeededFuture();
+  private int remainingTicks;
+
+  public NodeDiscovery(
+      Vertx vertx,
+      String clusterName,
+      List<NodeSource> sources,
+      ProbedAddress.StatusCall call,
+      BooleanSupplier isNeeded) {
+    this.clusterName = clusterName;
+    this.context = vertx.getOrCreateContext();
+    this.discovery = new Discovery(context, sources);
+    this.call = call;
+    this.isNeeded = isNeeded;
+  }
+
+  public DiscoveredNodes current() {
+    return current;
+  }
+
+  /** Begins a round, unless one is in flight. */
+  public void tick() {
+    boolean needed = isNeeded.getAsBoolean();
+    context.runOnContext(
+        ignored -> {
+          remainingTicks = needed ? LINGER_TICKS : Math.max(0, remainingTicks - 1);
+          if (remainingTicks == 0) {
+            // Other nodes may get these addresses later.
+            current = DiscoveredNodes.NONE;
+          } else if (round.isComplete()) {
+            round =
+                discovery
+                    .lookUp()
+                    .compose(this::probe)
+                    .onComplete(
+                        this::publish, error -> LOG.error("a round of discovery failed", error));
+          }
+        });
+  }
+
+  private void publish(DiscoveredNodes found) {
+    if (!states(found).equals(states(current))) {
+      LOG.info("{}", found.describe());
+    }
+    current = found;
+  }
+
+  /** Leaves out the texts of errors, which may differ in each round. */
+  private static Set<String> states(DiscoveredNodes found) {
+    return found.probed().stream()
+        .map(one -> one.address() + (one.status().isPresent() ? one.state() : ""))
+        .collect(Collectors.toSet());
+  }
+
+  private Future<DiscoveredNodes> probe(List<SourceAnswer> answers) {
+    Stream<HostPort> listed = answers.stream().flatMap(answer -> answer.addresses().stream());
+    Stream<HostPort> kept =
+        current.probed().stream()
+            .filter(one -> one.mayBeOf(clusterName))
+            .map(ProbedAddress::address)
+            .limit(SourceAnswer.MAX_ADDRESSES);
+    List<String> problems = answers.stream().flatMap(answer -> answer.problem().stream()).toList();
+    return ProbedAddress.probe(Stream.concat(listed, kept), call)
+        .map(probed -> new DiscoveredNodes(clusterName, probed, problems));
+  }
+}
