@@ -18,6 +18,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.IdentityChange;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.LookupUserRequest;
@@ -47,6 +48,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -71,6 +73,7 @@ public final class CatalogClient {
   private final NodeClient nodes;
   private final CatalogSource catalogs;
   private final CatalogCalls calls;
+  private Consumer<JobRecord> tracedJobs = job -> {};
 
   /**
    * Creates a client that calls the catalog's replicas.
@@ -82,6 +85,11 @@ public final class CatalogClient {
     this.nodes = nodes;
     this.catalogs = catalogs;
     this.calls = new CatalogCalls(nodes, catalogs, patienceMs);
+  }
+
+  /** Sets the listener for the jobs that traced requests start through this client. */
+  public void onTracedJob(Consumer<JobRecord> listener) {
+    tracedJobs = listener;
   }
 
   /**
@@ -289,6 +297,13 @@ public final class CatalogClient {
   public Future<CatalogChanged> change(Actor actor, CatalogChange.Builder change) {
     CatalogChange request = change.setActor(actor).build();
     return once(request)
+        .onSuccess(
+            changed -> {
+              String trace = actor.getTraceparent();
+              if (!trace.isEmpty() && trace.equals(changed.getJob().getActor().getTraceparent())) {
+                tracedJobs.accept(changed.getJob());
+              }
+            })
         .compose(
             changed ->
                 untilShown(view -> new AppliedChange(request, changed).isIn(catalogs.tenants()))

@@ -12,6 +12,7 @@ import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.scan.RevertScans;
+import io.quorate.gateway.trace.JobSpans;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.DataStreams;
@@ -19,7 +20,9 @@ import io.quorate.gateway.upstream.GrpcNodeClient;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.gateway.upstream.NodeDirectory;
 import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.audit.RangeDeletionJournal;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.clock.ClockPoll;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.guard.PortGuard;
@@ -186,6 +189,9 @@ final class GatewayVerticle extends VerticleBase {
               openEtcd = () -> listenEtcd(wanted, port, admission);
             });
     checkCatalog(parts.client(), false);
+    if (shared.traces().isOn()) {
+      traceJobs(parts.client());
+    }
     return shared
         .guard()
         .listen(
@@ -196,6 +202,16 @@ final class GatewayVerticle extends VerticleBase {
             },
             request -> door.handle(config.auth().proxies().resolve(request)))
         .onSuccess(bound -> certificates.follow(bound, options));
+  }
+
+  private void traceJobs(CatalogClient client) {
+    JobSpans spans =
+        new JobSpans(
+            shared.traces(),
+            () -> shared.catalog().current().getJobsList(),
+            jobId -> client.poll(CatalogKeys.endedJob(jobId), JobRecord.parser()));
+    client.onTracedJob(spans::follow);
+    vertx.setPeriodic(JobSpans.CHECK_INTERVAL_MS, ignored -> spans.check());
   }
 
   private void keepTime(NodeClient nodes) {

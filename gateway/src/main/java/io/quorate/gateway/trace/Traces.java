@@ -19,7 +19,6 @@ import io.quorate.proto.frame.NodeTimes;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.ContextInternal;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -39,8 +38,8 @@ public final class Traces implements AutoCloseable {
 
   private static final int FLUSH_SECONDS = 5;
 
-  private static final AttributeKey<String> GROUP = AttributeKey.stringKey("quorate.group");
-  private static final AttributeKey<String> NODE = AttributeKey.stringKey("quorate.node");
+  static final AttributeKey<String> GROUP = AttributeKey.stringKey("quorate.group");
+  static final AttributeKey<String> NODE = AttributeKey.stringKey("quorate.node");
   private static final AttributeKey<Long> OPERATIONS = AttributeKey.longKey("quorate.operations");
   private static final AttributeKey<Long> STATUS =
       AttributeKey.longKey("http.response.status_code");
@@ -114,13 +113,12 @@ public final class Traces implements AutoCloseable {
     if (tracer == null || ThreadLocalRandom.current().nextInt(100) >= percent) {
       return null;
     }
-    Context caller =
-        W3CTraceContextPropagator.getInstance().extract(Context.root(), request.headers(), HEADERS);
+
     Span span =
         tracer
             .spanBuilder(GatewayMetrics.label(route))
             .setSpanKind(SpanKind.SERVER)
-            .setParent(caller)
+            .setParent(parentIn(request.headers()))
             .startSpan();
     if (!span.getSpanContext().isSampled()) {
       return null;
@@ -134,6 +132,10 @@ public final class Traces implements AutoCloseable {
     return span;
   }
 
+  static Context parentIn(MultiMap headers) {
+    return W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, HEADERS);
+  }
+
   public static void end(Span span, int status) {
     span.setAttribute(STATUS, (long) status);
     if (status == 0 || status >= 500) {
@@ -144,11 +146,7 @@ public final class Traces implements AutoCloseable {
 
   /** The current request, if it is traced. */
   public @Nullable TracedRequest current() {
-    ContextInternal context = tracer == null ? null : ContextInternal.current();
-    // Most requests are not traced, and have no map.
-    Map<Object, Object> locals =
-        context == null ? null : context.getLocal(ContextInternal.LOCAL_MAP);
-    return locals == null ? null : (TracedRequest) locals.get(Traces.class);
+    return tracer == null ? null : TracedRequest.in(ContextInternal.current());
   }
 
   /** Adds spans for the steps of a batch that carried operations of the request. */
@@ -184,7 +182,7 @@ public final class Traces implements AutoCloseable {
     begin(parent, name, fromNanos).end(Math.max(fromNanos, toNanos), TimeUnit.NANOSECONDS);
   }
 
-  private Span begin(Context parent, String name, long nanos) {
+  Span begin(Context parent, String name, long nanos) {
     if (tracer == null) {
       return Span.getInvalid();
     }

@@ -11,6 +11,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.problem.CorrelationId;
+import io.quorate.gateway.trace.TracedRequest;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogChange;
@@ -99,9 +100,15 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
     boolean isRead = action.method().equals("GET");
     route.handler(
         context -> {
+          TracedRequest traced = TracedRequest.of(context.request());
+          if (traced != null) {
+            traced.nameAction(action.name());
+          }
           Principal caller = access.require(context.request(), permission);
           Q request = RequestReader.read(type, action, context);
-          Call<Q> call = new Call<>(request, caller, RequestOrigin.of(context).actor(caller));
+          Actor actor = RequestOrigin.of(context).actor(caller);
+          Call<Q> call =
+              new Call<>(request, caller, traced == null ? actor : traced.propagateTo(actor));
           Future<R> done =
               action.route().audit().isEmpty() || request.dryRun()
                   ? handler.apply(call, context)

@@ -3,6 +3,7 @@ package io.quorate.proto.job;
 import io.quorate.client.admin.JobTransfer;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CopyProgress;
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.TenantRecord;
@@ -10,6 +11,7 @@ import io.quorate.proto.access.Principal;
 import io.quorate.proto.backup.RestoreTally;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.time.Timestamps;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,19 @@ public record BackupJob(JobRecord record) implements Job {
   public boolean isVisibleTo(int tenantId) {
     TenantRecord tenant = record.getBackup().getTenant();
     return tenantId == tenant.getTenantId() || tenantId == tenant.getRestoredBy();
+  }
+
+  @Override
+  public List<Step> steps(Function<String, GroupChange> changes) {
+    BackupWork work = BackupWorks.current(record);
+    if (isAtMeta(work)) {
+      return Step.inGroups(
+          work.getRestore() ? "verify the backup" : "complete the backup",
+          List.of(CatalogKeys.GROUP));
+    }
+    return Step.inGroups(
+        work.getRestore() ? "restore keys" : "back up keys",
+        Memberships.without(BackupWorks.groups(work), CatalogKeys.GROUP));
   }
 
   @Override
@@ -128,14 +144,16 @@ public record BackupJob(JobRecord record) implements Job {
         record.hasOverwrite() && !work.getOverwrite()
             ? "saving the present keys of " + groupIds
             : "copying the keys of " + groupIds;
-    boolean isAtMeta =
-        work.getRestore()
-            ? work.getGroupsList().contains(CatalogKeys.GROUP)
-            : BackupWorks.groups(work).equals(List.of(CatalogKeys.GROUP));
-    if (isAtMeta) {
+    if (isAtMeta(work)) {
       report.progress = work.getRestore() ? "verifying the backup" : "completing the backup";
     }
     report.transfer = transfer(cluster.observation());
+  }
+
+  private static boolean isAtMeta(BackupWork work) {
+    return work.getRestore()
+        ? work.getGroupsList().contains(CatalogKeys.GROUP)
+        : BackupWorks.groups(work).equals(List.of(CatalogKeys.GROUP));
   }
 
   /**

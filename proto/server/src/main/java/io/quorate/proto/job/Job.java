@@ -1,8 +1,10 @@
 package io.quorate.proto.job;
 
 import io.quorate.client.admin.JobInfo;
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import java.util.List;
+import java.util.function.Function;
 
 /** A view of a job's record. The record is a union of the fields of all kinds of job. */
 public sealed interface Job
@@ -33,6 +35,28 @@ public sealed interface Job
 
   /** Adds what only the nodes know about a running job. */
   default void observe(JobReport report, ObservedJobs cluster) {}
+
+  /**
+   * A part of a job that has a span of its own in a trace.
+   *
+   * @param name a fixed text, which names no tenant
+   * @param groupId may be empty
+   * @param nodeId may be empty
+   */
+  record Step(String name, String groupId, String nodeId) {
+    static List<Step> inGroups(String name, List<String> groupIds) {
+      return groupIds.stream().map(groupId -> new Step(name, groupId, "")).toList();
+    }
+  }
+
+  /**
+   * The steps that a running job is in now.
+   *
+   * @param changes gives the current change of a group's members
+   */
+  default List<Step> steps(Function<String, GroupChange> changes) {
+    return List.of();
+  }
 
   /** Whether the job is shown to this tenant, and not only to staff. */
   default boolean isVisibleTo(int tenantId) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,27 @@ public record MembershipJob(JobRecord record) implements Job {
       claims.add(Claim.node(Use.NODE_ACCESS, record.getRejoining().getNodeId()));
     }
     return claims;
+  }
+
+  @Override
+  public List<Step> steps(Function<String, GroupChange> changes) {
+    return record.getChangingList().stream()
+        .map(groupId -> new Step(stepName(changes.apply(groupId)), groupId, ""))
+        .toList();
+  }
+
+  private static String stepName(GroupChange change) {
+    if (!change.getWanted().getSurvivor().isEmpty()) {
+      return "recover the group";
+    } else if (change.getWanted().equals(change.getBefore())) {
+      return "restore the members";
+    }
+    List<String> before = Memberships.all(change.getBefore());
+    List<String> wanted = Memberships.all(change.getWanted());
+    if (wanted.containsAll(before)) {
+      return before.containsAll(wanted) ? "change roles" : "add members";
+    }
+    return before.containsAll(wanted) ? "remove members" : "replace members";
   }
 
   @Override

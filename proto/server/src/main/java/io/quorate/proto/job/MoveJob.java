@@ -2,6 +2,7 @@ package io.quorate.proto.job;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MoveWork;
 import io.quorate.internal.v1.ShardMove;
@@ -10,6 +11,7 @@ import io.quorate.proto.catalog.MoveOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** A job that moves shards of one tenant, or that empties a group and then removes it. */
 public record MoveJob(JobRecord record) implements Job {
@@ -35,6 +37,19 @@ public record MoveJob(JobRecord record) implements Job {
       claims.add(Claim.group(Use.GROUP_REMOVAL, work.getRemovedGroup()));
     }
     return claims;
+  }
+
+  @Override
+  public List<Step> steps(Function<String, GroupChange> changes) {
+    MoveWork work = record.getMove();
+    if (!work.hasCurrent()) {
+      return List.of(new Step("wait until the group is unused", work.getRemovedGroup(), ""));
+    }
+    return List.of(
+        new Step(
+            work.hasDecision() ? "clean up the move" : "copy shards",
+            work.getCurrent().getSource(),
+            ""));
   }
 
   @Override

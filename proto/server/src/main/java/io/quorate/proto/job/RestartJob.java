@@ -2,6 +2,7 @@ package io.quorate.proto.job;
 
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.MemberInfo;
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
@@ -10,6 +11,7 @@ import io.quorate.proto.health.GroupMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A rolling restart. */
@@ -29,6 +31,15 @@ public record RestartJob(JobRecord record) implements Job {
   @Override
   public boolean copiesData() {
     return false;
+  }
+
+  @Override
+  public List<Step> steps(Function<String, GroupChange> changes) {
+    String name = record.getNodeStartedAtMs() == 0 ? "wait for replicas" : "restart the node";
+    return record.getRestartsList().stream()
+        .limit(1)
+        .map(nodeId -> new Step(name, "", nodeId))
+        .toList();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.proto.job;
 
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RevertCounts;
 import io.quorate.internal.v1.RevertWork;
@@ -7,6 +8,7 @@ import io.quorate.proto.catalog.RevertWorks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,12 @@ public record RevertJob(JobRecord record) implements Job {
   @Override
   public boolean isVisibleTo(int tenantId) {
     return reverts(record, tenantId);
+  }
+
+  @Override
+  public List<Step> steps(Function<String, GroupChange> changes) {
+    RevertWork work = record.getRevert();
+    return Step.inGroups(work.getWriting() ? "revert keys" : "find keys", work.getGroupsList());
   }
 
   @Override

@@ -112,7 +112,10 @@ public final class Jobs {
   public static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
     JobRecord next = job.build();
     JobKind kind = kindOf(next);
-    if (kind.hasWork(next)) {
+    boolean hasWork = kind.hasWork(next);
+    StepTimes.update(job, hasWork, catalog);
+    if (hasWork) {
+      next = job.build();
       catalog.put(CatalogKeys.runningJob(next.getJobId()), next);
     } else {
       next =
