@@ -158,4 +158,17 @@ public interface GroupRequests {
       value = "GET /admin/v1/groups/{group}/scrubs",
       summary = "Show the last scrub of each replica of a group")
   record ListScrubs(@Schema(example = "g1") String group) implements AdminRequest<ScrubList> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/groups/{group}/metrics",
+      summary = "Show the Raft metrics of a group over time",
+      description = "Its leader reports them, so an interval without a leader has no values.")
+  record GetGroupMetrics(
+      @Schema(example = "g1") String group,
+      @Schema(
+              value = "How far back the series start, at most 24h; absent: 15m",
+              maxLength = 16,
+              format = Schema.TIME_SPAN)
+          @Nullable String range)
+      implements AdminRequest<MetricsInfo> {}
 }

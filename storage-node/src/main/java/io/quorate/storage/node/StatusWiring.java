@@ -11,6 +11,7 @@ import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.WorkShares;
 import io.quorate.storage.data.replica.Replicas;
 import io.quorate.storage.platform.config.NodeConfig;
+import io.quorate.storage.service.metrics.GroupSampler;
 import io.quorate.storage.service.metrics.MemberChangeMetrics;
 import io.quorate.storage.service.metrics.MetricsServer;
 import io.quorate.storage.service.metrics.MetricsService;
@@ -98,6 +99,7 @@ final class StatusWiring {
             controller.peerCalls,
             sampler,
             tenants,
+            () -> GroupSampler.sample(replicas.led().map(Group::replica)),
             controller::usageOfAllTenants,
             process.scheduler);
     ReadProbes probes = new ReadProbes(System::nanoTime);

@@ -3,6 +3,7 @@ package io.quorate.gateway.admin.metrics;
 import io.quorate.client.admin.ClusterRequests.GetClusterMetrics;
 import io.quorate.client.admin.ClusterRequests.GetMetrics;
 import io.quorate.client.admin.ClusterRequests.GetNodeMetrics;
+import io.quorate.client.admin.GroupRequests.GetGroupMetrics;
 import io.quorate.client.admin.MetricsInfo;
 import io.quorate.client.admin.TenantRequests.GetTenantMetrics;
 import io.quorate.gateway.admin.action.ActionRoutes;
@@ -32,8 +33,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the time series that the members of {@code meta} keep of the cluster, its nodes and its
- * tenants. One per event loop.
+ * Serves the time series that the members of {@code meta} keep of the cluster, its nodes, groups
+ * and tenants. One per event loop.
  *
  * @param own this gateway's history
  */
@@ -48,6 +49,9 @@ public record MetricsActions(
     routes.serve(GetClusterMetrics.class, call -> ofCluster(axis(call.request().range())));
     routes.serve(
         GetNodeMetrics.class, call -> ofNode(call.request().node(), axis(call.request().range())));
+    routes.serve(
+        GetGroupMetrics.class,
+        call -> ofGroup(call.request().group(), axis(call.request().range())));
     Map<Long, RecentReports<MetricsReply>> byStep = new HashMap<>();
     routes.serve(
         GetTenantMetrics.class,
@@ -95,11 +99,19 @@ public record MetricsActions(
       throw ErrorCode.NOT_FOUND.error(
           "there is no node %s: see quorate cluster nodes".formatted(nodeId));
     }
-    return read(MetricSource.NODE.key(nodeId), axis)
-        .map(
-            reply ->
-                info(
-                    axis, axis.series(reply, MetricSource.NODE::id, 0), reply.getUnansweredList()));
+    return ofOne(MetricSource.NODE, nodeId, axis);
+  }
+
+  private Future<MetricsInfo> ofGroup(String groupId, TimeAxis axis) {
+    if (Memberships.group(catalogs.current(), groupId).isEmpty()) {
+      throw Memberships.noGroup(groupId);
+    }
+    return ofOne(MetricSource.GROUP, groupId, axis);
+  }
+
+  private Future<MetricsInfo> ofOne(MetricSource kind, String id, TimeAxis axis) {
+    return read(kind.key(id), axis)
+        .map(reply -> info(axis, axis.series(reply, kind::id, 0), reply.getUnansweredList()));
   }
 
   /**

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metrics of one interval, as one row of values for each source. It has rows for at most {@link
  * #MAX_TENANTS} tenants: the busiest first, and then idle ones, which differ from sample to sample
- * so that the usage of each is recorded now and then. Immutable.
+ * so that the usage of each is recorded now and then. Groups beyond {@link #MAX_GROUPS} take turns
+ * in the same way. Immutable.
  */
 public final class IntervalSample {
   static final int MAX_TENANTS = 250;
+  static final int MAX_GROUPS = 100;
 
   private static final int REQUESTS = MetricSource.TENANT.metrics().indexOf(Metric.REQUESTS);
 
@@ -49,6 +51,11 @@ public final class IntervalSample {
             .skip(MAX_TENANTS)
             .toList();
     omitted.forEach(kept::remove);
+    all.keySet().stream()
+        .filter(key -> key.startsWith(MetricSource.GROUP.key()))
+        .sorted(Comparator.comparingLong(key -> shuffled(key, seed)))
+        .skip(MAX_GROUPS)
+        .forEach(kept::remove);
     this.rows = Map.copyOf(kept);
     this.omitsTraffic =
         omitsTraffic || (!omitted.isEmpty() && requests(all.get(omitted.get(0))) > 0);

@@ -25,7 +25,11 @@ public enum Metric {
   LAG(Aggregation.HIGHEST),
   CPU(Aggregation.MEAN),
   HEAP_BYTES(Aggregation.MEAN),
-  DISK_FREE_BYTES(Aggregation.LAST);
+  DISK_FREE_BYTES(Aggregation.LAST),
+  TERM(Aggregation.LAST),
+  LOG_BYTES(Aggregation.HIGHEST),
+  VOTERS(Aggregation.LAST),
+  VOTERS_DOWN(Aggregation.HIGHEST);
 
   private enum Aggregation {
     RATE,

@@ -28,6 +28,10 @@ public enum MetricSource {
           Metric.CPU,
           Metric.HEAP_BYTES,
           Metric.DISK_FREE_BYTES)),
+  /** A Raft group, as its leader sees it. */
+  GROUP(
+      "group/",
+      List.of(Metric.TERM, Metric.LOG_BYTES, Metric.LAG, Metric.VOTERS, Metric.VOTERS_DOWN)),
   /** The gateway that keeps the history. */
   GATEWAY(
       "gateway/",
@@ -77,7 +81,7 @@ public enum MetricSource {
     return prefix;
   }
 
-  /** The key of the row of one node or tenant. */
+  /** The key of the row of one node, group or tenant. */
   public String key(Object id) {
     return prefix + id;
   }

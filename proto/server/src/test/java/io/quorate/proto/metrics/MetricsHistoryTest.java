@@ -211,4 +211,15 @@ class MetricsHistoryTest {
             "heap_bytes",
             "disk_free_bytes");
   }
+
+  @Test
+  void groupsBeyondTheLimitTakeTurns() {
+    Map<String, float[]> rows = new HashMap<>();
+    for (int i = 0; i < 2 * IntervalSample.MAX_GROUPS; i++) {
+      rows.put(MetricSource.GROUP.key("g" + i), MetricSource.GROUP.row(Map.of()));
+    }
+    assertThat(new IntervalSample(rows, 1).keys())
+        .hasSize(IntervalSample.MAX_GROUPS)
+        .isNotEqualTo(new IntervalSample(rows, 2).keys());
+  }
 }

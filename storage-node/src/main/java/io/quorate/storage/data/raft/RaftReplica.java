@@ -228,6 +228,16 @@ public interface RaftReplica extends AutoCloseable {
           List.of());
     }
 
+    /** At a leader, the entries that its slowest member lacks. */
+    public long maxLagEntries() {
+      return members.stream()
+          // A new leader does not know every member's match index yet.
+          .filter(member -> member.matchIndex() > 0)
+          .mapToLong(member -> logLastIndex - member.matchIndex())
+          .max()
+          .orElse(0);
+    }
+
     /** Whether a member could take over without a pause; known to the leader only. */
     public boolean isUpToDate(Member member) {
       return member.hasApplied() && logLastIndex - member.matchIndex() <= SMALL_LAG_ENTRIES;

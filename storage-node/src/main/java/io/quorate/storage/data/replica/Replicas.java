@@ -155,16 +155,7 @@ public final class Replicas implements Groups, AutoCloseable {
 
   /** The highest replication lag, in entries, in the groups that this node leads. */
   public double maxLagEntries() {
-    return led()
-        .map(group -> group.replica().status())
-        .flatMapToLong(
-            status ->
-                status.members().stream()
-                    // A new leader does not know every member's match index yet.
-                    .filter(member -> member.matchIndex() > 0)
-                    .mapToLong(member -> status.logLastIndex() - member.matchIndex()))
-        .max()
-        .orElse(0);
+    return led().mapToLong(group -> group.replica().status().maxLagEntries()).max().orElse(0);
   }
 
   /** Counts the replicas that stopped serving after a fault. */

@@ -54,6 +54,7 @@ public final class MetricsService implements Service {
   private final PeerCalls peers;
   private final MetricsSampler own;
   private final TenantSampler tenants;
+  private final Supplier<Map<String, float[]>> groups;
   private final Supplier<UsageTotals> usage;
   private final ScheduledExecutorService scheduler;
   private final MetricsHistory history = new MetricsHistory(System::currentTimeMillis);
@@ -63,6 +64,7 @@ public final class MetricsService implements Service {
   /**
    * Creates the service, and schedules its tasks.
    *
+   * @param groups the rows of the groups that this node leads
    * @param usage that of all tenants; not settled unless this node leads {@code meta}
    */
   public MetricsService(
@@ -71,6 +73,7 @@ public final class MetricsService implements Service {
       PeerCalls peers,
       MetricsSampler own,
       TenantSampler tenants,
+      Supplier<Map<String, float[]>> groups,
       Supplier<UsageTotals> usage,
       ScheduledExecutorService scheduler) {
     this.nodeId = nodeId;
@@ -79,6 +82,7 @@ public final class MetricsService implements Service {
     this.peers = peers;
     this.own = own;
     this.tenants = tenants;
+    this.groups = groups;
     this.usage = usage;
     this.scheduler = scheduler;
     inEachStep(0, new RepeatedTask("sampling metrics", this::sample));
@@ -122,6 +126,7 @@ public final class MetricsService implements Service {
   private void sample() {
     Map<String, float[]> rows = new HashMap<>(tenants.sample(usage.get(), feed.tenants()));
     rows.put(MetricSource.NODE.key(nodeId), own.sample());
+    rows.putAll(groups.get());
     long nowMs = System.currentTimeMillis();
     newest = new IntervalSample(rows, nowMs).toMessage().setAtMs(nowMs).build();
   }

@@ -8,19 +8,41 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.data.raft.RaftReplica.LeaderChange;
 import io.quorate.storage.data.raft.RaftReplica.Status;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Meters of a replica's elections, log, snapshots and members. All are read on scrape. */
 public final class RaftMetrics implements AutoCloseable {
+  /**
+   * The gauges of one scrape share a status, because reading it takes the lock of the Raft node.
+   */
+  static final long STATUS_AGE_MS = 250;
+
   private final MeterRegistry registry;
+  private final LongSupplier clockMs;
   private final RaftReplica replica;
   private final List<Meter> meters = new ArrayList<>();
 
+  // Guarded by this.
+  private @Nullable Status recent;
+  private long recentAtMs;
+
   public RaftMetrics(MeterRegistry registry, RaftReplica replica, SnapshotArchive snapshots) {
+    this(registry, replica, snapshots, MonotonicClock::nowMs);
+  }
+
+  RaftMetrics(
+      MeterRegistry registry,
+      RaftReplica replica,
+      SnapshotArchive snapshots,
+      LongSupplier clockMs) {
+    this.clockMs = clockMs;
     this.registry = registry;
     this.replica = replica;
     for (LeaderChange cause : LeaderChange.values()) {
@@ -52,7 +74,16 @@ public final class RaftMetrics implements AutoCloseable {
   }
 
   private void status(String name, String what, ToLongFunction<Status> value) {
-    gauge(name, what, () -> value.applyAsLong(replica.status()));
+    gauge(name, what, () -> value.applyAsLong(recentStatus()));
+  }
+
+  private synchronized Status recentStatus() {
+    long nowMs = clockMs.getAsLong();
+    if (recent == null || nowMs - recentAtMs >= STATUS_AGE_MS) {
+      recent = replica.status();
+      recentAtMs = nowMs;
+    }
+    return recent;
   }
 
   private void gauge(String name, String what, Supplier<Number> value) {
