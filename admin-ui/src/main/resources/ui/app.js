@@ -218,7 +218,7 @@ class App extends LitElement {
 
   header() {
     const cluster = this.live.overview?.cluster.name ?? this.session.user?.cluster;
-    return html`<header>
+    return html`<header class=${this.menu ? 'open' : ''}>
       <button
         class="quiet small menu"
         aria-expanded=${this.menu}
@@ -231,7 +231,9 @@ class App extends LitElement {
       ${cluster ? html`<span class="cluster-name">${cluster}</span>` : nothing} ${this.health()}
       <div class="spacer"></div>
       ${this.freshness()}
-      <button class="quiet small" @click=${() => (this.finding = true)}>${icon('search')}Find <kbd>Ctrl K</kbd></button>
+      <button class="quiet small find" @click=${() => (this.finding = true)}>
+        ${icon('search')}Find <kbd>Ctrl K</kbd>
+      </button>
       ${this.userMenu()}
     </header>`;
   }

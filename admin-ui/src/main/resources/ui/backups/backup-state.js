@@ -18,11 +18,19 @@ export function backupKind(backup, restores) {
       : 'Manual';
 }
 
-/** The result of its last test restore. @param {Backup} backup @param {Job[]} restores newest first */
+/** @param {Backup} backup @param {Job[]} restores newest first */
+function lastTest(backup, restores) {
+  return restores.find((one) => one.trial && one.target === `backup/${backup.backup_id}`);
+}
+
+/** The result of its last test restore. @param {Backup} backup @param {Job[]} restores */
 export function testResult(backup, restores) {
-  const job = restores.find((one) => one.trial && one.target === `backup/${backup.backup_id}`);
-  if (!job) return html`<small>No test on record</small>`;
-  return html`${badge(job.state === 'ok' ? 'passed' : job.state)}${
-    job.error && html`<small class="sub">${job.error}</small>`
-  }`;
+  const job = lastTest(backup, restores);
+  return job ? badge(job.state === 'ok' ? 'passed' : job.state) : html`<small>No test on record</small>`;
+}
+
+/** Null unless that test has failed. @param {Backup} backup @param {Job[]} restores */
+export function testError(backup, restores) {
+  const error = lastTest(backup, restores)?.error;
+  return error ? html`<small class="sub">The test failed: ${error}</small>` : null;
 }

@@ -20,7 +20,7 @@ import {
   restoreToTimeAction,
   scheduleAction,
 } from './actions.js';
-import { backupKind, testResult } from './backup-state.js';
+import { backupKind, testError, testResult } from './backup-state.js';
 import { scheduleTable } from './schedules.js';
 import { groupScope, scopeField, scopeName, scopeOf } from './scope.js';
 import './restored.js';
@@ -293,6 +293,7 @@ export class BackupsPage extends Page {
       'backups',
       columns.filter(([name]) => name !== 'Tested' || !isOfGroups),
       backups,
+      { note: (backup) => testError(backup, this.restores) },
     );
   }
 

@@ -71,6 +71,22 @@ export const ONE_NODE = [
 ];
 
 /** @type {ChartKind[]} */
+export const ONE_GROUP = [
+  {
+    heading: 'Leader changes',
+    scale: { ...COUNT, isLevel: true },
+    lines: { term: 'Term, which each election raises' },
+  },
+  {
+    heading: 'Size of the log',
+    scale: { ...BYTES, isLevel: true, isFilled: true },
+    lines: { log_bytes: 'At the leader' },
+  },
+  { heading: 'Lag of the slowest follower', scale: COUNT, lines: { lag: 'Log entries' } },
+  { heading: 'Voters', scale: COUNT, lines: { voters: 'All', voters_down: 'Not replying' } },
+];
+
+/** @type {ChartKind[]} */
 export const ALL_NODES = [
   { heading: 'Writes a second', scale: RATE, lines: { writes: '' } },
   { heading: 'Reads a second', scale: RATE, lines: { reads: '' } },

@@ -3,7 +3,8 @@
 
 import { curl, options } from '../api/commands.js';
 import { plainAction, priorityField } from '../components/actions.js';
-import { list } from '../components/format.js';
+import { list, plural } from '../components/format.js';
+import { lastBackup } from './last-backup.js';
 
 /** @typedef {import('../components/change.js').Action} Action */
 
@@ -51,28 +52,45 @@ export function scrubCommands(group) {
   };
 }
 
+/** @param {string} group @param {string[]} nodes @param {boolean} learner @returns {Action} */
+export function addMembersAction(group, nodes, learner) {
+  const [node, ...more] = nodes;
+  return copyAction(
+    `Add ${list(nodes)} to ${group}`,
+    `${list(nodes)} added to ${group}`,
+    'POST',
+    membersPath(group),
+    { node, learner, ...(more.length > 0 ? { more_nodes: more } : {}) },
+    `add ${group} ${nodes.join(' ')}${learner ? ' --learner' : ''}`,
+  );
+}
+
+/** @param {number} voters @returns {Action} */
+export function votersAction(voters) {
+  return {
+    ...copyAction(
+      `Give each group ${plural(voters, 'voter')}`,
+      `Each group has ${plural(voters, 'voter')}`,
+      'POST',
+      '/admin/v1/cluster:set-voters',
+      { voters },
+      `voters ${voters}`,
+    ),
+    word: String(voters),
+    planNote: (groups) =>
+      groups.some(({ voters_before: before = [] }) => before.length > voters) ? lastBackup() : null,
+  };
+}
+
 /**
  * A change of one node in a group.
- * @param {'add' | 'learner' | 'replace' | 'remove' | 'promote' | 'demote' | 'repair'} kind
+ * @param {'replace' | 'remove' | 'promote' | 'demote' | 'repair'} kind
  * @param {string} group @param {string} node @param {string} spare a replacement; empty: the best one
  * @returns {Action}
  */
 export function memberAction(kind, group, node, spare) {
-  const members = `/admin/v1/groups/${encodeURIComponent(group)}/members`;
-  const member = `${members}/${encodeURIComponent(node)}`;
+  const member = `${membersPath(group)}/${encodeURIComponent(node)}`;
   switch (kind) {
-    case 'add':
-    case 'learner': {
-      const learner = kind === 'learner';
-      return copyAction(
-        `Add ${node} to ${group}`,
-        `${node} added to ${group}`,
-        'POST',
-        members,
-        { node, learner },
-        `add ${group} ${node}${learner ? ' --learner' : ''}`,
-      );
-    }
     case 'replace': {
       const cli = spare ? `replace ${node} ${spare} --group ${group}` : `drain ${node} --group ${group}`;
       const body = spare ? { with: spare } : {};
@@ -86,6 +104,7 @@ export function memberAction(kind, group, node, spare) {
           cli,
         ),
         word: node,
+        planNote: lastBackup,
       };
     }
     case 'remove':
@@ -99,6 +118,7 @@ export function memberAction(kind, group, node, spare) {
           `remove ${group} ${node}`,
         ),
         word: node,
+        planNote: lastBackup,
       };
     case 'repair':
       return {
@@ -176,6 +196,7 @@ export function drainAction(node) {
       `drain ${node}`,
     ),
     word: node,
+    planNote: lastBackup,
   };
 }
 
@@ -273,6 +294,11 @@ export function cancelAction(job) {
       'Groups get their former members again, and the new tenant of a restore is deleted. Keys that a restore in place or a revert has written stay, and so do shards that have moved.',
     commands: { cli: `quorate job cancel ${job}`, curl: curl('POST', `/admin/v1/jobs/${job}:cancel`) },
   };
+}
+
+/** @param {string} group */
+function membersPath(group) {
+  return `/admin/v1/groups/${encodeURIComponent(group)}/members`;
 }
 
 /** @param {string} node */

@@ -4,6 +4,7 @@
 import { LitElement, html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { groupScope } from '../backups/scope.js';
+import { ONE_GROUP } from '../charts/kinds.js';
 import { bytes, clock, count, plural } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { badge, crumbs, face, findingList, tiles } from '../components/parts.js';
@@ -14,6 +15,7 @@ import { reported } from './groups.js';
 import { memberTable } from './lanes.js';
 import { moveCards, movesOf } from './topology-moves.js';
 import '../backups/scoped.js';
+import '../charts/charts.js';
 import './members.js';
 import './moves.js';
 import './scrubs.js';
@@ -140,7 +142,14 @@ class GroupPage extends LitElement {
       <section aria-labelledby="snapshots">
         <q-snapshots .group=${group} .session=${this.session}></q-snapshots>
       </section>
-      ${this.backups()} ${tenantsSection(group, groups)} ${busiestSection(group)}
+      ${this.backups()}
+      <q-charts
+        .session=${this.session}
+        .heading=${'Raft'}
+        .path=${`/admin/v1/groups/${encodeURIComponent(group.group_id)}/metrics`}
+        .kinds=${ONE_GROUP}
+      ></q-charts>
+      ${tenantsSection(group, groups)} ${busiestSection(group)}
       <section aria-labelledby="scrubs">
         <q-scrubs .groupId=${group.group_id} .session=${this.session}></q-scrubs>
       </section>

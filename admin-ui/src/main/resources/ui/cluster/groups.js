@@ -9,6 +9,7 @@ import { badge, stateOf, table } from '../components/parts.js';
 import { addGroupAction } from './actions.js';
 import { contentsText } from './contents.js';
 import '../components/change.js';
+import './voters.js';
 
 /** @typedef {Api['Group']} Group */
 
@@ -101,6 +102,7 @@ class Groups extends LitElement {
           ? html`<button @click=${() => (this.shown += PAGE)}>Show more of ${count(found.length)}</button>`
           : nothing
       }
+      ${this.session.mayOperate() ? html`<q-voters .overview=${this.overview} .session=${this.session}></q-voters>` : nothing}
       ${
         this.action ? html`<q-change .action=${this.action} @closed=${() => (this.action = null)}></q-change>` : nothing
       }`;

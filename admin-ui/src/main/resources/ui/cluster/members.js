@@ -1,15 +1,17 @@
 // @ts-check
-// The form under a group's replicas that changes its members: what, which node, and for a replacement by which.
+// The form under a group's replicas that changes its members: what, which nodes, and for a replacement by which.
 
 import { html, nothing } from '../vendor/lit/index.js';
+import { repeat } from '../vendor/lit-html/directives/repeat.js';
 import { Page } from '../components/page.js';
-import { memberAction } from './actions.js';
+import { addMembersAction, memberAction } from './actions.js';
+import './add-node.js';
 
 /** @typedef {Api['Group']} Group */
 
 const KINDS = {
-  add: 'Add a voter',
-  learner: 'Add a learner',
+  add: 'Add voters',
+  learner: 'Add learners',
   replace: 'Replace',
   remove: 'Remove',
   promote: 'Promote to voter',
@@ -25,6 +27,8 @@ class MembersForm extends Page {
     kind: { state: true },
     node: { state: true },
     spare: { state: true },
+    added: { state: true },
+    isAddingNode: { state: true },
   };
 
   constructor() {
@@ -37,12 +41,14 @@ class MembersForm extends Page {
     this.kind = 'replace';
     this.node = '';
     this.spare = '';
+    /** The nodes that are chosen as new members. @type {string[]} */
+    this.added = [];
+    this.isAddingNode = false;
   }
 
   /** Those that the change can be about; what is broken comes first. */
   candidates() {
     const { members } = this.group;
-    if (this.kind === 'add' || this.kind === 'learner') return this.outside();
     return members
       .filter((member) => (this.kind === 'promote' ? member.learner : this.kind === 'demote' ? !member.learner : true))
       .sort((a, b) => Number(a.state === 'up') - Number(b.state === 'up'))
@@ -58,6 +64,7 @@ class MembersForm extends Page {
   }
 
   willUpdate() {
+    this.added = this.outside().filter((id) => this.added.includes(id));
     const candidates = this.candidates();
     if (!candidates.includes(this.node)) this.node = candidates[0] ?? '';
     if (!this.outside().includes(this.spare)) this.spare = '';
@@ -66,7 +73,53 @@ class MembersForm extends Page {
   /** @param {SubmitEvent} event */
   plan(event) {
     event.preventDefault();
-    this.open(memberAction(this.kind, this.group.group_id, this.node, this.spare));
+    const { kind, group } = this;
+    this.open(
+      kind === 'add' || kind === 'learner'
+        ? addMembersAction(group.group_id, this.added, kind === 'learner')
+        : memberAction(kind, group.group_id, this.node, this.spare),
+    );
+  }
+
+  newMembers() {
+    const outside = this.outside();
+    if (outside.length === 0) {
+      return html`<p>Every node that is up is a member already.</p>
+        <button type="button" @click=${() => (this.isAddingNode = true)}>Add node…</button>`;
+    }
+    const toggle = (/** @type {string} */ id) =>
+      (this.added = this.added.includes(id) ? this.added.filter((other) => other !== id) : [...this.added, id]);
+    return html`<fieldset>
+        <legend>Nodes</legend>
+        ${repeat(
+          outside,
+          (id) => id,
+          (id) =>
+            html`<label class="check"
+              ><input type="checkbox" .checked=${this.added.includes(id)} @change=${() => toggle(id)} />${id}</label
+            >`,
+        )}
+      </fieldset>
+      <button ?disabled=${this.added.length === 0}>Review the change…</button>`;
+  }
+
+  member() {
+    return html`${choice(
+        'Node',
+        this.candidates().map((id) => [id, id]),
+        this.node,
+        (value) => (this.node = value),
+      )}
+      ${
+        this.kind === 'replace'
+          ? choice(
+              'Replace with',
+              [['', 'Choose automatically'], ...this.outside().map((id) => [id, id])],
+              this.spare,
+              (value) => (this.spare = value),
+            )
+          : nothing
+      } <button ?disabled=${!this.node}>Review the change…</button>`;
   }
 
   render() {
@@ -77,25 +130,9 @@ class MembersForm extends Page {
           this.kind,
           (value) => (this.kind = /** @type {keyof typeof KINDS} */ (value)),
         )}
-        ${choice(
-          'Node',
-          this.candidates().map((id) => [id, id]),
-          this.node,
-          (value) => (this.node = value),
-        )}
-        ${
-          this.kind === 'replace'
-            ? choice(
-                'Replace with',
-                [['', 'Choose automatically'], ...this.outside().map((id) => [id, id])],
-                this.spare,
-                (value) => (this.spare = value),
-              )
-            : nothing
-        }
-        <button ?disabled=${!this.node}>Review the change…</button>
+        ${this.kind === 'add' || this.kind === 'learner' ? this.newMembers() : this.member()}
       </form>
-      ${this.notices()}${this.dialog()}`;
+      ${this.notices()}${this.dialog()}${this.isAddingNode ? html`<q-add-node .overview=${this.overview} @closed=${() => (this.isAddingNode = false)}></q-add-node>` : nothing}`;
   }
 }
 

@@ -41,6 +41,8 @@ import { asCommands } from './parts.js';
  * @property {(typed: string, members: Members) => string} [taken] explains a failed `If-None-Match`
  * @property {(members: Members) => Promise<unknown>} [send] replaces the request
  * @property {Preview} [preview]
+ * @property {(plan: Api['GroupPlan'][]) => unknown} [planNote] precedes the plan of a change of members; it can delay
+ *   the action with the event `waiting`
  * @property {Commands | ((members: Members) => Commands)} commands
  */
 
@@ -80,6 +82,7 @@ class ChangeDialog extends Dialog {
     foreseen: { state: true },
     previewing: { state: true },
     typed: { state: true },
+    isWaiting: { state: true },
     members: { state: true },
     dependents: { state: true },
   };
@@ -107,7 +110,9 @@ class ChangeDialog extends Dialog {
     this.members = {};
     /** By the member that they follow; null while they are loaded. @type {Record<string, Dependents>} */
     this.dependents = {};
+    this.isWaiting = false;
     this.addEventListener('input', () => this.readFields());
+    this.addEventListener('waiting', (event) => (this.isWaiting = /** @type {CustomEvent<boolean>} */ (event).detail));
   }
 
   firstUpdated() {
@@ -263,13 +268,24 @@ class ChangeDialog extends Dialog {
     const isPlanned = !this.previewing && !this.foreseen?.obstacle && (effect || (this.plan && this.plan.length > 0));
     const isTyped = (!word || this.typed === word) && (!input || this.typed);
     const isLoaded = Object.values(this.dependents).every(({ fields }) => fields);
+    const note = this.plan?.length ? this.action.planNote?.(this.plan) : nothing;
     return this.frame(
       title,
-      html`<div role="status">${effect ? html`<div class="plan">${effect}</div>` : this.plans()}</div>`,
-      html`<button class="primary" ?disabled=${this.busy || !isPlanned || !isTyped || !isLoaded}>${act}</button>`,
+      html`<div role="status">${effect ? html`<div class="plan">${effect}</div>` : [note, this.plans()]}</div>`,
+      html`<button class="primary" ?disabled=${this.busy || this.isWaiting || !isPlanned || !isTyped || !isLoaded}>
+        ${act}
+      </button>`,
       () => this.submit(),
       this.form(),
+      word && !input && !this.foreseen?.obstacle
+        ? html`<div @focusin=${this.revealPlan}>${this.typedField(`Type ${word} to confirm`)}</div>`
+        : nothing,
     );
+  }
+
+  /** The confirmation is always in sight, but what it confirms may be scrolled away. */
+  revealPlan() {
+    for (const selector of ['.preview', '.warn']) this.querySelector(selector)?.scrollIntoView({ block: 'nearest' });
   }
 
   word() {
@@ -277,33 +293,33 @@ class ChangeDialog extends Dialog {
     return typeof word === 'function' ? word(this.members) : word;
   }
 
-  /** The confirmation comes last, below the fields that limit the action and below its preview. */
-  form() {
-    const { input, fields, commands } = this.action;
-    const word = this.word();
-    const warning = this.action.warning?.(this.members);
+  /** @param {string} label */
+  typedField(label) {
     const type = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) =>
       (this.typed = event.currentTarget.value);
-    const typedField = (/** @type {string} */ label) =>
-      html`<label
-        >${label}
-        <input
-          name="word"
-          autocomplete="off"
-          autocapitalize="none"
-          spellcheck="false"
-          .value=${this.typed}
-          @input=${type}
-        />
-      </label>`;
+    return html`<label
+      >${label}
+      <input
+        name="word"
+        autocomplete="off"
+        autocapitalize="none"
+        spellcheck="false"
+        .value=${this.typed}
+        @input=${type}
+      />
+    </label>`;
+  }
+
+  form() {
+    const { input, fields, commands } = this.action;
+    const warning = this.action.warning?.(this.members);
     const shown = (/** @type {Field} */ field) =>
       (field.applies?.(this.members) ?? true) ? fieldInput(field) : nothing;
-    return html`${input ? typedField(input.label) : nothing}
+    return html`${input ? this.typedField(input.label) : nothing}
       ${(fields ?? []).map((field) => [field, ...(this.dependents[field.member]?.fields ?? [])].map(shown))}
       <div role="status">
         ${this.preview()} ${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}
       </div>
-      ${word && !input && !this.foreseen?.obstacle ? typedField(`Type ${word} to confirm`) : nothing}
       ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}`;
   }
 

@@ -67,8 +67,9 @@ export class Dialog extends LitElement {
   /**
    * @param {string} title @param {unknown} content @param {unknown} buttons null when the work is done
    * @param {(form: FormData) => unknown} submit @param {unknown} [rest] the content that follows the problem
+   * @param {unknown} [confirmation] stays in sight with the buttons while the content scrolls
    */
-  frame(title, content, buttons, submit, rest = nothing) {
+  frame(title, content, buttons, submit, rest = nothing, confirmation = nothing) {
     const submitted = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
       event.preventDefault();
       if (!this.busy && buttons) submit(new FormData(event.currentTarget));
@@ -79,10 +80,13 @@ export class Dialog extends LitElement {
       <form @submit=${submitted}>
         <h2 id="dialog-title">${title}</h2>
         ${content} ${this.problem ? refusal(this.problem) : nothing} ${rest}
-        <div class="buttons">
-          <button type="button" ?disabled=${this.isWriting} @click=${() => this.close()}>
-            ${buttons ? 'Cancel' : 'Close'}</button
-          >${buttons}
+        <div class="dialog-foot">
+          ${confirmation}
+          <div class="buttons">
+            <button type="button" ?disabled=${this.isWriting} @click=${() => this.close()}>
+              ${buttons ? 'Cancel' : 'Close'}</button
+            >${buttons}
+          </div>
         </div>
       </form>
     </dialog>`;

@@ -144,10 +144,10 @@ export function asCommands(commands) {
  * @param {string} labelledBy
  * @param {[name: string, value: (row: T) => unknown, kind?: 'num' | 'whole' | 'actions'][]} columns
  * @param {T[]} rows
- * @param {{isDim?: (row: T) => boolean, key?: (row: T) => string}} [options] `key` identifies rows whose names can
- *   repeat or change
+ * @param {{isDim?: (row: T) => boolean, key?: (row: T) => string, note?: (row: T) => unknown}} [options] `key`
+ *   identifies rows whose names can repeat or change, and `note` is a long text below a row
  */
-export function table(labelledBy, columns, rows, { isDim, key = (row) => textOf(columns[0][1](row)) } = {}) {
+export function table(labelledBy, columns, rows, { isDim, note, key = (row) => textOf(columns[0][1](row)) } = {}) {
   const keys = distinct(rows.map((row) => key(row)));
   const heads = columns.map(
     ([name, , kind]) =>
@@ -163,6 +163,12 @@ export function table(labelledBy, columns, rows, { isDim, key = (row) => textOf(
         ${kind ? value(row) : wrapped(value(row))}
       </td>`;
     });
+  const noteRow = (/** @type {unknown} */ text) =>
+    text
+      ? html`<tr role="row" class="row-note">
+          <td role="cell" class="whole" colspan=${columns.length}>${text}</td>
+        </tr>`
+      : nothing;
   return html`<table class="stack" role="table" aria-labelledby=${labelledBy}>
     <thead role="rowgroup">
       <tr role="row">
@@ -175,8 +181,9 @@ export function table(labelledBy, columns, rows, { isDim, key = (row) => textOf(
         (_, index) => keys[index],
         (row) =>
           html`<tr role="row" class=${isDim?.(row) ? 'dim' : ''}>
-            ${cells(row)}
-          </tr>`,
+              ${cells(row)}
+            </tr>
+            ${noteRow(note?.(row))}`,
       )}
     </tbody>
   </table>`;

@@ -4,7 +4,7 @@
 import { html, nothing } from '../vendor/lit/index.js';
 import { ROOT } from '../api/address.js';
 import { request } from '../api/api.js';
-import { testResult } from '../backups/backup-state.js';
+import { testError, testResult } from '../backups/backup-state.js';
 import { dateTime, duration } from '../components/format.js';
 import { icon } from '../components/icons.js';
 import { Page } from '../components/page.js';
@@ -110,7 +110,7 @@ class LastBackup extends Page {
         lists
           ? tiles([
               ['Last backup', last ? when(last.created_at, (span) => `${span} ago`) : 'None'],
-              ['Test restore', last ? testResult(last, lists.restores) : '–'],
+              ['Test restore', last ? [testResult(last, lists.restores), testError(last, lists.restores)] : '–'],
               [
                 'Next backup',
                 next

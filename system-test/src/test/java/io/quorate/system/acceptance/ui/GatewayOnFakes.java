@@ -1,6 +1,7 @@
 package io.quorate.system.acceptance.ui;
 
 import io.quorate.gateway.fake.FakeCluster;
+import io.quorate.gateway.fake.FakeNodes;
 import io.quorate.gateway.fake.TestCluster;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.system.harness.Await;
@@ -100,6 +101,10 @@ final class GatewayOnFakes implements ClusterUnderTest {
   @Override
   public void resumeNode(String nodeId) {
     storage.services().stalled.remove(nodeId);
+  }
+
+  FakeNodes nodes() {
+    return storage.services();
   }
 
   /** The CPU time that the gateway has used. */

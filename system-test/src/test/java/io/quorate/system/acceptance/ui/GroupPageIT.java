@@ -104,6 +104,12 @@ final class GroupPageIT {
     screen.waitForText(
         "default: shards 0-7, now in g1 and g2. Shards 8-15 keep their current keys.");
     assertThat(screen.shootDialog("readme/group-restore").axe()).isEmpty();
+    screen.page.setViewportSize(Screen.WIDE, 800);
+    screen.page.getByLabel("Type g1 to confirm").focus();
+    var plan = screen.page.locator("dialog .preview").boundingBox();
+    var foot = screen.page.locator(".dialog-foot").boundingBox();
+    assertThat(plan.y + plan.height).isLessThan(foot.y);
+    assertThat(foot.y + foot.height).isLessThan(800);
     confirmRestore("g1");
     screen.waitForText("The replaced keys were saved as g1-");
 
@@ -196,6 +202,24 @@ final class GroupPageIT {
 
     assertThat(kv.scan("stock/")).isEqualTo(expected);
     assertThat(screen.shoot("backups-of-groups").axe()).isEmpty();
+  }
+
+  @Test
+  void aChangeOfLeaderShowsInTheCharts() throws Exception {
+    String path = "/admin/v1/groups/meta";
+    cluster.admin().makeLeader("meta", "n1");
+    cluster.admin().makeLeader("meta", "n2");
+    long term = cluster.admin().get(path).required("term").asLong();
+
+    Await.until(
+        "the new term",
+        () -> cluster.admin().get(path + "/metrics").at("/series/0"),
+        series ->
+            series.path("name").asText().equals("term")
+                && series.path("values").path(series.path("values").size() - 1).asLong() >= term);
+    screen.open("/ui/groups/meta").signIn("system", "admin", cluster.password());
+    screen.page.locator("q-chart:has-text('Leader changes') canvas").waitFor();
+    assertThat(screen.shoot("group-charts").axe()).isEmpty();
   }
 
   private void changeMember(String kind, String button, String result) {

@@ -39,10 +39,16 @@ final class NodePageIT {
       screen.waitForJob("n2 has rejoined.");
       cluster.awaitAgreement();
 
-      new Cli(cluster, cluster.signIn("system"))
-          .runInProcess("cluster", "drain", "n2", "--yes")
-          .orFail();
+      screen.button("Move its replicas to other nodes…").click();
+      screen.waitForText("Last backup of the cluster: none");
+      screen.button("Back up first").click();
+      screen.waitForJob("Last backup of the cluster: system-");
+      screen.page.getByLabel("Type n2 to confirm").fill("n2");
+      screen.shootDialog("drain").button("Move the replicas of n2").click();
+      screen.waitForJob("Replicas of n2 moved.");
       screen.waitForText("Drained");
+      assertThat(new Cli(cluster, cluster.signIn("system")).runInProcess("cluster", "nodes").out())
+          .containsPattern("n2 .*, drained");
       screen.button("Use it again…").click();
       screen.button("Use n2 again").click();
       screen.waitForText("n2 is no longer drained.");

@@ -64,6 +64,7 @@ final class PasswordUiIT {
   @Test
   void aReaderCorrectsMistakesAndChangesThePassword() {
     signInAsNewUser("default", "rita", "reader", Screen.NARROW, "/ui/");
+    screen.button("Menu").click();
     screen.button("Change password…").click();
 
     change(OLD, "a typing error");
@@ -75,7 +76,7 @@ final class PasswordUiIT {
     change(OLD, NEW);
 
     screen.waitForText("Password changed.");
-    screen.open("/ui/").button("Sign out").waitFor();
+    screen.open("/ui/").button("Menu").waitFor();
   }
 
   @Test
