@@ -26,7 +26,7 @@ final class AddGroupCommand extends MembershipCommand {
       paramLabel = "NODE",
       arity = "0..*",
       description =
-          "Its voters (default: three nodes with few replicas, in different zones if possible).")
+          "Its voters (default: as many as the smallest group has and at least three, on nodes with few replicas, in different zones if possible).")
   List<String> nodes = List.of();
 
   @Override

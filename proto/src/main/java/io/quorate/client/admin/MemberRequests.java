@@ -206,7 +206,8 @@ public interface MemberRequests {
               + " can be used within seconds.",
       status = 201)
   record CreateGroup(
-      @Schema("The voters; empty: three nodes with few replicas, in different zones if possible")
+      @Schema(
+              "The voters; empty: as many as the smallest group has and at least three, on nodes with few replicas, in different zones if possible")
           List<String> nodes,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun)
       implements AdminRequest<MembershipPlan> {

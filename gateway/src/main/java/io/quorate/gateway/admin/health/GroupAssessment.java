@@ -138,7 +138,7 @@ final class GroupAssessment {
                   groupId,
                   groupId.equals(CatalogKeys.GROUP)
                       ? "sign-ins and no changes of the cluster"
-                      : "reads and no writes",
+                      : "writes, and only stale reads",
                   votersUp,
                   voters.size(),
                   quorum,

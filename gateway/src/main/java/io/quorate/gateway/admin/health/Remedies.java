@@ -9,6 +9,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.health.GroupMembers;
+import io.quorate.proto.job.MembershipJob;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -67,7 +68,9 @@ record Remedies(ClusterObservation observation) {
     return !group.hasChange()
         && usableNodes()
             .filter(
-                node -> !node.getDrained() && !group.getReplicasList().contains(node.getNodeId()))
+                node ->
+                    !MembershipJob.isDrained(node, observation.catalog())
+                        && !group.getReplicasList().contains(node.getNodeId()))
             .flatMap(node -> observation.statusOf(node.getNodeId()).stream())
             .anyMatch(status -> !NodeAssessment.isDiskLow(status));
   }

@@ -59,6 +59,24 @@ final class RemediesTest {
   }
 
   @Test
+  void aNodeWhoseDrainWasCancelledIsASpare() {
+    assertThat(
+            namesAutopilot(
+                withSpare(),
+                catalog -> {
+                  catalog.getNodesBuilder(3).setDrained(true);
+                  catalog.getGroupsBuilder(0).addReplicas("n4").addLearners("n4");
+                }))
+        .isTrue();
+  }
+
+  @Test
+  void aGroupWithoutAQuorumStillHasStaleReads() {
+    assertThat(new TestCluster(3).silence("n2", "n3").view().group("g1").orElseThrow().findings())
+        .anyMatch(finding -> finding.message().contains("no writes, and only stale reads"));
+  }
+
+  @Test
   void theReplicasOfAnotherClusterDoNotCount() {
     ClusterView view = new TestCluster(3).node("n3", node -> node.setClusterId("other")).view();
 

@@ -54,12 +54,12 @@ final class GroupPlanner {
   /**
    * Plans the first voters of a group that has no members yet.
    *
-   * @param chosen the requested nodes; empty picks the best three candidates
+   * @param chosen the requested nodes; empty picks the best candidates
+   * @param count how many to pick
    */
-  GroupPlan create(List<String> chosen) {
+  GroupPlan create(List<String> chosen, int count) {
     chosen.forEach(this::requireNew);
-    List<String> first =
-        chosen.isEmpty() ? filled(chosen, nodes.spare(members), Memberships.LEAST_VOTERS) : chosen;
+    List<String> first = chosen.isEmpty() ? filled(chosen, nodes.spare(members), count) : chosen;
     return quorum.plan(first, List.of(), List.of(), 0, List.of());
   }
 

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MembersPlanRequest;
 import io.quorate.internal.v1.ObservedGroup;
+import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
@@ -50,10 +51,21 @@ public final class MembershipPlanner {
     GroupPlan plan =
         new GroupPlanner(
                 nodes, GroupRecord.getDefaultInstance(), ObservedGroup.getDefaultInstance())
-            .create(request.getVotersList());
+            .create(request.getVotersList(), usualVoters());
     CatalogChange.Builder change = CatalogChange.newBuilder();
     change.getCreateGroupBuilder().addAllVoters(plan.voters());
     return new Result(List.of(plan), change.build());
+  }
+
+  /** The number of voters that every group has reached, and at least three. */
+  private int usualVoters() {
+    int fewest =
+        catalog.getGroupsList().stream()
+            .map(group -> group.hasChange() ? group.getChange().getWanted() : Memberships.of(group))
+            .mapToInt(WantedMembers::getVotersCount)
+            .min()
+            .orElse(0);
+    return Math.max(Memberships.LEAST_VOTERS, fewest);
   }
 
   private Result drain() {

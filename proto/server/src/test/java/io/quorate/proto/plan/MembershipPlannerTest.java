@@ -67,6 +67,14 @@ final class MembershipPlannerTest {
   }
 
   @Test
+  void aNewGroupHasTheVotersThatAllGroupsHave() {
+    g1.addReplicas("n4").addReplicas("n5");
+    assertThat(plan(of("group.create", "")).voters()).hasSize(5);
+    catalog.addGroupsBuilder().setGroupId("g2").addReplicas("n1");
+    assertThat(plan(of("group.create", "")).voters()).hasSize(3);
+  }
+
+  @Test
   void severalNodesAreAddedInOneStep() {
     assertThat(job(of("member.add", "n4").addMoreNodeIds("n5")).getStepsList())
         .singleElement()
