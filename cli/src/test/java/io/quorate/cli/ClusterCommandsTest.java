@@ -424,11 +424,16 @@ class ClusterCommandsTest {
 
   @Test
   void oneSnapshotIsDeleted() {
+    String on = "{\"snapshot_id\":\"g1-9\",\"group_id\":\"g1\",\"node_id\":\"%s\"}";
+    gateway.staff(
+        "GET /admin/v1/groups/g1/snapshots",
+        "{\"items\":[%s,%s,%s]}"
+            .formatted(on.formatted("n1"), on.formatted("n2"), on.formatted("n3")));
     gateway.staff(
         "DELETE /admin/v1/groups/g1/snapshots/g1-9?node=n2",
-        "{\"items\":[],\"unanswered\":[\"n3\"]}");
+        "{\"items\":[" + on.formatted("n1") + "],\"unanswered\":[\"n3\"]}");
     assertThat(cli.run("snapshot", "delete", "g1", "g1-9", "--node", "n2").err())
-        .contains("n3 did not respond");
+        .contains("n3 did not respond", "Deleted g1-9 on n2.");
     assertThat(cli.run("snapshot", "delete", "g1", "g1-9", "--keep", "1").code()).isEqualTo(2);
     assertThat(cli.run("snapshot", "delete", "g1", "--node", "n2", "--keep", "1").code())
         .isEqualTo(2);
@@ -743,5 +748,23 @@ class ClusterCommandsTest {
         "GET /admin/v1/health",
         "{\"state\":\"%s\",\"checked_at\":\"2026-01-01T00:00:00Z\",\"findings\":[%s]}"
             .formatted(state, findings));
+  }
+
+  @Test
+  void aRestoreUsesTheTimeThatItHasPrinted() {
+    String at = "2026-12-31T14:05:00.123Z";
+    gateway.beforeRequest(
+        request -> {
+          if (request.contains("/restore-range")) {
+            gateway.staff(request, "{\"archive\":true,\"backup_id\":\"b\",\"at\":\"" + at + "\"}");
+          }
+        });
+    gateway.staff(
+        "POST /admin/v1/restores",
+        "{\"job_id\":\"7\",\"kind\":\"backup.restore\",\"target\":\"backup/b\",\"state\":\"running\",\"subject\":\"admin\",\"started_at\":\"2027-01-01T00:00:00Z\"}");
+
+    assertThat(cli.run("restore", "start", "--into", "copy", "--at", "5s", "--no-wait").err())
+        .contains("the last one before " + at);
+    assertThat(gateway.lastBody()).contains("\"at\":\"" + at + "\"");
   }
 }

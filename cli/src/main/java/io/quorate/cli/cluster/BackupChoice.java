@@ -25,13 +25,22 @@ final class BackupChoice {
       description = "The tenant to restore from a cluster backup, or whose backup --at chooses.")
   @Nullable String source;
 
-  /** A backup, and the tenant to take from it if that is known. */
-  record Chosen(String id, @Nullable String source) {}
+  /**
+   * A backup, and the tenant to take from it if that is known.
+   *
+   * @param at the time for which the cluster has chosen it; null if the user has named it
+   */
+  record Chosen(String id, @Nullable String source, @Nullable String at) {
+    /** The time to restore. An age that was resolved for the choice is not resolved again. */
+    @Nullable String timeOr(RestoreCommand.TimeOption given) {
+      return at == null ? given.at() : at;
+    }
+  }
 
   /** Lets the cluster choose the backup unless one is named. */
   Chosen choose(Shell shell, ResultOptions options, @Nullable String tenant, @Nullable String at) {
     if (named != null) {
-      return new Chosen(named, tenant);
+      return new Chosen(named, tenant, null);
     }
     UsageChecks.check(at != null, "name a BACKUP, or give a time with --at");
     RestoreRange range = options.admin().call(new GetRestoreRange(tenant, at));
@@ -46,6 +55,6 @@ final class BackupChoice {
             + backup
             + ", the last one before "
             + (Objects.equals(at, "latest") ? "now" : range.at()));
-    return new Chosen(backup, range.tenant());
+    return new Chosen(backup, range.tenant(), range.at());
   }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A membership change in all groups of a node, or in selected ones. */
-abstract class DrainCommand extends MembershipCommand {
+abstract class DrainCommand extends RemovalCommand {
   @Parameters(paramLabel = "NODE", description = "The node that leaves its groups.")
   String node;
 
@@ -28,7 +28,6 @@ abstract class DrainCommand extends MembershipCommand {
   @Nullable List<String> groups;
 
   @Mixin PriorityOption priority = new PriorityOption();
-  @Mixin BackupFirst backup = new BackupFirst();
 
   /** Null: the gateway chooses a node for each group. */
   @Nullable String replacement() {
@@ -39,16 +38,6 @@ abstract class DrainCommand extends MembershipCommand {
   AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
     return new DrainNode(
         node, replacement(), groups == null ? List.of() : groups, planOnly, planId, priority.name);
-  }
-
-  @Override
-  boolean backsUpFirst() {
-    return backup.isRequested;
-  }
-
-  @Override
-  boolean removesReplicas(MembershipPlan plan) {
-    return true;
   }
 
   @Override

@@ -15,15 +15,20 @@ import picocli.CommandLine.Parameters;
 
 /** A membership change of one node in one group. */
 abstract class MemberCommand extends MembershipCommand {
-  @Parameters(index = "0", paramLabel = "GROUP", description = "The group, such as g1.")
-  String group;
+  @Mixin Member member = new Member();
 
-  @Parameters(index = "1", paramLabel = "NODE", description = "The node, such as n4.")
-  String node;
+  /** The arguments that name a member. */
+  static final class Member {
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group, such as g1.")
+    String group;
+
+    @Parameters(index = "1", paramLabel = "NODE", description = "The node, such as n4.")
+    String node;
+  }
 
   @Override
   String word() {
-    return group;
+    return member.group;
   }
 
   @Command(
@@ -46,7 +51,8 @@ abstract class MemberCommand extends MembershipCommand {
 
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new AddMember(group, node, learner, planOnly, planId, priority.name, more);
+      return new AddMember(
+          member.group, member.node, learner, planOnly, planId, priority.name, more);
     }
   }
 
@@ -55,22 +61,17 @@ abstract class MemberCommand extends MembershipCommand {
       header = "Remove a node from a group.",
       description = "The node deletes its replica of the group.",
       footer = "  quorate cluster remove g1 n4")
-  static final class Remove extends MemberCommand {
-    @Mixin BackupFirst backup = new BackupFirst();
+  static final class Remove extends RemovalCommand {
+    @Mixin Member member = new Member();
 
     @Override
-    boolean backsUpFirst() {
-      return backup.isRequested;
-    }
-
-    @Override
-    boolean removesReplicas(MembershipPlan plan) {
-      return true;
+    String word() {
+      return member.group;
     }
 
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new RemoveMember(group, node, planOnly, planId);
+      return new RemoveMember(member.group, member.node, planOnly, planId);
     }
   }
 
@@ -81,7 +82,7 @@ abstract class MemberCommand extends MembershipCommand {
   static final class Promote extends MemberCommand {
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new PromoteMember(group, node, planOnly, planId);
+      return new PromoteMember(member.group, member.node, planOnly, planId);
     }
   }
 
@@ -92,7 +93,7 @@ abstract class MemberCommand extends MembershipCommand {
   static final class Demote extends MemberCommand {
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new DemoteMember(group, node, planOnly, planId);
+      return new DemoteMember(member.group, member.node, planOnly, planId);
     }
   }
 }

@@ -47,14 +47,11 @@ abstract class MembershipCommand extends ResultCommand {
     return !plan.groups().isEmpty();
   }
 
-  boolean backsUpFirst() {
-    return false;
-  }
+  /** Prints what else the user should know about a plan, also in a dry run. */
+  void annotate(Admin admin, MembershipPlan plan) {}
 
-  /** Whether the plan deletes copies of data, so that the last backup matters. */
-  boolean removesReplicas(MembershipPlan plan) {
-    return false;
-  }
+  /** Called after the confirmation, and before the job starts. */
+  void prepare(Admin admin) {}
 
   String emptyPlanText() {
     return "there is nothing to change";
@@ -69,20 +66,18 @@ abstract class MembershipCommand extends ResultCommand {
     MembershipPlan plan = admin.call(request(true, null));
     if (dryRun) {
       print(plan, this::summary);
-      nameLastBackup(admin, plan);
+      annotate(admin, plan);
       return ExitCode.OK;
     }
     shell.say(summary(plan));
-    nameLastBackup(admin, plan);
+    annotate(admin, plan);
     shown(plan);
     if (!hasWork(plan)) {
       confirmEmptyPlan();
       return ExitCode.OK;
     }
     confirmation.ask(shell, warning(), word());
-    if (backsUpFirst()) {
-      BackupFirst.run(shell, admin);
-    }
+    prepare(admin);
     MembershipPlan begun = admin.call(request(false, plan.planId()));
     JobInfo job = begun.job();
     if (job == null) {
@@ -90,12 +85,6 @@ abstract class MembershipCommand extends ResultCommand {
       return ExitCode.OK;
     }
     return new JobWait(shell, admin).report(this, JobCommand.table(), job, waitOption.waits);
-  }
-
-  private void nameLastBackup(Admin admin, MembershipPlan plan) {
-    if (removesReplicas(plan) && hasWork(plan)) {
-      shell.say("last backup of the cluster: " + LastBackup.ofCluster(admin).text());
-    }
   }
 
   private String summary(MembershipPlan plan) {

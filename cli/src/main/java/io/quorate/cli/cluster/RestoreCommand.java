@@ -89,9 +89,9 @@ public final class RestoreCommand extends CommandGroup {
               description = "Only keys with this prefix.")
           @Nullable String prefix,
       @Mixin TimeOption time) {
-    String at = time.at();
+
     BackupChoice.Chosen chosen =
-        choice.choose(shell, options, target == null ? choice.source : target, at);
+        choice.choose(shell, options, target == null ? choice.source : target, time.at());
     String backup = chosen.id();
     String source = target == null ? chosen.source() : choice.source;
     Admin admin = options.admin();
@@ -104,7 +104,13 @@ public final class RestoreCommand extends CommandGroup {
     }
     RestorePlan plan =
         admin.call(
-            new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix));
+            new PlanRestore(
+                backup,
+                into,
+                found.shards() > 0 ? null : source,
+                target,
+                chosen.timeOr(time),
+                prefix));
     if (plan.kind().equals("new_cluster")
         && plan.obstacle() != null
         && admin.cluster().clusterId().equals(found.clusterId())) {
@@ -220,7 +226,12 @@ public final class RestoreCommand extends CommandGroup {
           backup,
           found ->
               new PlanRestore(
-                  backup, into, found.shards() > 0 ? null : source, null, run.at(), prefix));
+                  backup,
+                  into,
+                  found.shards() > 0 ? null : source,
+                  null,
+                  chosen.timeOr(run),
+                  prefix));
     }
     Admin admin = options.admin();
     if (source != null) {
@@ -228,7 +239,8 @@ public final class RestoreCommand extends CommandGroup {
     }
     JobInfo begun =
         admin.call(
-            new RestoreBackup(backup, into, shards, source, run.at(), prefix, run.priority.name));
+            new RestoreBackup(
+                backup, into, shards, source, chosen.timeOr(run), prefix, run.priority.name));
     return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 

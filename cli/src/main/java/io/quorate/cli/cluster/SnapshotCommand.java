@@ -245,6 +245,7 @@ public final class SnapshotCommand extends CommandGroup {
         (snapshot != null) != (keep != null || olderThan != null),
         "say which to delete: either by SNAPSHOT, or by --keep or --older-than");
     UsageChecks.check(node == null || snapshot != null, "--node needs SNAPSHOT");
+    List<SnapshotInfo> before = options.admin().snapshots(group);
     SnapshotList remaining =
         snapshot == null
             ? options.admin().call(new DeleteSnapshots(group, keep, olderThan))
@@ -254,7 +255,23 @@ public final class SnapshotCommand extends CommandGroup {
           "%s did not respond; snapshots there may remain"
               .formatted(String.join(", ", remaining.unanswered())));
     }
+    shell.say(deletions(before, remaining));
     shell.say("These snapshots remain:");
     options.print(table(), remaining.items());
+  }
+
+  private static String deletions(List<SnapshotInfo> before, SnapshotList remaining) {
+    List<String> kept = remaining.items().stream().map(SnapshotCommand::name).toList();
+    List<String> deleted =
+        before.stream()
+            .filter(snapshot -> !remaining.unanswered().contains(snapshot.nodeId()))
+            .map(SnapshotCommand::name)
+            .filter(name -> !kept.contains(name))
+            .toList();
+    return "Deleted " + (deleted.isEmpty() ? "no snapshot" : String.join(", ", deleted)) + ".";
+  }
+
+  private static String name(SnapshotInfo snapshot) {
+    return snapshot.snapshotId() + " on " + snapshot.nodeId();
   }
 }

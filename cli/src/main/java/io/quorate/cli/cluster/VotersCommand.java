@@ -19,9 +19,8 @@ import picocli.CommandLine.Parameters;
       "are down are the first to be removed. Learners stay as they are."
     },
     footer = {"  quorate cluster voters 5 --dry-run", "  quorate cluster voters 3 --group g1"})
-final class VotersCommand extends MembershipCommand {
+final class VotersCommand extends RemovalCommand {
   @Mixin PriorityOption priority = new PriorityOption();
-  @Mixin BackupFirst backup = new BackupFirst();
 
   @Parameters(paramLabel = "COUNT", description = "The voters of each group, such as 3, 5 or 7.")
   int voters;
@@ -36,11 +35,6 @@ final class VotersCommand extends MembershipCommand {
   AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
     return new SetVoters(
         voters, groups == null ? List.of() : groups, planOnly, planId, priority.name);
-  }
-
-  @Override
-  boolean backsUpFirst() {
-    return backup.isRequested;
   }
 
   @Override

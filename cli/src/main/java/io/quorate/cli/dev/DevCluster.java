@@ -99,17 +99,24 @@ final class DevCluster {
     try {
       Started started = launch(wishes, starter, supervisor, children);
       // Wait without the lock, so that other commands can inspect or stop the cluster.
-      new ReadinessWait(layout, progress).await(started.topology(), running(), children, patience);
+      ReadinessWait readiness = new ReadinessWait(layout, progress);
+      readiness.await(started.topology(), running(), children, patience);
+      Topology configured = configs.read().orElseThrow();
       int nodes = Objects.requireNonNullElse(wishes.nodes(), 0);
-      if (nodes > started.topology().nodes().size()) {
-        addNodes(started.topology(), nodes);
+      if (nodes > configured.nodes().size()) {
+        addNodes(configured, nodes);
         started = launch(wishes, starter, supervisor, children);
-        new ReadinessWait(layout, progress)
-            .await(started.topology(), running(), children, patience);
+        readiness.await(started.topology(), running(), children, patience);
+      }
+      for (String node : readiness.decommissioned(started.topology())) {
+        retire(node, started.topology());
       }
       createContents(started.topology(), wishes);
       serves = true;
-      return started;
+      return new Started(
+          started.topology().withoutNodes(this::isRetired),
+          started.started(),
+          started.supervised());
     } finally {
       if (!serves && !children.isEmpty()) {
         try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
@@ -117,6 +124,20 @@ final class DevCluster {
         }
       }
     }
+  }
+
+  /** Stops a decommissioned node, and keeps later starts from starting it. */
+  private void retire(String node, Topology topology) throws IOException, InterruptedException {
+    Files.createDirectories(layout.data(node));
+    Files.writeString(layout.decommissionedFile(node), "quorate dev does not start this node.\n");
+    try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
+      terminate(List.of(node));
+      running().write(layout.clusterFile(), topology.withoutNodes(this::isRetired));
+    }
+  }
+
+  private boolean isRetired(String service) {
+    return Files.exists(layout.decommissionedFile(service));
   }
 
   private void createContents(Topology topology, Wishes wishes)
@@ -175,7 +196,7 @@ final class DevCluster {
     try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
       launching = true;
       RunningCluster before = running();
-      Topology topology = prepare(wishes, before);
+      Topology topology = prepare(wishes, before).withoutNodes(this::isRetired);
       new DevEtcd(configs).prepare(wishes.etcdPort(), before.alive(Topology.GATEWAY));
       List<String> missing = topology.serviceIds().stream().filter(s -> !before.alive(s)).toList();
       // A start that adds nodes launches twice, and then finds its own supervisor record.
@@ -234,7 +255,10 @@ final class DevCluster {
       now.processes()
           .forEach(
               (service, process) -> {
-                if (!cancelled && !process.alive() && reported.add(process)) {
+                if (!cancelled
+                    && !process.alive()
+                    && !isRetired(service)
+                    && reported.add(process)) {
                   progress.accept(service + " has ended; start it again with: " + restartHint);
                 }
               });

@@ -55,6 +55,11 @@ record DevLayout(Path directory) {
     return home(node).resolve("data");
   }
 
+  /** Marks a node that is not started any more. It is deleted together with the node's data. */
+  Path decommissionedFile(String node) {
+    return data(node).resolve("decommissioned");
+  }
+
   /** The service's stdout and stderr. */
   Path log(String service) {
     return home(service).resolve("log").resolve("process.log");

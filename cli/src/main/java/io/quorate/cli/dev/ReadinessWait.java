@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +120,41 @@ final class ReadinessWait {
     }
   }
 
+  /**
+   * The nodes that have been removed from the cluster. A node's own report is not enough, because
+   * its catalog may be older than its join.
+   */
+  List<String> decommissioned(Topology topology) throws InterruptedException {
+    Map<String, String> pending = pending(topology);
+    List<String> removed = new ArrayList<>(pending.keySet());
+    removed.removeIf(service -> !REMOVED.equals(pending.get(service)));
+    List<Topology.Service> ready = topology.withoutNodes(pending::containsKey).nodes();
+    if (removed.isEmpty() || ready.isEmpty()) {
+      return List.of();
+    }
+    for (Topology.Service node : ready) {
+      try {
+        HttpResponse<String> placement = get(node.metrics(), "/placement");
+        if (placement.statusCode() != 200) {
+          return List.of();
+        }
+        placement.body().lines().forEach(line -> removed.remove(line.split(" ", 2)[0]));
+      } catch (IOException e) {
+        progress.accept("can't read the cluster's nodes from " + node.id() + ": " + e);
+        return List.of();
+      }
+    }
+    return removed;
+  }
+
+  private HttpResponse<String> get(String address, String path)
+      throws IOException, InterruptedException {
+    URI url = URI.create("http://" + address + path);
+    return http.send(
+        HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(2)).build(),
+        BodyHandlers.ofString());
+  }
+
   private void requireAlive(Map<String, Process> children) {
     children.forEach(
         (service, process) -> {
@@ -141,12 +178,8 @@ final class ReadinessWait {
 
   private void look(String service, String address, Map<String, String> pending)
       throws InterruptedException {
-    URI url = URI.create("http://" + address + "/readyz?verbose");
     try {
-      var reply =
-          http.send(
-              HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(2)).build(),
-              BodyHandlers.ofString());
+      var reply = get(address, "/readyz?verbose");
       if (reply.statusCode() != 200) {
         Matcher failed = FAILED_CHECK.matcher(reply.body());
         pending.put(service, failed.find() ? failed.group(1) : STARTING);

@@ -4,6 +4,7 @@ import io.quorate.proto.config.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,11 @@ record Topology(int groups, List<Service> nodes, Service gateway, boolean tls) {
                 : new HostPort(HostPort.parse(gateway.address()).host(), port).toString();
     Service moved = new Service(GATEWAY, address, ports.free(gateway.metrics()));
     return new Topology(groups, nodes, moved, tls);
+  }
+
+  Topology withoutNodes(Predicate<String> isLeftOut) {
+    return new Topology(
+        groups, nodes.stream().filter(node -> !isLeftOut.test(node.id())).toList(), gateway, tls);
   }
 
   /** Returns a copy that is extended to {@code nodeCount} nodes. */

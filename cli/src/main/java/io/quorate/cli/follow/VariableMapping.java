@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
 /** Maps keys to environment variables. For one thread. */
 final class VariableMapping {
   private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*");
+  private static final Pattern ONE_LINE = Pattern.compile("\\A(.*)\\r?\\n\\z");
   private static final Pattern SEPARATOR = Pattern.compile("[\\p{Punct} ]");
 
   /** Linux's MAX_ARG_STRLEN. A state that can't start must not stop the running program. */
@@ -36,6 +37,11 @@ final class VariableMapping {
 
   @Option(names = "--keep-case", description = "Do not convert the names to upper case.")
   boolean keepsCase;
+
+  @Option(
+      names = "--trim-newline",
+      description = "Drop the final line break of each value that has only one line.")
+  boolean trimsNewline;
 
   @Option(
       names = "--allow",
@@ -77,7 +83,8 @@ final class VariableMapping {
           totalBytes <= MAX_TOTAL_BYTES,
           key,
           "all variables would have more than 1 MiB; use quorate kv pull");
-      variables.put(name, text(key, entry.getValue()));
+      String text = text(key, entry.getValue());
+      variables.put(name, trimsNewline ? ONE_LINE.matcher(text).replaceFirst("$1") : text);
     }
     for (String name : denied) {
       if (!ignored.contains(name)) {

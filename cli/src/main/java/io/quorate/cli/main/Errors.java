@@ -52,8 +52,7 @@ record Errors(Shell shell) {
       say(
           (isOption ? "unknown option " : isCommand ? "unknown command " : "unexpected argument ")
               + first);
-      List<String> elsewhere =
-          isCommand && spec.parent() == null ? named(command, first) : List.of();
+      List<String> elsewhere = isCommand ? meant(command, first) : List.of();
       if (!elsewhere.isEmpty()) {
         shell.say("Did you mean: " + String.join(", or ", elsewhere) + "?");
         return ExitCode.USAGE;
@@ -64,6 +63,15 @@ record Errors(Shell shell) {
     }
     shell.say("See: " + spec.qualifiedName() + " --help");
     return ExitCode.USAGE;
+  }
+
+  /** The commands that a user may have meant by an unknown one. */
+  private static List<String> meant(CommandLine command, String name) {
+    CommandSpec spec = command.getCommandSpec();
+    if (spec.name().equals("cluster") && name.equals("status")) {
+      return List.of("quorate status", "quorate cluster health");
+    }
+    return spec.parent() == null ? named(command, name) : List.of();
   }
 
   /** Returns the qualified names of all subcommands with this name, at any depth. */

@@ -34,6 +34,25 @@ class ReadinessWaitTest {
     assertThat(said).endsWith("ready without n3, which is decommissioned");
   }
 
+  @Test
+  void aNodeIsDecommissionedOnlyIfTheOthersAgree(@TempDir Path directory) throws Exception {
+    HttpServer removed = serve(503, "[-] member: removed from the cluster");
+    HttpServer ready = serve(200, "revision 9\nn1 meta\nn2\n");
+    try {
+      Topology topology =
+          new Topology(
+              1,
+              List.of(service("n1", ready), service("n2", removed), service("n3", removed)),
+              service(Topology.GATEWAY, ready),
+              false);
+      assertThat(new ReadinessWait(new DevLayout(directory), line -> {}).decommissioned(topology))
+          .containsExactly("n3");
+    } finally {
+      removed.stop(0);
+      ready.stop(0);
+    }
+  }
+
   private static Topology.Service service(String id, HttpServer server) {
     String address = "127.0.0.1:" + server.getAddress().getPort();
     return new Topology.Service(id, address, address);
@@ -43,7 +62,7 @@ class ReadinessWaitTest {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
-        "/readyz",
+        "/",
         exchange -> {
           try (exchange) {
             exchange.sendResponseHeaders(status, 0);

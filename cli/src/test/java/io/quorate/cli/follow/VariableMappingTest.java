@@ -72,4 +72,11 @@ class VariableMappingTest {
         IntStream.range(0, 600).mapToObj(i -> "x".repeat(2_000) + i).toArray(String[]::new);
     assertThatThrownBy(() -> map(many)).hasMessageContaining("1 MiB");
   }
+
+  @Test
+  void onlyAValueOfOneLineLosesItsLineBreak() {
+    mapping.trimsNewline = true;
+    assertThat(map("a", " $1 \n", "b", "x\r\n", "c", "x\ny\n", "d", "x\n\n"))
+        .isEqualTo(Map.of("A", " $1 ", "B", "x", "C", "x\ny\n", "D", "x\n\n"));
+  }
 }

@@ -111,4 +111,10 @@ class HelpTest {
     assertThat(result.code()).isEqualTo(2);
     assertThat(result.err()).contains("launcher");
   }
+
+  @Test
+  void aGuessAtTheClustersStatusLeadsToIt() {
+    assertThat(new Cli(home).run("cluster", "status").err())
+        .contains("Did you mean: quorate status, or quorate cluster health?");
+  }
 }

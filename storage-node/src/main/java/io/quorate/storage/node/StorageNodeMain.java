@@ -40,8 +40,9 @@ public final class StorageNodeMain {
     boolean extracts = (args.length == 5 || args.length == 6) && args[2].equals("--extract-backup");
     if ((args.length != 2 && !recovers && !extracts) || !args[0].equals("--config")) {
       LOG.error(
-          "usage: StorageNodeMain --config FILE"
-              + " [--recover-meta | --extract-backup BACKUP FILE [TENANT]]");
+          "usage: quorate node --config FILE"
+              + " [--recover-meta | --extract-backup BACKUP FILE [TENANT]]"
+              + "; to list the nodes of a cluster, run: quorate cluster nodes");
       exit(INVALID_USAGE);
       return;
     }

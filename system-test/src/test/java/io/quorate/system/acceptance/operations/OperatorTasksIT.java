@@ -129,6 +129,30 @@ final class OperatorTasksIT {
   }
 
   @Test
+  void aDecommissionedNodeLeavesThePracticeCluster() throws Exception {
+    cluster.grow(4);
+    staff("cluster", "decommission", "n4", "--yes").orFail();
+    cluster.node("n4").kill();
+
+    cluster.startAgain();
+    assertThat(cluster.nodeIds()).containsExactly("n1", "n2", "n3");
+
+    Path log = cluster.data().resolve("n4/log/process.log");
+    Files.delete(log);
+    cluster.startAgain();
+    assertThat(log).doesNotExist();
+  }
+
+  @Test
+  void aGuessAtTheListOfNodesLeadsToIt() throws Exception {
+    Command.Ended guess =
+        Command.run(
+            cluster.distribution().command("node", "list"), cluster.environment(), Await.PATIENCE);
+
+    assertThat(guess.out() + guess.err()).contains("quorate cluster nodes");
+  }
+
+  @Test
   void aTenantSeesOnlyItself() throws IOException {
     assertThat(new Cli(cluster, cluster.signIn("default")).runInProcess("status").orFail().out())
         .contains("tenant   default", "usage    ", "backup   none")
