@@ -1,11 +1,13 @@
 package io.quorate.proto.discovery;
 
 import io.quorate.proto.file.TextFile;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
@@ -24,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * @param url without a slash at its end
  */
 record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
-  private static final long TIMEOUT_MS = 10_000;
+  private static final int TIMEOUT_MS = 10_000;
   private static final int MAX_RESPONSE_BYTES = 4 << 20;
   private static final int MAX_ERROR_BYTES = 200;
 
@@ -32,19 +34,31 @@ record ConsulAgent(URI url, Optional<Path> tokenFile, Optional<Path> ca) {
   Future<Buffer> get(Vertx vertx, String pathAndQuery) {
     return vertx
         .executeBlocking(() -> request(pathAndQuery), false)
+        .compose(request -> client(vertx).request(request))
         .compose(
-            request -> {
-              HttpClient client = vertx.createHttpClient();
-              return client
-                  .request(request)
-                  .compose(call -> call.send().compose(ConsulAgent::body))
-                  .timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                  .eventually(client::close);
-            });
+            call ->
+                call.send()
+                    .compose(ConsulAgent::body)
+                    .timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .onFailure(error -> call.reset()));
+  }
+
+  /** The caller's context keeps one client, since a waiting server makes a lookup every second. */
+  private static HttpClient client(Vertx vertx) {
+    Context context = vertx.getOrCreateContext();
+    HttpClient client = context.get(ConsulAgent.class);
+    if (client == null) {
+      client =
+          vertx.createHttpClient(
+              new HttpClientOptions().setKeepAlive(false).setConnectTimeout(TIMEOUT_MS));
+      context.put(ConsulAgent.class, client);
+    }
+    return client;
   }
 
   private RequestOptions request(String pathAndQuery) throws IOException {
-    RequestOptions request = new RequestOptions().setAbsoluteURI(url + pathAndQuery);
+    RequestOptions request =
+        new RequestOptions().setAbsoluteURI(url + pathAndQuery).setConnectTimeout(TIMEOUT_MS);
     if (tokenFile.isPresent()) {
       String token = read(tokenFile.get()).strip();
       // The HTTP client's error for an invalid header would show the token.
