@@ -61,6 +61,9 @@ record Errors(Shell shell) {
         return ExitCode.USAGE;
       }
     }
+    if (spec.qualifiedName().equals("quorate node")) {
+      shell.say("This command runs a storage node. To list the nodes: quorate cluster nodes");
+    }
     shell.say("See: " + spec.qualifiedName() + " --help");
     return ExitCode.USAGE;
   }

@@ -117,4 +117,9 @@ class HelpTest {
     assertThat(new Cli(home).run("cluster", "status").err())
         .contains("Did you mean: quorate status, or quorate cluster health?");
   }
+
+  @Test
+  void aGuessAtTheListOfNodesLeadsToIt() {
+    assertThat(new Cli(home).run("node", "list").err()).contains("quorate cluster nodes");
+  }
 }

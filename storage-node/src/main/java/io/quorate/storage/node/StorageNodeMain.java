@@ -41,8 +41,7 @@ public final class StorageNodeMain {
     if ((args.length != 2 && !recovers && !extracts) || !args[0].equals("--config")) {
       LOG.error(
           "usage: quorate node --config FILE"
-              + " [--recover-meta | --extract-backup BACKUP FILE [TENANT]]"
-              + "; to list the nodes of a cluster, run: quorate cluster nodes");
+              + " [--recover-meta | --extract-backup BACKUP FILE [TENANT]]");
       exit(INVALID_USAGE);
       return;
     }

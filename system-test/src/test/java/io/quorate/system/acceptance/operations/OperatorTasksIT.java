@@ -144,15 +144,6 @@ final class OperatorTasksIT {
   }
 
   @Test
-  void aGuessAtTheListOfNodesLeadsToIt() throws Exception {
-    Command.Ended guess =
-        Command.run(
-            cluster.distribution().command("node", "list"), cluster.environment(), Await.PATIENCE);
-
-    assertThat(guess.out() + guess.err()).contains("quorate cluster nodes");
-  }
-
-  @Test
   void aTenantSeesOnlyItself() throws IOException {
     assertThat(new Cli(cluster, cluster.signIn("default")).runInProcess("status").orFail().out())
         .contains("tenant   default", "usage    ", "backup   none")
