@@ -293,6 +293,18 @@ tests:
               runbook: docs/operating/OPERATIONS.md#a-catalog-is-stale
   - interval: 1m
     input_series:
+      - {series: 'quorate_settings_rejected{instance="n1"}', values: '1x20'}
+      - {series: 'quorate_settings_rejected{instance="n2"}', values: '1x10 0x10'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateSettingsRejected
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations:
+              summary: 'n1 has rejected its configuration file, and may not start with it'
+              runbook: docs/reference/SETTINGS.md#reload
+  - interval: 1m
+    input_series:
       - {series: 'quorate_clock_skew_seconds{instance="n1"}', values: '-1.5x20'}
       - {series: 'quorate_clock_skew_seconds{instance="n2"}', values: '0.5x20'}
     alert_rule_test:

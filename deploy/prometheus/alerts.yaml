@@ -156,6 +156,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a stale catalog, and may miss revocations'
           runbook: docs/operating/OPERATIONS.md#a-catalog-is-stale
+      - alert: QuorateSettingsRejected
+        expr: 'quorate_settings_rejected == 1'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has rejected its configuration file, and may not start with it'
+          runbook: docs/reference/SETTINGS.md#reload
       - alert: QuorateClockSkew
         expr: 'abs(quorate_clock_skew_seconds) > 1'
         for: 2m

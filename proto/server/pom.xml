@@ -61,6 +61,12 @@
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Likewise: servers' log levels. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Likewise: servers' configuration files. -->
     <dependency>
       <groupId>org.yaml</groupId>

@@ -35,6 +35,7 @@ export const ACTIONS = {
   'kv.purge': 'Purge the kept versions of "%"',
   'kv.revert': 'Revert the keys "%"',
   'log.truncate': 'Truncate the Raft logs of %',
+  'settings.reload': 'Reload the configuration files',
   'member.add': 'Add a replica to %',
   'member.demote': 'Demote a voter of %',
   'member.promote': 'Promote a learner of %',

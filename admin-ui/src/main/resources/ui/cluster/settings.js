@@ -10,11 +10,10 @@ import { count, dateTime, plural } from '../components/format.js';
 import { Page } from '../components/page.js';
 import { badge, table } from '../components/parts.js';
 import '../access/issuers.js';
-
-/** @typedef {Api['ProcessConfiguration']} ProcessConfiguration */
+import './server-settings.js';
 
 class Settings extends Page {
-  static properties = { ...Page.properties, keys: { state: true }, audit: { state: true }, processes: { state: true } };
+  static properties = { ...Page.properties, keys: { state: true }, audit: { state: true } };
 
   constructor() {
     super();
@@ -22,8 +21,6 @@ class Settings extends Page {
     this.keys = null;
     /** @type {Api['AuditSettings'] | null} */
     this.audit = null;
-    /** @type {ProcessConfiguration[]} */
-    this.processes = [];
   }
 
   connectedCallback() {
@@ -34,7 +31,6 @@ class Settings extends Page {
   async load() {
     await this.attempt(async () => {
       this.keys = (await request('GET', '/admin/v1/signing-keys')).items;
-      this.processes = (await request('GET', '/admin/v1/configuration')).items;
       this.audit = await request('GET', '/admin/v1/audit/settings');
     });
   }
@@ -49,7 +45,7 @@ class Settings extends Page {
   /** @param {Api['SigningKey'][]} keys */
   sections(keys) {
     return html`${this.auditLogs()} ${this.session.mayOperate() ? this.newNodes() : nothing} ${this.certificates()}
-    ${this.signingKeys(keys)} ${this.configuration()}`;
+    ${this.signingKeys(keys)} <q-server-settings .session=${this.session}></q-server-settings>`;
   }
 
   /** @param {Api['SigningKey'][]} keys */
@@ -178,55 +174,12 @@ class Settings extends Page {
       </p>
     </section>`;
   }
-
-  configuration() {
-    return html`<section>
-      <div class="section-head"><h2 id="configuration">Effective configuration</h2></div>
-      <p>
-        The settings of this gateway and all reachable nodes, including defaults. To change one, edit the configuration
-        file.
-      </p>
-      ${table(
-        'configuration',
-        [
-          ['Setting', ([key]) => html`<code>${key}</code>`],
-          [
-            'Value',
-            ([, values]) =>
-              values.size === 1
-                ? [...values.keys()][0]
-                : [...values].map(([value, sources]) => html`<div>${sources.join(', ')}: ${value}</div>`),
-            'whole',
-          ],
-        ],
-        byKey(this.processes),
-      )}
-    </section>`;
-  }
 }
 
 /** @param {Api['Node']} node */
 function certificateExpiry(node) {
   if (node.certificate_expires_at) return dateTime(node.certificate_expires_at);
   return node.state === 'unreachable' ? 'unknown' : 'TLS is off';
-}
-
-/**
- * By key, each value with the processes that have it.
- * @param {ProcessConfiguration[]} processes
- * @returns {[string, Map<string, string[]>][]}
- */
-function byKey(processes) {
-  /** @type {Map<string, Map<string, string[]>>} */
-  const keys = new Map();
-  for (const { source, settings } of processes) {
-    for (const { key, value } of settings) {
-      const values = keys.get(key) ?? new Map();
-      values.set(value, [...(values.get(value) ?? []), source]);
-      keys.set(key, values);
-    }
-  }
-  return [...keys].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 customElements.define('q-settings', Settings);

@@ -53,6 +53,8 @@ import picocli.CommandLine.Parameters;
       ScrubCommand.class,
       RaiseRevisionsCommand.class,
       RollCommand.class,
+      SettingsCommand.class,
+      ReloadCommand.class,
       BundleCommand.class
     },
     footer = {

@@ -28,10 +28,10 @@ final class CommandHeadings {
           List.of(
               new Heading(
                   "Look at the cluster",
-                  "health info nodes groups members member leader work bundle"),
+                  "health info nodes groups members member leader work settings bundle"),
               new Heading(
                   "Nodes",
-                  "join-token rejoin replace drain decommission remove-node maintenance roll"),
+                  "join-token rejoin replace drain decommission remove-node maintenance reload roll"),
               new Heading(
                   "Groups and their members",
                   "voters add remove promote demote transfer add-group remove-group autopilot"),

@@ -17,6 +17,7 @@ import io.quorate.gateway.admin.cluster.JobActions;
 import io.quorate.gateway.admin.cluster.MemberActions;
 import io.quorate.gateway.admin.cluster.MoveActions;
 import io.quorate.gateway.admin.cluster.NodeActions;
+import io.quorate.gateway.admin.cluster.SettingsActions;
 import io.quorate.gateway.admin.cluster.SnapshotActions;
 import io.quorate.gateway.admin.health.ClusterProbe;
 import io.quorate.gateway.admin.health.ClusterView;
@@ -35,6 +36,7 @@ import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.metrics.GatewayHistory;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
@@ -43,7 +45,6 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Clock;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -68,7 +69,7 @@ public record AdminRoutes(
     Clock clock,
     InstantSource clusterTime,
     GatewayHistory history,
-    Map<String, String> settings,
+    GatewaySettings settings,
     IssuerAccess issuers,
     Function<String, Future<String>> passwordHash)
     implements RouteModule {
@@ -76,8 +77,8 @@ public record AdminRoutes(
   public void mount(Router router) {
     AuditTrail trail = new AuditTrail(vertx, client);
     ActionRoutes routes = new ActionRoutes(router, access, trail, probe::forget);
-    new ClusterActions(catalogs, client, nodes, settings, this::view, this::newestView)
-        .mount(routes);
+    new SettingsActions(catalogs, client, nodes, settings).mount(routes);
+    new ClusterActions(client, this::view, this::newestView).mount(routes);
     new NodeActions(client, this::view, this::newestView).mount(routes);
     GroupActions groups = new GroupActions(nodes, this::view);
     groups.mount(routes);

@@ -42,4 +42,9 @@ public record AuthConfig(
           MasterKeySource.NONE,
           TokenLifetimes.LONGEST,
           TrustedProxies.NONE);
+
+  public AuthConfig withProxies(TrustedProxies other) {
+    return new AuthConfig(
+        loginWorkers, loginQueue, wrongPasswords, issuers, masterKeys, lifetimes, other);
+  }
 }

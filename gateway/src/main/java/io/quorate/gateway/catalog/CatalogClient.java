@@ -17,6 +17,7 @@ import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GatewayReports;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
@@ -27,6 +28,7 @@ import io.quorate.internal.v1.PreviewRestoreRequest;
 import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.SessionRecord;
+import io.quorate.internal.v1.SettingsRequest;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantRecord;
@@ -208,6 +210,11 @@ public final class CatalogClient {
   /** Reports the demand of this gateway's tenants, and returns their rate limit shares. */
   public Future<ShareReply> share(ShareRequest request) {
     return calls.poll(Methods.RATES_SHARE, request);
+  }
+
+  /** Forwards a request about settings to the other gateways. */
+  public Future<GatewayReports> gatewaySettings(SettingsRequest request, long timeoutMs) {
+    return calls.ask(new Asked<>(Methods.SETTINGS_OF_GATEWAYS, request, timeoutMs, false));
   }
 
   /** Returns the autopilot's state, and a forecast of up to so many steps. */

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Every meter of the gateway, registered once, so that recording is an array access and an add:
@@ -292,6 +293,10 @@ public final class GatewayMetrics {
 
   public void catalogAge(LongSupplier ageMs) {
     ProcessMeters.bindCatalogAge(registry, ageMs);
+  }
+
+  public void reloads(Supplier<String> rejection) {
+    ProcessMeters.bindReloads(registry, rejection);
   }
 
   /** The tenants' waiting times, which the nodes export. */

@@ -1,20 +1,20 @@
 package io.quorate.gateway.quota;
 
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantDemand;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Divides tenants' rate limits between gateways: reports this gateway's demand to the catalog's
- * leader every second, and applies the shares in the reply. Without a reply the shares stay. On one
- * event loop of the process.
+ * leader every second, and applies the shares in the reply. Without a reply the shares stay. The
+ * same calls carry requests about settings. On one event loop of the process.
  */
 public final class RateExchange {
   private static final Logger log = LoggerFactory.getLogger(RateExchange.class);
@@ -26,7 +26,7 @@ public final class RateExchange {
 
   private final TenantMeters meters;
   private final CatalogClient catalog;
-  private final String gatewayId = UUID.randomUUID().toString();
+  private final GatewaySettings settings;
   private final Vertx vertx;
   private final long timer;
   private long reportedAtNanos = System.nanoTime();
@@ -34,7 +34,9 @@ public final class RateExchange {
   private boolean isHeard = true;
 
   /** Starts the periodic reports on the calling event loop. */
-  public RateExchange(Vertx vertx, TenantMeters meters, CatalogClient catalog) {
+  public RateExchange(
+      Vertx vertx, TenantMeters meters, CatalogClient catalog, GatewaySettings settings) {
+    this.settings = settings;
     this.vertx = vertx;
     this.meters = meters;
     this.catalog = catalog;
@@ -64,8 +66,8 @@ public final class RateExchange {
 
   private void report(List<TenantDemand> demands, long intervalMs) {
     ShareRequest request =
-        ShareRequest.newBuilder()
-            .setGatewayId(gatewayId)
+        settings
+            .addTo(ShareRequest.newBuilder())
             .setIntervalMs(intervalMs)
             .addAllTenants(demands)
             .build();
@@ -77,6 +79,7 @@ public final class RateExchange {
               inFlight--;
               isHeard = true;
               meters.shares(demands, reply);
+              settings.forwarded(reply.getSettingsRequestsMap());
             },
             failure -> {
               inFlight--;

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ public final class RateLimitAdmission {
   private final TenantMeters meters;
   private final Access access;
   private final GatewayMetrics metrics;
-  private final int tenantConnections;
+  private final IntSupplier tenantConnections;
   private final OpenRequests open;
   private final DelayedRejections late;
   private final Map<HttpConnection, Connected> connections = new HashMap<>();
@@ -53,7 +54,7 @@ public final class RateLimitAdmission {
       TenantMeters meters,
       Access access,
       GatewayMetrics metrics,
-      int tenantConnections,
+      IntSupplier tenantConnections,
       OpenRequests open,
       LoopTimer timer) {
     this.meters = meters;
@@ -223,7 +224,7 @@ public final class RateLimitAdmission {
     if (known == null || known.tenant == tenant) {
       return true;
     }
-    if (!tenant.connect(tenantConnections)) {
+    if (!tenant.connect(tenantConnections.getAsInt())) {
       return false;
     }
     if (known.tenant != null) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The meters of all tenants that this gateway has seen lately; one for all event loops. Any of them
@@ -22,9 +23,10 @@ public final class TenantMeters {
   private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final CatalogSource catalogs;
-  private final RateLimits defaults;
+  private final Supplier<RateLimits> configured;
   private final Map<Integer, TenantMeter> meters = new ConcurrentHashMap<>();
   private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
+  private volatile RateLimits defaults;
   private volatile int gateways = 1;
   private long learnedRevision = -1;
   private long toldAtNanos = System.nanoTime();
@@ -32,11 +34,12 @@ public final class TenantMeters {
   /**
    * Creates an empty set of meters.
    *
-   * @param defaults for tenants without limits of their own
+   * @param configured the limits of tenants without limits of their own
    */
-  public TenantMeters(CatalogSource catalogs, RateLimits defaults) {
+  public TenantMeters(CatalogSource catalogs, Supplier<RateLimits> configured) {
     this.catalogs = catalogs;
-    this.defaults = defaults;
+    this.configured = configured;
+    this.defaults = configured.get();
   }
 
   TenantMeter of(int tenantId) {
@@ -103,7 +106,7 @@ public final class TenantMeters {
     return demands;
   }
 
-  /** Applies the limits of the catalog if it has changed. */
+  /** Applies the limits of the catalog and the configuration if they have changed. */
   private void learn() {
     CatalogView view;
     try {
@@ -111,9 +114,10 @@ public final class TenantMeters {
     } catch (QuorateException e) {
       return; // No catalog yet, so no request is served.
     }
-    if (view.getRevision() == learnedRevision) {
+    if (view.getRevision() == learnedRevision && defaults.equals(configured.get())) {
       return;
     }
+    defaults = configured.get();
     learnedRevision = view.getRevision();
     tenants = catalogs.tenants();
     meters.forEach((tenantId, meter) -> meter.limit(limitsOf(tenantId)));

@@ -1,6 +1,7 @@
 package io.quorate.gateway.server;
 
 import io.quorate.proto.settings.EmbeddedServer;
+import io.quorate.proto.settings.LiveConfig;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,10 +16,11 @@ public final class EmbeddedGateway implements EmbeddedServer {
 
   @Override
   public BooleanSupplier start(Path configFile, Map<String, String> variables) {
-    GatewayConfig config = GatewayConfigFile.read(configFile, variables);
+    LiveConfig<GatewayConfig> live = GatewayConfigFile.open(configFile, variables);
+    GatewayConfig config = live.get();
     Vertx vertx = GatewayMain.newVertx(config);
     Modules modules = new Modules(vertx, config);
-    Gateway gateway = new Gateway(vertx, config, modules, modules.operatorRoutes());
+    Gateway gateway = new Gateway(vertx, live, modules, modules.operatorRoutes());
     gateway.start().await();
     return gateway::ready;
   }

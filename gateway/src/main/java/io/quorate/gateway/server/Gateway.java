@@ -5,6 +5,7 @@ import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
+import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.catalog.CatalogAge;
@@ -12,6 +13,7 @@ import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.link.LinkMonitor;
+import io.quorate.proto.settings.LiveConfig;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -58,9 +60,12 @@ public final class Gateway {
    * @param operatorRoutes of the metrics port
    */
   public Gateway(
-      Vertx vertx, GatewayConfig config, GatewayModules modules, List<RouteModule> operatorRoutes) {
+      Vertx vertx,
+      LiveConfig<GatewayConfig> live,
+      GatewayModules modules,
+      List<RouteModule> operatorRoutes) {
     this.vertx = vertx;
-    this.config = config;
+    this.config = live.get();
     this.operatorRoutes = operatorRoutes;
     this.certificates = Certificates.open(vertx, config.tls());
     certificates.all().forEach(modules.metrics()::certificate);
@@ -84,22 +89,22 @@ public final class Gateway {
             .orElse(Traces.OFF);
     ClusterClock clock = ClusterClock.ofSystem();
     modules.metrics().clock(clock);
+    modules.metrics().reloads(live::rejection);
+    PortGuard guard = new PortGuard(config.limits().portBounds());
+    live.onReload(next -> guard.limitTo(next.limits().portBounds()));
     this.shared =
         new GatewayVerticle.Shared(
-            config,
+            live,
+            new GatewaySettings(vertx, live, config.listen()),
             catalog,
             clock,
             links,
             health,
-            new PortGuard(
-                PortGuard.Bounds.of(
-                    config.limits().maxConnections(),
-                    config.limits().eventLoops(),
-                    config.limits().bodyTimeoutMs())),
+            guard,
             certificates,
             modules,
-            new TenantMeters(catalog, config.limits().tenantRates()),
-            new SlowLog(telemetry.slowMs()),
+            new TenantMeters(catalog, () -> live.get().limits().tenantRates()),
+            new SlowLog(() -> live.get().telemetry().slowMs()),
             traces);
     this.operatorOptions = HttpOptions.listening(config.metricsListen(), config);
     if (config.tls().metrics()) {
@@ -181,7 +186,7 @@ public final class Gateway {
     links.stop();
     log.info("shutting down: no longer ready");
     return vertx
-        .timer(Math.max(1, config.limits().shutdownWaitMs()), TimeUnit.MILLISECONDS)
+        .timer(Math.max(1, shared.config().limits().shutdownWaitMs()), TimeUnit.MILLISECONDS)
         .compose(ignored -> undeploy())
         .eventually(() -> operatorServer.close())
         .eventually(() -> vertx.executeBlocking(Executors.callable(traces::close)))

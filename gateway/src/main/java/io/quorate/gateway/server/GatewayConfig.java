@@ -8,6 +8,8 @@ import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.NodeSource;
+import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.settings.Reloadable;
 import io.quorate.proto.tls.TlsFiles;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,26 @@ public record GatewayConfig(
     boolean directAccess,
     Map<String, String> settings,
     Telemetry telemetry,
-    Optional<EtcdConfig> etcd) {
+    Optional<EtcdConfig> etcd)
+    implements Reloadable<GatewayConfig> {
+
+  @Override
+  public GatewayConfig reloadedFrom(GatewayConfig next, Map<String, String> shown) {
+    return new GatewayConfig(
+        clusterName,
+        listen,
+        metricsListen,
+        maxCatalogAgeMs,
+        seeds,
+        tls,
+        upstream,
+        limits.reloadedFrom(next.limits),
+        auth.withProxies(next.auth.proxies()),
+        directAccess,
+        shown,
+        new Telemetry(next.telemetry.slowMs, telemetry.collector, telemetry.tracePercent),
+        etcd);
+  }
 
   /**
    * Settings of the slow request log and of tracing.
@@ -88,6 +109,25 @@ public record GatewayConfig(
       int shutdownWaitMs,
       BatchLimits batch,
       RateLimits tenantRates) {
+
+    private Limits reloadedFrom(Limits next) {
+      return new Limits(
+          requestTimeoutMs,
+          prefixDeleteTimeoutMs,
+          bodyTimeoutMs,
+          idleTimeoutMs,
+          next.maxConnections,
+          bufferedBytes,
+          eventLoops,
+          next.shutdownWaitMs,
+          batch,
+          next.tenantRates);
+    }
+
+    PortGuard.Bounds portBounds() {
+      return PortGuard.Bounds.of(maxConnections, eventLoops, bodyTimeoutMs);
+    }
+
     /** Connection limit per tenant at this gateway, which leaves a quarter for other tenants. */
     int tenantConnections() {
       return Math.max(1, maxConnections / 4 * 3);

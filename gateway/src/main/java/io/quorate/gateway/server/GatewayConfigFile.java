@@ -12,6 +12,7 @@ import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.DiscoverySettings;
 import io.quorate.proto.discovery.NodeSource;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.Setting;
 import io.quorate.proto.settings.Settings;
 import java.nio.file.Path;
@@ -83,14 +84,16 @@ public final class GatewayConfigFile {
         Setting.number("limits.max_connections", 10_000, 1, 10_000_000)
             .means(
                 "Maximum client connections on both ports; clients that have not signed"
-                    + " in can use a quarter"),
+                    + " in can use a quarter")
+            .reloadable(),
         Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
             .means(
                 "Buffer of each event loop for request bodies. Responses and the headers"
                     + " of open requests each get the same amount"),
         EVENT_LOOPS,
         Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
-            .means("On shutdown, how long requests are accepted after `/readyz` has begun to fail"),
+            .means("On shutdown, how long requests are accepted after `/readyz` has begun to fail")
+            .reloadable(),
         Setting.number("limits.group_operations", BATCHES.groupOperations(), 1, 10_000_000)
             .means("Maximum pending requests for one Raft group in each event loop"),
         Setting.number("limits.group_bytes", BATCHES.groupBytes(), 2 << 20, 1L << 40)
@@ -100,17 +103,22 @@ public final class GatewayConfigFile {
         Setting.number("limits.tenant_bytes", BATCHES.tenantBytes(), 2 << 20, 1L << 40)
             .means("Maximum pending bytes of one tenant in each event loop"),
         Setting.number("limits.tenant_requests_per_second", 0, 0, MAX_RATE)
-            .means("Default limit of a tenant's request rate over all gateways; 0: no limit"),
+            .means("Default limit of a tenant's request rate over all gateways; 0: no limit")
+            .reloadable(),
         Setting.number("limits.tenant_bytes_per_second", 0, 0, MAX_RATE)
-            .means("Default limit of a tenant's bandwidth over all gateways; 0: no limit"),
+            .means("Default limit of a tenant's bandwidth over all gateways; 0: no limit")
+            .reloadable(),
         Setting.number("limits.tenant_connections", 0, 0, 10_000_000)
             .means(
                 "Default limit of a tenant's connections over all gateways; 0: no limit."
-                    + " A tenant never gets more than 3/4 of `limits.max_connections`"),
+                    + " A tenant never gets more than 3/4 of `limits.max_connections`")
+            .reloadable(),
         Setting.number("limits.tenant_watches", 0, 0, 10_000_000)
-            .means("Default limit of a tenant's watches over all gateways; 0: no limit"),
+            .means("Default limit of a tenant's watches over all gateways; 0: no limit")
+            .reloadable(),
         Setting.number("log.slow_request_ms", 500, 0, 10 * MINUTE_MS)
-            .means("Requests that take longer are logged, with where they waited; 0: none"),
+            .means("Requests that take longer are logged, with where they waited; 0: none")
+            .reloadable(),
         Setting.text(
             "tracing.endpoint",
             "URL of an OpenTelemetry collector that takes OTLP over HTTP, such as"
@@ -146,8 +154,9 @@ public final class GatewayConfigFile {
         Setting.number("auth.wrong_passwords", AUTH.wrongPasswords(), 1, 1_000_000)
             .means("Wrong passwords for a user from one address before it must wait"),
         Setting.text(
-            "auth.trusted_proxies[]",
-            "CIDR blocks of the proxies whose `X-Forwarded-For` gives a client's address; default: none"),
+                "auth.trusted_proxies[]",
+                "CIDR blocks of the proxies whose `X-Forwarded-For` gives a client's address; default: none")
+            .reloadable(),
         Setting.text(
             "auth.issuer_hosts[]",
             "Hosts that keys of other issuers of tokens may be fetched from"),
@@ -163,6 +172,10 @@ public final class GatewayConfigFile {
 
   static GatewayConfig read(Path file, Map<String, String> environment) {
     return Settings.read(file, environment, SETTINGS, GatewayConfigFile::config);
+  }
+
+  static LiveConfig<GatewayConfig> open(Path file, Map<String, String> environment) {
+    return LiveConfig.open(file, environment, SETTINGS, GatewayConfigFile::config);
   }
 
   private static GatewayConfig config(Settings settings) {

@@ -2,6 +2,8 @@ package io.quorate.gateway.server;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.settings.CompilerPriority;
+import io.quorate.proto.settings.LiveConfig;
+import io.quorate.proto.settings.ReloadSignal;
 import io.quorate.proto.settings.SoftwareVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -35,18 +37,20 @@ public final class GatewayMain {
       System.err.println("usage: gateway --config FILE");
       System.exit(USAGE);
     }
-    GatewayConfig config;
+    ReloadSignal signal = ReloadSignal.install();
+    LiveConfig<GatewayConfig> config;
     try {
-      config = GatewayConfigFile.read(Path.of(arguments[1]), System.getenv());
+      config = GatewayConfigFile.open(Path.of(arguments[1]), System.getenv());
     } catch (ConfigException e) {
       System.err.println("gateway: " + e.getMessage());
       System.exit(exitCode(e));
       return;
     }
-    log.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
+    log.info("version {}, configuration: {}", SoftwareVersion.current(), config.get().settings());
     CompilerPriority.lower();
     try {
       run(config);
+      signal.serve(config);
     } catch (ConfigException e) {
       log.error("the gateway can't start: {}", e.getMessage());
       System.exit(exitCode(e));
@@ -76,12 +80,13 @@ public final class GatewayMain {
     return vertx;
   }
 
-  private static void run(GatewayConfig config) {
+  private static void run(LiveConfig<GatewayConfig> live) {
+    GatewayConfig config = live.get();
     Vertx vertx = newVertx(config);
     Modules modules = new Modules(vertx, config);
-    Gateway gateway = new Gateway(vertx, config, modules, modules.operatorRoutes());
+    Gateway gateway = new Gateway(vertx, live, modules, modules.operatorRoutes());
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> stop(gateway, vertx, config), "shutdown"));
+        .addShutdownHook(new Thread(() -> stop(gateway, vertx, live.get()), "shutdown"));
     gateway
         .start()
         .onFailure(

@@ -8,6 +8,7 @@ import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.scan.RevertScans;
+import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.gateway.upstream.NodeClient;
 import io.vertx.core.Vertx;
 import java.time.InstantSource;
@@ -27,6 +28,7 @@ public interface GatewayModules {
   record Parts(
       Vertx vertx,
       GatewayConfig config,
+      GatewaySettings settings,
       CatalogSource catalog,
       CatalogClient client,
       NodeClient nodes,

@@ -12,6 +12,7 @@ import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.scan.RevertScans;
+import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.gateway.trace.JobSpans;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -62,7 +63,8 @@ final class GatewayVerticle extends VerticleBase {
 
   /** What all event loops of a gateway share. */
   record Shared(
-      GatewayConfig config,
+      Supplier<GatewayConfig> live,
+      GatewaySettings settings,
       CatalogWatcher catalog,
       ClusterClock clock,
       Relays relays,
@@ -72,7 +74,11 @@ final class GatewayVerticle extends VerticleBase {
       GatewayModules modules,
       TenantMeters meters,
       SlowLog slow,
-      Traces traces) {}
+      Traces traces) {
+    GatewayConfig config() {
+      return live.get();
+    }
+  }
 
   private final Shared shared;
   private final boolean dividesRates;
@@ -119,6 +125,7 @@ final class GatewayVerticle extends VerticleBase {
         new GatewayModules.Parts(
             vertx,
             config,
+            shared.settings(),
             catalog,
             new CatalogClient(
                 client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
@@ -148,12 +155,14 @@ final class GatewayVerticle extends VerticleBase {
             shared.meters(),
             access,
             modules.metrics(),
-            config.limits().tenantConnections(),
+            () -> shared.config().limits().tenantConnections(),
             new OpenRequests(config.limits().bufferedBytes()),
             LoopTimer.of(vertx));
     vertx.setPeriodic(CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
     RateExchange rates =
-        dividesRates ? new RateExchange(vertx, shared.meters(), parts.client()) : null;
+        dividesRates
+            ? new RateExchange(vertx, shared.meters(), parts.client(), shared.settings())
+            : null;
     RequestRouter door =
         new RequestRouter(
             services.routes(),
@@ -200,7 +209,7 @@ final class GatewayVerticle extends VerticleBase {
               AnonymousResetLimit.install(connection);
               opened(connection, admission);
             },
-            request -> door.handle(config.auth().proxies().resolve(request)))
+            request -> door.handle(shared.config().auth().proxies().resolve(request)))
         .onSuccess(bound -> certificates.follow(bound, options));
   }
 

@@ -79,7 +79,7 @@ final class Modules implements GatewayModules {
             clock,
             parts.clusterTime(),
             scrapes.history(),
-            parts.config().settings(),
+            parts.settings(),
             parts.config().auth().issuers(),
             passwords::admittedHash),
         new RevertRoutes(

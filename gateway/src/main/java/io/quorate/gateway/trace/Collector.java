@@ -3,14 +3,13 @@ package io.quorate.gateway.trace;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporterBuilder;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
+import io.quorate.gateway.settings.GatewaySettings;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.settings.Secret;
 import io.quorate.proto.settings.Settings;
 import io.quorate.proto.tls.CaFile;
 import io.quorate.proto.tls.TlsFileException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -50,7 +49,7 @@ public record Collector(
     String instanceId =
         settings
             .text("tracing.instance_id")
-            .orElseGet(() -> hostName(listen) + ":" + listen.port());
+            .orElseGet(() -> GatewaySettings.hostName(listen) + ":" + listen.port());
     return new Collector(endpoint, headers(settings), ca, instanceId);
   }
 
@@ -75,14 +74,6 @@ public record Collector(
       return true;
     } catch (IllegalArgumentException invalid) {
       return false;
-    }
-  }
-
-  private static String hostName(HostPort listen) {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException unresolved) {
-      return listen.host();
     }
   }
 

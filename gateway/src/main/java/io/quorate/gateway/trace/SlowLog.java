@@ -4,28 +4,30 @@ import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.metrics.LineLimiter;
 import java.util.Locale;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Log lines about slow batches of requests, with the milliseconds of each step. Thread-safe. */
 public final class SlowLog {
-  public static final SlowLog OFF = new SlowLog(0);
+  public static final SlowLog OFF = new SlowLog(() -> 0);
 
   private static final Logger log = LoggerFactory.getLogger(SlowLog.class);
 
-  private final long slowNanos;
+  private final IntSupplier slowMs;
   private final LineLimiter lines = new LineLimiter(System::nanoTime);
 
   /**
    * @param slowMs batches that take at least this long are logged; 0 disables the log
    */
-  public SlowLog(int slowMs) {
-    this.slowNanos = slowMs == 0 ? Long.MAX_VALUE : slowMs * 1_000_000L;
+  public SlowLog(IntSupplier slowMs) {
+    this.slowMs = slowMs;
   }
 
   public void batch(BatchTiming batch) {
     long nanos = batch.answeredNanos() - batch.sinceNanos();
-    if (nanos < slowNanos) {
+    long slowNanos = slowMs.getAsInt() * 1_000_000L;
+    if (slowNanos == 0 || nanos < slowNanos) {
       return;
     }
     lines.write(

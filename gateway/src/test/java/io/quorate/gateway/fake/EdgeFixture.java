@@ -22,6 +22,7 @@ import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.FixedAddress;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.settings.LiveConfig;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,10 @@ public final class EdgeFixture implements AutoCloseable {
     cluster = FakeCluster.start(nodeVertx, nodes, groups, shards);
     gateway =
         new Gateway(
-            edgeVertx, config(cluster, limits, directAccess, maxCatalogAgeMs), modules, List.of());
+            edgeVertx,
+            LiveConfig.fixed(config(cluster, limits, directAccess, maxCatalogAgeMs)),
+            modules,
+            List.of());
     await(gateway.start());
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     while (!gateway.ready()) {
@@ -70,7 +74,8 @@ public final class EdgeFixture implements AutoCloseable {
   /** Not started. */
   public static Gateway gateway(
       Vertx vertx, FakeCluster cluster, GatewayConfig.Limits limits, boolean directAccess) {
-    return new Gateway(vertx, config(cluster, limits, directAccess, 0), new Words(), List.of());
+    return new Gateway(
+        vertx, LiveConfig.fixed(config(cluster, limits, directAccess, 0)), new Words(), List.of());
   }
 
   /** An owner's token that expires in a moment. */

@@ -19,6 +19,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CompactResponse;
 import io.quorate.internal.v1.CreateSnapshotRequest;
+import io.quorate.internal.v1.GatewayReports;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
@@ -30,6 +31,7 @@ import io.quorate.internal.v1.ReportWaitsResponse;
 import io.quorate.internal.v1.RestoreDifferences;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
+import io.quorate.internal.v1.SettingsReport;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -104,6 +106,13 @@ public final class FakeNodes implements NodeClient {
   public FakeNodes(TestCluster cluster) {
     this.cluster = cluster;
     on(Methods.NODE_STATUS, (node, request) -> cluster.status(node));
+    on(
+        Methods.SETTINGS_OF_NODE,
+        (node, request) ->
+            SettingsReport.newBuilder()
+                .putAllSettings(cluster.status(node).getConfigurationMap())
+                .build());
+    on(Methods.SETTINGS_OF_GATEWAYS, (node, request) -> GatewayReports.getDefaultInstance());
     on(Methods.NODE_TRANSFER_LEADER, (node, request) -> transfer(request));
     on(Methods.NODE_CREATE_SNAPSHOT, this::createSnapshot);
     on(Methods.NODE_READ_SNAPSHOT, (node, request) -> piece((int) request.getOffset()));
@@ -154,7 +163,7 @@ public final class FakeNodes implements NodeClient {
             Clock.systemUTC(),
             Clock.systemUTC(),
             new GatewayHistory(new GatewayMetrics(new SimpleMeterRegistry())),
-            Map.of(),
+            FakeSettings.of(vertx),
             IssuerAccess.NONE,
             word -> Future.succeededFuture("hash of " + word)));
   }

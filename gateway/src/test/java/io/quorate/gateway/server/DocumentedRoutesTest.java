@@ -6,6 +6,7 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.fake.EdgeFixture;
+import io.quorate.gateway.fake.FakeSettings;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
 import io.quorate.gateway.http.RouteModule;
@@ -150,6 +151,7 @@ final class DocumentedRoutesTest {
         new GatewayModules.Parts(
             vertx,
             config,
+            FakeSettings.of(vertx),
             catalog,
             new CatalogClient(nodes, catalog, 3_000),
             nodes,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
+import io.quorate.proto.settings.LiveConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
@@ -110,7 +111,8 @@ final class OutboundTlsTest {
     Path file = directory.resolve("gateway.yaml");
     Files.writeString(file, common + settings.replace("PORT", Integer.toString(port)));
     GatewayConfig config = GatewayConfigFile.read(file, Map.of());
-    Gateway gateway = new Gateway(vertx, config, new Modules(vertx, config), List.of());
+    Gateway gateway =
+        new Gateway(vertx, LiveConfig.fixed(config), new Modules(vertx, config), List.of());
     await(gateway.start());
     return gateway;
   }

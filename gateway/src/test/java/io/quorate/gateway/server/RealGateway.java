@@ -7,6 +7,7 @@ import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.FixedAddress;
+import io.quorate.proto.settings.LiveConfig;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,6 @@ public final class RealGateway {
             Map.of(),
             GatewayConfig.Telemetry.NONE,
             etcd);
-    return new Gateway(vertx, config, new Modules(vertx, config), List.of());
+    return new Gateway(vertx, LiveConfig.fixed(config), new Modules(vertx, config), List.of());
   }
 }

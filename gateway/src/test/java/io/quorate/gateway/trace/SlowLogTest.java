@@ -21,7 +21,7 @@ final class SlowLogTest {
     Logger logger = (Logger) LoggerFactory.getLogger(SlowLog.class);
     logger.addAppender(lines);
     try {
-      SlowLog slow = new SlowLog(500);
+      SlowLog slow = new SlowLog(() -> 500);
       slow.batch(batch(499));
       slow.batch(batch(2_000));
       slow.batch(batch(3_000));

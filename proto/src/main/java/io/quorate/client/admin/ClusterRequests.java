@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,23 @@ public interface ClusterRequests {
       summary = "Show the effective configuration",
       description = "Covers this gateway and the nodes that respond. Secrets are masked.")
   record GetConfiguration() implements AdminRequest<List<ProcessConfiguration>> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/settings",
+      summary = "Show the settings of all nodes and gateways",
+      description = "With several gateways, the response takes up to two seconds.")
+  record ListSettings() implements AdminRequest<List<ServerSettings>> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "POST /admin/v1/settings:reload",
+      summary = "Reload the configuration files of all nodes and gateways",
+      description =
+          "All servers check their files first. If one rejects its file, no server changes, and the"
+              + " request fails with `conflict`. A server that does not respond has the state `unknown`.",
+      audit = "settings.reload")
+  record ReloadSettings(@Schema("Only check the files, and show what would change") boolean dryRun)
+      implements AdminRequest<List<ServerSettings>> {}
 
   @AdminRoute(value = "GET /admin/v1/nodes/{node}", summary = "Show a storage node")
   record GetNode(@Schema(example = "n1") String node) implements AdminRequest<NodeInfo> {}

@@ -9,6 +9,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.clock.ClockPoll;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.background.backup.BackupStoreReload;
 import io.quorate.storage.background.cut.CutCoordinator;
 import io.quorate.storage.background.cut.CutParticipant;
 import io.quorate.storage.background.cut.CutRecorder;
@@ -56,6 +57,7 @@ import io.quorate.storage.service.internal.AutopilotService;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Wires the control plane: the catalog, cuts and backups, the reconciler, and the node's reports.
@@ -93,14 +95,7 @@ final class ControllerWiring {
     this.network = network;
     this.replicas = local.replicas;
     this.floors = new RevisionFloors(process.directory, local.archives);
-    this.catalog =
-        new CatalogService(
-            feed,
-            replicas,
-            new Administration(
-                config.raft().historyMs(),
-                config.cluster().masterKeys(),
-                config.backup().ownerRestores()));
+    this.catalog = new CatalogService(feed, replicas, () -> administration(process.live.get()));
     this.follower =
         new CatalogFollower(
             process.vertx,
@@ -149,9 +144,10 @@ final class ControllerWiring {
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, quorums, electionTimeoutMs);
     this.observer =
-        new ClusterObserver(peerCalls, process.clock, SharedSettings.ofAutopilot(config));
+        new ClusterObserver(
+            peerCalls, process.clock, () -> SharedSettings.ofAutopilot(process.live.get()));
     this.autopilot = new AutopilotService(feed, replicas, observer::current);
-    this.jobs = new JobRunner(config.controller().jobDeadlineMs());
+    this.jobs = new JobRunner(() -> process.live.get().controller().jobDeadlineMs());
     this.reconciler =
         new Reconciler(
             process.directory,
@@ -159,7 +155,7 @@ final class ControllerWiring {
             replicas,
             feed,
             new MetaLeader(
-                config,
+                process.live,
                 process.clock,
                 recovery,
                 states,
@@ -176,7 +172,7 @@ final class ControllerWiring {
             members,
             spreader,
             backups,
-            new SnapshotSchedule(config.raft()));
+            new SnapshotSchedule(() -> process.live.get().raft()));
 
     NodeReporter reporter =
         new NodeReporter(
@@ -194,20 +190,25 @@ final class ControllerWiring {
     keepTime();
   }
 
+  private static Administration administration(NodeConfig config) {
+    return new Administration(
+        config.raft().historyMs(), config.cluster().masterKeys(), config.backup().ownerRestores());
+  }
+
   private NodeBackups backups(
       ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls, PeerCalls pageCalls) {
-    BackupConfig config = process.config.backup();
+    Supplier<BackupConfig> config = () -> process.live.get().backup();
     CutRecorder recorder =
         new CutRecorder(
             coordinator,
             process.feed,
             replicas,
-            () -> config.archiveMs() > 0 && !local.isDiskFull());
+            () -> config.get().archiveMs() > 0 && !local.isDiskFull());
     new RepeatedTask("recording a cut", recorder::tick)
         .start(process.scheduler, 0, CutRecorder.INTERVAL_MS);
     NodeBackups backups =
         new NodeBackups(
-            process.config,
+            process.live,
             process.origin,
             process.clock,
             process.feed,
@@ -218,10 +219,13 @@ final class ControllerWiring {
             recorder::recordSoon,
             peerCalls,
             pageCalls,
-            local.throttle.limitedTo(config.bytesPerSecond()),
+            local.throttle.limitedTo(() -> config.get().bytesPerSecond()),
             local.throttle,
             local.usage,
             process.stopping::get);
+    BackupStoreReload reload = new BackupStoreReload(backups.store(), config.get());
+    process.live.beforeReload(next -> reload.check(next.backup()));
+    process.live.onReload(next -> reload.apply(next.backup()));
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
     process.everySecond("learning when this copy of the cluster began", 0, backups::tickGossip);
     return backups;

@@ -15,7 +15,7 @@ public final class EmbeddedNodeWiring implements EmbeddedServer {
 
   @Override
   public BooleanSupplier start(Path configFile, Map<String, String> variables) {
-    StorageNode node = StorageNode.start(NodeConfigFile.read(configFile, variables));
+    StorageNode node = StorageNode.start(NodeConfigFile.open(configFile, variables));
     return () -> node.readiness().isReady();
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogAge;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
@@ -34,7 +35,10 @@ final class ProcessWiring {
   /** Distinguishes this process from another one that has a copy of its data directory. */
   final String processId = UUID.randomUUID().toString();
 
+  /** The configuration at the start. Reloadable values are read from {@link #live}. */
   final NodeConfig config;
+
+  final LiveConfig<NodeConfig> live;
   final String nodeId;
   final DataDirectory directory;
   final StoreLocation storeLocation;
@@ -52,8 +56,9 @@ final class ProcessWiring {
   /** Once set, it cancels long operations, such as writing or loading snapshots. */
   final AtomicBoolean stopping = new AtomicBoolean();
 
-  ProcessWiring(NodeConfig config, DataDirectory directory, StoreLocation storeLocation) {
-    this.config = config;
+  ProcessWiring(LiveConfig<NodeConfig> live, DataDirectory directory, StoreLocation storeLocation) {
+    this.live = live;
+    this.config = live.get();
     this.nodeId = config.node().id();
     this.directory = directory;
     this.storeLocation = storeLocation;

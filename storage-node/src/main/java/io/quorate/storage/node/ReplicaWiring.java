@@ -71,6 +71,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Wires this node's replicas. Each is a state machine, a Raft replica, and a group on top. */
 final class ReplicaWiring implements ReplicaFactory {
@@ -123,7 +124,8 @@ final class ReplicaWiring implements ReplicaFactory {
     this.directory = process.directory;
     this.log = log;
     this.onOpened = onOpened;
-    this.slowWrites = new SlowWrites(process.config.node().slowWriteMs(), process.registry);
+    this.slowWrites =
+        new SlowWrites(() -> process.live.get().node().slowWriteMs(), process.registry);
     int threads = Math.min(READ_THREADS, process.memory.maxThreads());
     this.readThreads =
         new ThreadPoolExecutor(
@@ -146,8 +148,9 @@ final class ReplicaWiring implements ReplicaFactory {
     this.disk = NodeDisks.of(directory.path(), process.config.node().storeDir(), process.scheduler);
     this.historyBudget = new HistoryBudget(disk::smallestTotalBytes);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
-    NodeConfig.Integrity integrity = process.config.integrity();
-    this.replicas = new Replicas(process.nodeId, this, integrity.repairsPerDay(), damage);
+    Supplier<NodeConfig.Integrity> integrity = () -> process.live.get().integrity();
+    this.replicas =
+        new Replicas(process.nodeId, this, () -> integrity.get().repairsPerDay(), damage);
     PeerCalls calls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     this.peerScrubs = new PeerScrubs(process.nodeId, calls, process.feed);
     StatusRequest diskOnly = StatusRequest.newBuilder().setDiskOnly(true).build();
@@ -169,9 +172,9 @@ final class ReplicaWiring implements ReplicaFactory {
             replicas,
             new LogScrub(log::scrubSegments, raft::scrubEntries),
             peerScrubs,
-            throttle.limitedTo(integrity.scrubBytesPerSecond()),
+            throttle.limitedTo(() -> integrity.get().scrubBytesPerSecond()),
             damage,
-            integrity.scrubIntervalMs(),
+            () -> integrity.get().scrubIntervalMs(),
             this::isRestoring);
     var unused = process.feed.subscribe(view -> tenantRules.learn(process.feed.tenants()));
     disk.refresh();
@@ -253,7 +256,7 @@ final class ReplicaWiring implements ReplicaFactory {
     Housekeeping housekeeping =
         new Housekeeping(
             group,
-            housekeeping(process.config),
+            () -> housekeeping(process.live.get()),
             new Housekeeping.Host(
                 process.feed::current, historyBudget, disk::isNearlyFull, history::show),
             tenantRules::historyWindowMs,

@@ -69,6 +69,7 @@ final class StatusWiring {
     local.disk.stores().ifPresent(disk -> metrics.bindStoreDisk(disk::freeBytes, disk::totalBytes));
     process.tls.ifPresent(tls -> ProcessMeters.bindCertificate(process.registry, tls));
     ProcessMeters.bindCatalogAge(process.registry, process.feed.age()::ms);
+    ProcessMeters.bindReloads(process.registry, process.live::rejection);
     metrics.bindMemory(process.memory);
     metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindErasures(eraser);
@@ -109,7 +110,7 @@ final class StatusWiring {
         new NodeFindings(process.directory::identity, process.feed, local.disk, process.tls);
     this.service =
         new StatusService(
-            config,
+            process.live,
             process.startedAtMs,
             process.clock,
             replicas,

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.guard.PortGuard;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.Readiness;
@@ -17,6 +18,7 @@ import io.quorate.storage.data.raft.log.legacy.RocksDbImport;
 import io.quorate.storage.data.raft.transport.RaftTransportOptions;
 import io.quorate.storage.data.replica.LeadershipHandover;
 import io.quorate.storage.data.replica.Replicas;
+import io.quorate.storage.platform.clock.MonotonicClock;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.finding.DamageCounts.FileKind;
 import io.quorate.storage.platform.identity.DataDirectory;
@@ -27,10 +29,12 @@ import io.quorate.storage.service.api.KvService;
 import io.quorate.storage.service.api.ReflectionService;
 import io.quorate.storage.service.internal.BackupService;
 import io.quorate.storage.service.internal.DataService;
+import io.quorate.storage.service.internal.GatewayRelay;
 import io.quorate.storage.service.internal.PlanService;
 import io.quorate.storage.service.internal.RatesService;
 import io.quorate.storage.service.internal.ReplicaService;
 import io.quorate.storage.service.internal.ScrubService;
+import io.quorate.storage.service.internal.SettingsService;
 import io.quorate.storage.service.internal.UsageService;
 import io.quorate.storage.service.rates.RateShares;
 import io.quorate.storage.service.status.IdentityService;
@@ -65,7 +69,7 @@ public final class StorageNode {
 
   /** Takes ownership of the directories, and closes them on stop. */
   private StorageNode(
-      NodeConfig config,
+      LiveConfig<NodeConfig> config,
       DataDirectory directory,
       StoreLocation stores,
       SharedLog log,
@@ -80,7 +84,7 @@ public final class StorageNode {
     this.server =
         new RpcServer(
             process.vertx,
-            config,
+            config.get(),
             process.tls,
             RaftTransportOptions::tuneServer,
             network.links,
@@ -104,7 +108,8 @@ public final class StorageNode {
   }
 
   /** Opens and binds everything; blocks. Replicas may still be opening when this returns. */
-  public static StorageNode start(NodeConfig config) {
+  public static StorageNode start(LiveConfig<NodeConfig> live) {
+    NodeConfig config = live.get();
     DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name());
     SharedLog log;
@@ -119,7 +124,7 @@ public final class StorageNode {
       directory.close();
       throw e;
     }
-    StorageNode node = new StorageNode(config, directory, stores, log, levels);
+    StorageNode node = new StorageNode(live, directory, stores, log, levels);
     node.bind(config);
     node.network.links.start();
     node.controller.start();
@@ -183,13 +188,15 @@ public final class StorageNode {
   private List<Service> internalServices() {
     CatalogFeed feed = process.feed;
     Replicas replicas = local.replicas;
+    GatewayRelay gateways = new GatewayRelay(MonotonicClock::nowMs);
     return List.of(
         new DataService(replicas, process.memory, process.registry),
         controller.catalog,
         new UsageService(
             feed, replicas, controller.usage, controller.states, this::refusalAsDuplicate),
         new RatesService(
-            feed, replicas, new RateShares(System::nanoTime), status.tenants::reported),
+            feed, replicas, new RateShares(System::nanoTime), status.tenants::reported, gateways),
+        new SettingsService(process.live, feed, replicas, gateways),
         controller.cuts,
         controller.quorums,
         controller.moves,

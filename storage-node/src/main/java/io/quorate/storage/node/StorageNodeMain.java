@@ -3,6 +3,8 @@ package io.quorate.storage.node;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.settings.CompilerPriority;
+import io.quorate.proto.settings.LiveConfig;
+import io.quorate.proto.settings.ReloadSignal;
 import io.quorate.proto.settings.SoftwareVersion;
 import io.quorate.storage.background.backup.BackupStore;
 import io.quorate.storage.platform.config.NodeConfig;
@@ -16,14 +18,16 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Entry point of a storage node: {@code --config FILE}. Exits with 0 after SIGTERM or SIGINT, 2 for
- * an invalid configuration or data directory, and 1 for other startup failures. With {@code
- * --recover-meta} appended, {@link RecoveryPrompt} runs instead; with {@code --extract-backup
- * BACKUP FILE [TENANT]}, the keys of a backup are written to a file, which needs no cluster.
+ * an invalid configuration or data directory, and 1 for other startup failures. SIGHUP reloads the
+ * settings. With {@code --recover-meta} appended, {@link RecoveryPrompt} runs instead; with {@code
+ * --extract-backup BACKUP FILE [TENANT]}, the keys of a backup are written to a file, which needs
+ * no cluster.
  */
 public final class StorageNodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(StorageNodeMain.class);
@@ -46,7 +50,10 @@ public final class StorageNodeMain {
       return;
     }
     try {
-      NodeConfig config = NodeConfigFile.read(Path.of(args[1]), System.getenv());
+      Optional<ReloadSignal> signal =
+          recovers || extracts ? Optional.empty() : Optional.of(ReloadSignal.install());
+      LiveConfig<NodeConfig> live = NodeConfigFile.open(Path.of(args[1]), System.getenv());
+      NodeConfig config = live.get();
       unpackNativeLibrariesInto(config.node().dataDir().resolve("native"));
       if (recovers) {
         exit(RecoveryPrompt.confirm(config, System.in, System.out) ? 0 : FAILED);
@@ -55,7 +62,8 @@ public final class StorageNodeMain {
         extract(config, args[3], Path.of(args[4]), args.length == 6 ? args[5] : "");
         exit(0);
       }
-      run(config);
+      run(live);
+      signal.orElseThrow().serve(live);
     } catch (QuorateException e) {
       LOG.error("{}", e.getMessage());
       exit(FAILED);
@@ -88,8 +96,8 @@ public final class StorageNodeMain {
     }
   }
 
-  private static void run(NodeConfig config) {
-    LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
+  private static void run(LiveConfig<NodeConfig> config) {
+    LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.get().settings());
     CompilerPriority.lower();
     StorageNode node = StorageNode.start(config);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));

@@ -41,7 +41,7 @@ class FirstStartTest {
             node: {id: n1, data_dir: data, listen: "127.0.0.1:0", metrics_listen: "127.0.0.1:0"}
             peers: {n1: "127.0.0.1:7101"}
             """);
-    assertThatThrownBy(() -> StorageNode.start(NodeConfigFile.read(file, Map.of())).stop())
+    assertThatThrownBy(() -> StorageNode.start(NodeConfigFile.open(file, Map.of())).stop())
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("bootstrap.admin_password_hash_file")
         .hasMessageContaining("quorate hash-password");

@@ -102,7 +102,7 @@ class SelfRepairTest {
             null,
             BackgroundThrottle.unlimited(),
             new DamageCounts(),
-            0,
+            () -> 0,
             () -> false)) {
       scrubber.request("g1");
       scrubber.start();

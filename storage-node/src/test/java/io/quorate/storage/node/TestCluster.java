@@ -189,12 +189,14 @@ public final class TestCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    running.put(nodeId, StorageNode.start(config(nodeId)));
+    startAgain(nodeId);
   }
 
   /** Restarts a node with its old configuration file, which lacks nodes that joined later. */
   void startAgain(String nodeId) {
-    running.put(nodeId, StorageNode.start(config(nodeId)));
+    running.put(
+        nodeId,
+        StorageNode.start(NodeConfigFile.open(directory.resolve(nodeId + ".yaml"), environment)));
   }
 
   /** Of a node that was started before. */

@@ -171,6 +171,11 @@ public final class ServerProcess {
     send("-CONT");
   }
 
+  /** SIGHUP. */
+  public void reload() throws IOException, InterruptedException {
+    send("-HUP");
+  }
+
   private void send(String signal) throws IOException, InterruptedException {
     if (isAlive()) {
       // The shell's own kill, because the program of that name is not installed everywhere.

@@ -82,7 +82,7 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
     Housekeeping housekeeping =
         new Housekeeping(
             group,
-            isByTenant ? WITH_BYTE_LIMIT : HOUSEKEEPING,
+            () -> isByTenant ? WITH_BYTE_LIMIT : HOUSEKEEPING,
             FixedHost.of(isByTenant ? upgraded(node) : CatalogView.getDefaultInstance()),
             tenantId -> 0,
             () -> world.nowNanos() / MS);

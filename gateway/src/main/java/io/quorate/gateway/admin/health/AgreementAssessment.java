@@ -73,8 +73,8 @@ final class AgreementAssessment {
                 nodeId,
                 "%s has other settings than other nodes: %s"
                     .formatted(nodeId, String.join("; ", found)),
-                "Give all nodes the same values and key files, and restart the nodes whose"
-                    + " configuration you changed. Until then, backups and restores can fail,"
+                "Give all nodes the same values and key files, and run quorate cluster reload,"
+                    + " which names the nodes that need a restart. Until then, backups and restores can fail,"
                     + " depending on which node leads a group."));
   }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,7 @@ final class AnonymousBudget {
   /** A signed-in client may have many calls that wait for one lookup of its session. */
   private static final int SIGNED_IN_DISCOUNT = 32;
 
-  private final PortGuard.Bounds bounds;
+  private final Supplier<PortGuard.Bounds> bounds;
   private final AtomicInteger open;
   private final EventLoop loop;
   private final long tickMs;
@@ -59,11 +60,11 @@ final class AnonymousBudget {
 
   private record Charge(long bytes, long sinceMs) {}
 
-  AnonymousBudget(PortGuard.Bounds bounds, AtomicInteger open, EventLoop loop) {
+  AnonymousBudget(Supplier<PortGuard.Bounds> bounds, AtomicInteger open, EventLoop loop) {
     this.bounds = bounds;
     this.open = open;
     this.loop = loop;
-    this.tickMs = Math.min(LONGEST_TICK_MS, bounds.headTimeoutMs() / 2);
+    this.tickMs = Math.min(LONGEST_TICK_MS, bounds.get().headTimeoutMs() / 2);
   }
 
   long nowMs() {
@@ -71,18 +72,18 @@ final class AnonymousBudget {
   }
 
   boolean isHeadOverdue(long sinceMs) {
-    return nowMs - sinceMs > bounds.headTimeoutMs();
+    return nowMs - sinceMs > bounds.get().headTimeoutMs();
   }
 
   /** It waits two ticks longer, so that a route with its own timeout can respond with an error. */
   boolean isBodyOverdue(long sinceMs) {
-    return nowMs - sinceMs > bounds.bodyTimeoutMs() + 2 * tickMs;
+    return nowMs - sinceMs > bounds.get().bodyTimeoutMs() + 2 * tickMs;
   }
 
   void add(GuardedConnection connection) {
     connections.add(connection);
     anonymous.add(connection);
-    if (open.incrementAndGet() > bounds.connections()) {
+    if (open.incrementAndGet() > bounds.get().connections()) {
       evict(anonymous.iterator().next(), "connections");
     }
     scheduleTick();
@@ -90,7 +91,7 @@ final class AnonymousBudget {
 
   /** Notes that a connection has sent bytes, and is still unauthenticated. */
   void active(GuardedConnection connection) {
-    if (active.add(connection) && active.size() > bounds.anonymousConnections()) {
+    if (active.add(connection) && active.size() > bounds.get().anonymousConnections()) {
       evict(active.iterator().next(), "connections");
     }
   }
@@ -112,7 +113,7 @@ final class AnonymousBudget {
   /** Sets what a connection holds now, and evicts until the budget is kept. */
   void charge(GuardedConnection connection, long bytes) {
     set(connection, bytes);
-    while (usedBytes > bounds.anonymousBytes()) {
+    while (usedBytes > bounds.get().anonymousBytes()) {
       evict(
           Collections.max(charges.entrySet(), Comparator.comparingLong(this::score)).getKey(),
           "memory");
@@ -138,7 +139,7 @@ final class AnonymousBudget {
 
   /** Whether evicted connections must release their memory before more is parsed for strangers. */
   boolean isCongested() {
-    return closingBytes > bounds.anonymousBytes();
+    return closingBytes > bounds.get().anonymousBytes();
   }
 
   private void evict(GuardedConnection connection, String limit) {

@@ -66,12 +66,17 @@ public final class PortGuard {
     }
   }
 
-  private final Bounds bounds;
+  private volatile Bounds bounds;
   private final AtomicInteger open = new AtomicInteger();
   private final Map<EventLoop, AnonymousBudget> budgets = new ConcurrentHashMap<>();
 
   public PortGuard(Bounds bounds) {
     this.bounds = bounds;
+  }
+
+  /** Applies other bounds. A lower limit closes no authenticated connection. */
+  public void limitTo(Bounds other) {
+    bounds = other;
   }
 
   /** Sets the handlers of a server, and binds its port. */
@@ -122,7 +127,7 @@ public final class PortGuard {
   }
 
   private AnonymousBudget budget(EventLoop loop) {
-    return budgets.computeIfAbsent(loop, first -> new AnonymousBudget(bounds, open, first));
+    return budgets.computeIfAbsent(loop, first -> new AnonymousBudget(() -> bounds, open, first));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.Relays;
 import io.quorate.proto.tls.LiveCredentials;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The meters that gateways and storage nodes export under the same names. */
 public final class ProcessMeters {
@@ -60,6 +61,12 @@ public final class ProcessMeters {
   public static void bindCatalogAge(MeterRegistry registry, LongSupplier ageMs) {
     Gauge.builder("quorate_catalog_age_seconds", () -> ageMs.getAsLong() / 1e3)
         .description("Time since a quorum of meta last confirmed this server's catalog")
+        .register(registry);
+  }
+
+  public static void bindReloads(MeterRegistry registry, Supplier<String> rejection) {
+    Gauge.builder("quorate_settings_rejected", () -> rejection.get().isEmpty() ? 0 : 1)
+        .description("1 if the last reload has rejected this server's configuration file")
         .register(registry);
   }
 

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.CompareRestoreRequest;
 import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.CreateSnapshotRequest;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.GatewayReports;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsRequest;
@@ -46,6 +47,8 @@ import io.quorate.internal.v1.RoundReply;
 import io.quorate.internal.v1.SampleRequest;
 import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
+import io.quorate.internal.v1.SettingsReport;
+import io.quorate.internal.v1.SettingsRequest;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.SnapshotInfo;
@@ -91,6 +94,8 @@ public final class Methods {
   private static final ServiceName CATALOG = ServiceName.create("quorate.internal.v1.Catalog");
   private static final ServiceName USAGE = ServiceName.create("quorate.internal.v1.Usage");
   private static final ServiceName RATES = ServiceName.create("quorate.internal.v1.Rates");
+  private static final ServiceName SETTINGS =
+      ServiceName.create("quorate.internal.v1.ServerSettings");
   private static final ServiceName CUTS = ServiceName.create("quorate.internal.v1.Cuts");
   private static final ServiceName MOVES = ServiceName.create("quorate.internal.v1.Moves");
   private static final ServiceName TRANSACTIONS =
@@ -127,6 +132,11 @@ public final class Methods {
       protobuf(RATES, "Share", ShareRequest.parser(), ShareReply.parser());
   public static final Method<TrafficRequest, TrafficReply> RATES_TRAFFIC =
       protobuf(RATES, "Traffic", TrafficRequest.parser(), TrafficReply.parser());
+
+  public static final Method<SettingsRequest, SettingsReport> SETTINGS_OF_NODE =
+      protobuf(SETTINGS, "OfNode", SettingsRequest.parser(), SettingsReport.parser());
+  public static final Method<SettingsRequest, GatewayReports> SETTINGS_OF_GATEWAYS =
+      protobuf(SETTINGS, "OfGateways", SettingsRequest.parser(), GatewayReports.parser());
 
   public static final Method<MoveCall, MoveReply> MOVES_CALL =
       protobuf(MOVES, "Call", MoveCall.parser(), MoveReply.parser());

@@ -15,9 +15,16 @@ import java.util.OptionalLong;
  * @param min the inclusive minimum; only numbers have bounds
  * @param max the inclusive maximum
  * @param isSecret whether the value is masked when shown
+ * @param isReloadable whether a reload applies a new value; otherwise it needs a restart
  */
 public record Setting(
-    String key, String initial, long min, long max, boolean isSecret, String meaning) {
+    String key,
+    String initial,
+    long min,
+    long max,
+    boolean isSecret,
+    boolean isReloadable,
+    String meaning) {
   /** Placeholder for the number of available processors. */
   static final String CORES = "cores";
 
@@ -26,11 +33,11 @@ public record Setting(
   }
 
   public static Setting text(String key, String initial, String meaning) {
-    return new Setting(key, initial, 0, 0, false, meaning);
+    return new Setting(key, initial, 0, 0, false, false, meaning);
   }
 
   public static Setting secret(String key, String meaning) {
-    return new Setting(key, "", 0, 0, true, meaning);
+    return new Setting(key, "", 0, 0, true, false, meaning);
   }
 
   public static Setting flag(String key, String meaning) {
@@ -42,16 +49,20 @@ public record Setting(
    * contains {@code bytes}, its value can have a unit.
    */
   public static Setting number(String key, long initial, long min, long max) {
-    return new Setting(key, Long.toString(initial), min, max, false, "");
+    return new Setting(key, Long.toString(initial), min, max, false, false, "");
   }
 
   public Setting means(String what) {
-    return new Setting(key, initial, min, max, isSecret, what);
+    return new Setting(key, initial, min, max, isSecret, isReloadable, what);
+  }
+
+  public Setting reloadable() {
+    return new Setting(key, initial, min, max, isSecret, true, meaning);
   }
 
   /** A thread count, which defaults to the number of cores. */
   public static Setting threads(String key, String meaning) {
-    return new Setting(key, CORES, 1, 1_024, false, meaning);
+    return new Setting(key, CORES, 1, 1_024, false, false, meaning);
   }
 
   /** Whether the value is text, and not a number or a flag. */
@@ -103,11 +114,20 @@ public record Setting(
     };
   }
 
-  /** A value as it is shown: numbers and flags have one spelling, so that nodes can be compared. */
-  String show(String text) {
-    if (isSecret) {
-      return "***";
+  /** Gives numbers and flags one spelling, so that values can be compared. */
+  Value value(String text) {
+    return new Value(this, canonical(text));
+  }
+
+  /** A setting's value. Its string is masked if it is a secret. */
+  record Value(Setting setting, String text) {
+    @Override
+    public String toString() {
+      return setting.isSecret ? "***" : text;
     }
+  }
+
+  private String canonical(String text) {
     if (min != max && !text.equals(CORES)) {
       return Long.toString(parseNumber(text));
     }

@@ -13,14 +13,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,19 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Settings {
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
-  private static final String ENVIRONMENT_PREFIX = "QUORATE_";
   private static final long MIN_CATALOG_AGE_MS = 5_000;
   private static final int MIN_SECRET_CHARACTERS = 16;
-
-  /** A server inherits these if the CLI starts it, as in a rolling restart. */
-  private static final Set<String> CLI_VARIABLES =
-      Set.of(
-          "QUORATE_CA",
-          "QUORATE_CONTEXT",
-          "QUORATE_NODE",
-          "QUORATE_TENANT",
-          "QUORATE_TOKEN",
-          "QUORATE_URL");
 
   /** The settings common to all processes of a cluster. */
   public static final List<Setting> OF_ALL =
@@ -83,6 +69,8 @@ public final class Settings {
           Setting.text(
               "discovery.consul.ca",
               "PEM file that Consul's certificate is verified with; default: the JVM's CAs. Read again when it changes"),
+          LogLevels.LEVEL,
+          LogLevels.LEVELS,
           Setting.flag(
               "plaintext",
               "Whether other machines may be served without TLS, in a trusted network"),
@@ -94,15 +82,21 @@ public final class Settings {
               "PEM file with the key of `tls.certificate`. Read again when it changes"));
 
   private final Path directory;
-  private final SortedMap<String, String> values = new TreeMap<>();
+  private final SortedMap<String, String> values;
+  private final Map<String, Setting> schema;
 
-  /** Settings by name, in declaration order. */
-  private final Map<String, Setting> schema = new LinkedHashMap<>();
+  /** What each key command has printed. A reload runs only commands that have changed. */
+  private final Map<String, MasterKeySource> printedKeys;
 
-  private Settings(Path directory, List<Setting> own) {
+  Settings(
+      Path directory,
+      Map<String, Setting> schema,
+      SortedMap<String, String> values,
+      Map<String, MasterKeySource> printedKeys) {
     this.directory = directory;
-    Stream.concat(OF_ALL.stream(), own.stream())
-        .forEach(setting -> schema.put(setting.name(), setting));
+    this.schema = schema;
+    this.values = values;
+    this.printedKeys = printedKeys;
   }
 
   /**
@@ -116,95 +110,34 @@ public final class Settings {
       Map<String, String> environment,
       List<Setting> schema,
       Function<Settings, T> type) {
-    Path absolute = file.toAbsolutePath().normalize();
-    Settings settings = new Settings(absolute.resolveSibling(""), schema);
-    try {
-      String text = TextFile.read(absolute);
-      if (!(YamlText.parse(text) instanceof Map<?, ?> tree)) {
-        throw new ConfigException("holds no settings");
-      }
-      settings.flatten("", tree);
-      settings.override(environment);
-      settings.warnOfRetypedText(YamlText.unquoted(text));
-      return type.apply(settings);
-    } catch (IOException e) {
-      throw new ConfigException(file + ": can't be read: " + e.getMessage(), e);
-    } catch (ConfigException e) {
-      String message = file + ": " + e.getMessage();
-      throw new ConfigException(message + settings.overridesOf(e, environment), e);
-    }
-  }
-
-  /** Names the variables that set the keys of an error, since the file has other values or none. */
-  private String overridesOf(ConfigException error, Map<String, String> environment) {
-    List<String> words = List.of(String.valueOf(error.getMessage()).split("[^\\w.]+"));
-    return schema.keySet().stream()
-        .filter(key -> environment.containsKey(variable(key)))
-        .filter(key -> words.stream().anyMatch(word -> isNamed(key, word)))
-        .map(key -> " (the environment variable " + variable(key) + " overrides the file)")
-        .collect(Collectors.joining());
-  }
-
-  private static boolean isNamed(String key, String word) {
-    return (word + ".").startsWith(key.replace(".*", "") + ".");
-  }
-
-  /**
-   * Applies the environment's overrides. In a variable, a section with user-chosen names is {@code
-   * name=value,name=value}, and a list is comma-separated.
-   */
-  private void override(Map<String, String> environment) {
-    Map<String, String> keyByVariable = new TreeMap<>();
-    schema.keySet().forEach(key -> keyByVariable.put(variable(key), key));
-    new TreeMap<>(environment)
-        .forEach(
-            (name, text) -> {
-              String key = keyByVariable.get(name);
-              if (key != null) {
-                override(key, text);
-              } else if (name.startsWith(ENVIRONMENT_PREFIX) && !CLI_VARIABLES.contains(name)) {
-                LOG.warn("the environment variable {} stands for no key", name);
-              }
-            });
-  }
-
-  /** Earlier releases stored data and backups under the text that YAML's type inference gave. */
-  private void warnOfRetypedText(Set<String> unquoted) {
-    values.forEach(
-        (key, value) -> {
-          Setting setting = schema.get(key);
-          if (setting != null && (!setting.isText() || setting.isSecret())) {
-            return;
-          }
-          // In a section with user-chosen names, such as peers, the name is the text.
-          String text = setting == null ? key.substring(key.indexOf('.') + 1) : value;
-          YamlText.retyped(text)
-              .filter(former -> unquoted.contains(text))
-              .ifPresent(
-                  former ->
-                      LOG.warn(
-                          "{} has \"{}\" without quotes, which an earlier release read as \"{}\"; if"
-                              + " data or backups exist under that earlier text, write it instead;"
-                              + " otherwise add quotes",
-                          key,
-                          text,
-                          former));
-        });
+    return new SettingsFile(file, environment, schema).read(type);
   }
 
   /** The effective configuration by key, defaults included. Secrets are masked. */
   public Map<String, String> inForce() {
+    return masked(effective());
+  }
+
+  static Map<String, String> masked(Map<String, Setting.Value> values) {
     Map<String, String> shown = new LinkedHashMap<>();
+    values.forEach((key, value) -> shown.put(key, value.toString()));
+    return shown;
+  }
+
+  Map<String, Setting.Value> effective() {
+    Map<String, Setting.Value> all = new LinkedHashMap<>();
     schema.forEach(
         (name, setting) -> {
           if (name.endsWith(".*")) {
             String section = name.substring(0, name.length() - 1);
-            shown.putAll(values.subMap(section, section + Character.MAX_VALUE));
+            values
+                .subMap(section, section + Character.MAX_VALUE)
+                .forEach((key, text) -> all.put(key, setting.value(text)));
           } else {
-            text(name).ifPresent(text -> shown.put(name, setting.show(text)));
+            text(name).ifPresent(text -> all.put(name, setting.value(text)));
           }
         });
-    return shown;
+    return all;
   }
 
   /** The configured value, or else the default. */
@@ -226,7 +159,7 @@ public final class Settings {
     String text = text(key).orElseThrow(() -> new ConfigException(key + " is missing"));
     if (text.isBlank()) {
       throw new ConfigException(
-          key + " is empty; give it a value in the file or in " + variable(key));
+          key + " is empty; give it a value in the file or in " + SettingsFile.variable(key));
     }
     return text;
   }
@@ -341,7 +274,8 @@ public final class Settings {
 
   /** Encryption keys that a shell command prints; blocks for up to a minute. */
   public MasterKeySource keyCommand(String key) {
-    return CommandKeySource.run(key, required(key));
+    return printedKeys.computeIfAbsent(
+        required(key), command -> CommandKeySource.run(key, command));
   }
 
   /** The master keys that encrypt the secrets in the catalog. */
@@ -399,78 +333,5 @@ public final class Settings {
     } catch (ConfigException e) {
       throw new ConfigException(key + ": " + e.getMessage(), e);
     }
-  }
-
-  /**
-   * Flattens a subtree of the file into dotted keys, and rejects keys that are not in the schema.
-   */
-  private void flatten(String path, Map<?, ?> tree) {
-    tree.forEach(
-        (name, value) -> {
-          String key = path + name;
-          boolean leaf = schema.containsKey(key) || schema.containsKey(path + "*");
-          boolean section = schema.keySet().stream().anyMatch(known -> known.startsWith(key + "."));
-          if (!leaf && !section) {
-            throw new ConfigException(
-                "unknown key \"" + key + "\"; did you mean \"" + nearest(key) + "\"?");
-          }
-          if (value instanceof Map<?, ?> inner && section) {
-            flatten(key + ".", inner);
-          } else if (value instanceof List<?> elements && isList(key)) {
-            values.put(key, elements(key, elements));
-          } else if (value instanceof Map || value instanceof List) {
-            throw new ConfigException(key + " must be a single value");
-          } else if (section && value != null) {
-            throw new ConfigException(key + " must be a section with keys of its own");
-          } else if (value != null) {
-            values.put(key, value.toString());
-          }
-        });
-  }
-
-  private boolean isList(String key) {
-    Setting setting = schema.get(key);
-    return setting != null && setting.isList();
-  }
-
-  /** Rejects nested values: through a YAML alias, a list can even contain itself. */
-  private static String elements(String key, List<?> elements) {
-    return elements.stream()
-        .map(
-            element -> {
-              if (element == null || element instanceof Map || element instanceof List) {
-                throw new ConfigException(key + " must be a list of single values");
-              }
-              return element.toString();
-            })
-        .collect(Collectors.joining(","));
-  }
-
-  private void override(String key, String text) {
-    if (!key.endsWith(".*")) {
-      values.put(key, text);
-      return;
-    }
-    String prefix = key.substring(0, key.length() - 1);
-    values.keySet().removeIf(present -> present.startsWith(prefix));
-    for (String pair : text.split(",", -1)) {
-      int equals = pair.indexOf('=');
-      if (equals < 1) {
-        throw new ConfigException(variable(key) + " must be name=value,name=value");
-      }
-      values.put(prefix + pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
-    }
-  }
-
-  private static String variable(String key) {
-    return ENVIRONMENT_PREFIX + key.replace(".*", "").replace('.', '_').toUpperCase(Locale.ROOT);
-  }
-
-  private String nearest(String key) {
-    Stream<String> sections =
-        schema.keySet().stream()
-            .filter(known -> known.indexOf('.') > 0)
-            .map(known -> known.substring(0, known.indexOf('.')));
-    return Spelling.nearest(key, Stream.concat(schema.keySet().stream(), sections));
   }
 }

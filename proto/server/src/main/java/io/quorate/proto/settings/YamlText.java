@@ -12,10 +12,16 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
@@ -35,9 +41,44 @@ public final class YamlText {
   public static @Nullable Object parse(String text) {
     try {
       return yaml().load(text);
+    } catch (MarkedYAMLException e) {
+      // The library's own message quotes the line, which may have a secret.
+      String context =
+          e.getContextMark() == null ? "" : ", " + e.getContext() + at(e.getContextMark());
+      throw new ConfigException(
+          "is not YAML: " + e.getProblem() + at(e.getProblemMark()) + context, e);
     } catch (RuntimeException e) {
       throw new ConfigException("is not YAML: " + e.getMessage(), e);
     }
+  }
+
+  private static String at(@Nullable Mark mark) {
+    return mark == null
+        ? ""
+        : " at line %s, column %s".formatted(mark.getLine() + 1, mark.getColumn() + 1);
+  }
+
+  /** The number of the line in which a valid document has a dotted key. */
+  static Optional<Integer> lineOf(String key, String text) {
+    return lineOf(key, yaml().compose(new StringReader(text)));
+  }
+
+  private static Optional<Integer> lineOf(String key, @Nullable Node parent) {
+    if (parent instanceof MappingNode mapping) {
+      for (NodeTuple entry : mapping.getValue()) {
+        if (entry.getKeyNode() instanceof ScalarNode name
+            && (key + ".").startsWith(name.getValue() + ".")) {
+          Optional<Integer> line =
+              key.equals(name.getValue())
+                  ? Optional.of(name.getStartMark().getLine() + 1)
+                  : lineOf(key.substring(name.getValue().length() + 1), entry.getValueNode());
+          if (line.isPresent()) {
+            return line;
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Formats a tree of maps, lists, strings and integers in block style. */

@@ -50,7 +50,7 @@ public final class Archiver {
   private static final long LEAST_INTERVAL_MS = 1_000;
 
   private final BackupStore store;
-  private final long intervalMs;
+  private final LongSupplier intervalMs;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier stopping;
   private final LongSupplier wallClockMs;
@@ -62,6 +62,7 @@ public final class Archiver {
   private final class LedGroup {
     final Group group;
     final String storeId;
+    final int storeGeneration = store.generation();
     final long firstRevision;
     final ArchiveWriter writer;
     volatile boolean isBusy;
@@ -72,7 +73,7 @@ public final class Archiver {
     volatile long archivedNanos = System.nanoTime();
 
     // Confined to the thread that calls tick. The first attempt is due at once.
-    long startedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(intervalMs);
+    long startedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(intervalMs());
 
     LedGroup(Group group, ClusterRecord cluster, long nowMs) {
       this.group = group;
@@ -118,7 +119,7 @@ public final class Archiver {
    */
   public Archiver(
       BackupStore store,
-      long intervalMs,
+      LongSupplier intervalMs,
       BackgroundThrottle throttle,
       BooleanSupplier stopping,
       LongSupplier wallClockMs) {
@@ -131,19 +132,26 @@ public final class Archiver {
 
   /** The time between two files of a group; 0 if this node does not archive. */
   public long intervalMs() {
-    return intervalMs;
+    return intervalMs.getAsLong();
   }
 
   /** Archives the changes of a local group, if this node leads it and that is due. */
   public void tick(Group group, CatalogView view) {
     String groupId = group.groupId();
     LedGroup known = led.get(groupId);
-    boolean leads = intervalMs > 0 && group.replica().isLeader();
+    boolean leads = intervalMs() > 0 && group.replica().isLeader();
     String storeId = view.getCluster().getBackupStore().getStoreId();
-    if (known != null && (!leads || known.group != group || !known.storeId.equals(storeId))) {
+    // A copy of the store has its id, but may lack the newest segments.
+    if (known != null
+        && (!leads
+            || known.group != group
+            || !known.storeId.equals(storeId)
+            || known.storeGeneration != store.generation())) {
       remove(groupId);
     }
-    if (intervalMs > 0 && !led.containsKey(groupId)) {
+    if (intervalMs() == 0) {
+      group.historyHolds().release(Holder.ARCHIVE);
+    } else if (!led.containsKey(groupId)) {
       // A replica that is elected must not compact what the previous leader has not archived.
       group.historyHolds().keep(Holder.ARCHIVE, group.machine().position().compactRevision());
     }
@@ -153,7 +161,7 @@ public final class Archiver {
     long nowMs = wallClockMs.getAsLong();
     LedGroup current =
         led.computeIfAbsent(groupId, unused -> new LedGroup(group, view.getCluster(), nowMs));
-    if (current.lagMs() > intervalMs + LONGEST_LAG_MS
+    if (current.lagMs() > intervalMs() + LONGEST_LAG_MS
         || current.backlog() > LONGEST_LAG_REVISIONS) {
       group.historyHolds().release(Holder.ARCHIVE);
     }
@@ -162,7 +170,7 @@ public final class Archiver {
             || current.writer.archived().isEmpty()
             || view.getJobsList().stream().anyMatch(Archiver::waitsForArchive)
             || MoveJob.removalOf(groupId, view).isPresent();
-    long waitMs = isUrgent ? Math.min(intervalMs, LEAST_INTERVAL_MS) : intervalMs;
+    long waitMs = isUrgent ? Math.min(intervalMs(), LEAST_INTERVAL_MS) : intervalMs();
     if (millisSince(current.startedNanos) >= waitMs && !current.isBusy) {
       current.isBusy = true;
       current.writer.alsoPrune(
@@ -223,7 +231,7 @@ public final class Archiver {
   /** Whether a group that this node leads may have changes to archive. */
   public boolean isBehind(String groupId) {
     LedGroup current = led.get(groupId);
-    return intervalMs > 0
+    return intervalMs() > 0
         && (current == null || current.writer.archived().isEmpty() || current.backlog() > 0);
   }
 

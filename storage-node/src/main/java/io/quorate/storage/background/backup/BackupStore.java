@@ -19,6 +19,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
@@ -42,8 +43,10 @@ public final class BackupStore implements StoredBackups {
   /** About the heap of one tenant, part or history in a manifest. */
   private static final int ITEM_BYTES = 256;
 
-  private final @Nullable BackupFiles files;
-  private final Encryption encryption;
+  /** What a reload can replace. */
+  private record Backend(@Nullable BackupFiles files, Encryption encryption, int generation) {}
+
+  private volatile Backend backend;
 
   /** The id that the store's marker must have; empty while the cluster has adopted no store. */
   private volatile String expectedId = "";
@@ -58,32 +61,50 @@ public final class BackupStore implements StoredBackups {
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
-    this(
-        config
-            .directory()
-            .<BackupFiles>map(DirectoryFiles::new)
-            .or(() -> config.bucket().map(S3Files::new))
-            .orElse(null),
-        config.keys());
+    this(filesOf(config), config.keys());
   }
 
   BackupStore(@Nullable BackupFiles files, MasterKeySource keys) {
-    this.files = files;
-    this.encryption = new Encryption(keys);
+    this.backend = new Backend(files, new Encryption(keys), 0);
+  }
+
+  private static @Nullable BackupFiles filesOf(BackupConfig config) {
+    return config
+        .directory()
+        .<BackupFiles>map(DirectoryFiles::new)
+        .or(() -> config.bucket().map(S3Files::new))
+        .orElse(null);
+  }
+
+  /** Changes to another directory or bucket. Running work sees that like a change of a mount. */
+  synchronized void moveTo(BackupConfig config) {
+    backend = new Backend(filesOf(config), new Encryption(config.keys()), generation() + 1);
+    listed.invalidateAll();
+  }
+
+  synchronized void useKeys(MasterKeySource keys) {
+    backend = new Backend(backend.files(), new Encryption(keys), generation());
+  }
+
+  /** How often the directory or bucket has changed since the start. */
+  public int generation() {
+    return backend.generation();
   }
 
   BackupFiles files() {
+    BackupFiles files = backend.files();
     if (files == null) {
       throw ErrorCode.BACKUP_STORE_MISSING.error(
           "the nodes have no backup store: set backup.directory, to a directory that all nodes"
-              + " share, or backup.s3.bucket in the configuration of every node, and restart them");
+              + " share, or backup.s3.bucket in the configuration of every node, and run"
+              + " quorate cluster reload");
     }
     return files;
   }
 
   /** The configured directory or bucket; empty if there is none. */
   public String location() {
-    return files == null ? "" : files.toString();
+    return Objects.toString(backend.files(), "");
   }
 
   /** Sets the id that the cluster has recorded for its store. */
@@ -127,7 +148,8 @@ public final class BackupStore implements StoredBackups {
 
   /** Creates a file in any directory of the store. */
   BackupFile createFile(String directory, String name) throws IOException {
-    return new BackupFile(files().create(directory, name), encryption, directory + "/" + name);
+    return new BackupFile(
+        files().create(directory, name), backend.encryption(), directory + "/" + name);
   }
 
   /**
@@ -256,7 +278,7 @@ public final class BackupStore implements StoredBackups {
   }
 
   private SeekableByteChannel decrypt(String directory, String name) throws IOException {
-    return encryption.decrypt(files().open(directory, name), directory + "/" + name);
+    return backend.encryption().decrypt(files().open(directory, name), directory + "/" + name);
   }
 
   /** The time at which the group was at a part's revision. */

@@ -54,7 +54,8 @@ record StoreMarker(BackupFiles files) {
     }
   }
 
-  private Optional<String> read() throws IOException {
+  /** The store's id; empty if the store exists, but has no intact marker. */
+  Optional<String> read() throws IOException {
     try (InputStream in = Channels.newInputStream(files.open(DIRECTORY, NAME))) {
       Matcher content =
           CONTENT.matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII));

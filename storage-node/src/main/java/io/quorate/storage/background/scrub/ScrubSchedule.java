@@ -1,5 +1,7 @@
 package io.quorate.storage.background.scrub;
 
+import java.util.function.LongSupplier;
+
 /**
  * When one replica is scrubbed: soon after it was opened with existing files, then at an interval,
  * and whenever an operator requests it. Times are monotonic milliseconds. Not thread-safe.
@@ -13,14 +15,15 @@ final class ScrubSchedule {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  private final long intervalMs;
-  private long dueMs = NEVER;
+  private final LongSupplier intervalMs;
+  private long waitsSinceMs = NEVER;
+  private long longestWaitMs;
   private boolean isRequested;
 
   /**
    * @param intervalMs 0: only on request
    */
-  ScrubSchedule(long intervalMs) {
+  ScrubSchedule(LongSupplier intervalMs) {
     this.intervalMs = intervalMs;
   }
 
@@ -28,7 +31,7 @@ final class ScrubSchedule {
    * @param isNew whether the replica has no files from earlier
    */
   void opened(long nowMs, boolean isNew) {
-    dueIn(nowMs, isNew ? intervalMs : Math.min(intervalMs, AFTER_OPENING_MS));
+    beginWait(nowMs, isNew ? NEVER : AFTER_OPENING_MS);
   }
 
   void request() {
@@ -36,7 +39,8 @@ final class ScrubSchedule {
   }
 
   boolean isDue(long nowMs) {
-    return isRequested || nowMs >= dueMs;
+    long waitMs = Math.min(intervalMs.getAsLong(), longestWaitMs);
+    return isRequested || (waitMs > 0 && nowMs - waitMs >= waitsSinceMs);
   }
 
   /** Whether a scrub may begin. Only a requested or an overdue one begins beside a restore. */
@@ -47,15 +51,16 @@ final class ScrubSchedule {
   /** A request that arrives from now on needs a further scrub. */
   void begun(long nowMs) {
     isRequested = false;
-    dueIn(nowMs, intervalMs);
+    beginWait(nowMs, NEVER);
   }
 
   /** The interval is a pause, so a scrub that outlasts it does not run all the time. */
   void ended(long nowMs) {
-    dueIn(nowMs, intervalMs);
+    beginWait(nowMs, NEVER);
   }
 
-  private void dueIn(long nowMs, long delayMs) {
-    dueMs = intervalMs == 0 ? NEVER : nowMs + delayMs;
+  private void beginWait(long nowMs, long atMostMs) {
+    waitsSinceMs = nowMs;
+    longestWaitMs = atMostMs;
   }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ public final class Scrubber implements AutoCloseable {
   private final PeerScrubs peers;
   private final BackgroundThrottle throttle;
   private final DamageCounts damage;
-  private final long intervalMs;
+  private final LongSupplier intervalMs;
   private final BooleanSupplier isRestoring;
   private final AtomicLong bytesRead = new AtomicLong();
   private final ScheduledExecutorService thread =
@@ -72,7 +73,7 @@ public final class Scrubber implements AutoCloseable {
       PeerScrubs peers,
       BackgroundThrottle throttle,
       DamageCounts damage,
-      long intervalMs,
+      LongSupplier intervalMs,
       BooleanSupplier isRestoring) {
     this.replicas = replicas;
     this.log = log;

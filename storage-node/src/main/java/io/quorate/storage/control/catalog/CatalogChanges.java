@@ -31,7 +31,7 @@ final class CatalogChanges {
   private static final int MAX_PENDING = 1_000;
   private static final int MAX_ATTEMPTS = 5;
 
-  private final Administration administration;
+  private final Supplier<Administration> administration;
   private final Supplier<CatalogContent> recent;
   private final AtomicInteger pending = new AtomicInteger();
 
@@ -39,7 +39,7 @@ final class CatalogChanges {
   private final AtomicReference<CompletionStage<?>> last =
       new AtomicReference<>(CompletableFuture.completedStage(true));
 
-  CatalogChanges(Administration administration, Supplier<CatalogContent> recent) {
+  CatalogChanges(Supplier<Administration> administration, Supplier<CatalogContent> recent) {
     this.recent = recent;
     this.administration = administration;
   }
@@ -109,7 +109,8 @@ final class CatalogChanges {
   }
 
   private Decision decide(Group meta, OwnKeys keys, CatalogChange request) {
-    return administration.decide(
-        new StoredCatalog(keys, recent.get()), request, meta.clock().clusterTime());
+    return administration
+        .get()
+        .decide(new StoredCatalog(keys, recent.get()), request, meta.clock().clusterTime());
   }
 }

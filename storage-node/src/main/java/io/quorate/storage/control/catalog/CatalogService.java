@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * {@code quorate.internal.v1.Catalog}. Any node that knows the catalog serves watches; only the
@@ -66,7 +67,7 @@ public final class CatalogService implements Service {
   /** The service of one node. */
   private volatile BiConsumer<CatalogChange, CatalogChanged> committed = (change, response) -> {};
 
-  public CatalogService(CatalogFeed feed, Groups groups, Administration administration) {
+  public CatalogService(CatalogFeed feed, Groups groups, Supplier<Administration> administration) {
     this.feed = feed;
     this.groups = groups;
     this.watchers = new CatalogWatchers(feed);

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ public final class ClusterObserver {
 
   private final StatusPoll poll;
   private final ClusterClock clock;
-  private final Map<String, Long> ownSettings;
+  private final Supplier<Map<String, Long>> ownSettings;
   private @Nullable CompletableFuture<Map<String, NodeAnswer>> round;
   private ObservationHistory history = new ObservationHistory();
   private long term;
@@ -44,7 +45,8 @@ public final class ClusterObserver {
   /**
    * @param ownSettings the autopilot's settings in this node's configuration
    */
-  public ClusterObserver(PeerCalls peers, ClusterClock clock, Map<String, Long> ownSettings) {
+  public ClusterObserver(
+      PeerCalls peers, ClusterClock clock, Supplier<Map<String, Long>> ownSettings) {
     this.ownSettings = ownSettings;
     this.clock = clock;
     StatusRequest request = StatusRequest.getDefaultInstance();
@@ -85,7 +87,7 @@ public final class ClusterObserver {
     ObservedCluster seen =
         NodeReports.observed(
             new ClusterObservation(Instant.ofEpochMilli(clock.nowMs()), view, answers),
-            ownSettings);
+            ownSettings.get());
     latest = Optional.of(new Timed(history.add(view, seen, nowMs), sentAtMs));
     return true;
   }

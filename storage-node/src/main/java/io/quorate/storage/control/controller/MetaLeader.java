@@ -39,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,7 @@ public final class MetaLeader {
   private static final long TENANT_CHECK_MS = 1_000;
   private static final String RECORD_NODES = "record the nodes";
 
-  private final NodeConfig config;
+  private final Supplier<NodeConfig> config;
   private final PeerIdentities peers;
   private final Function<String, HostPort> initialAddress;
   private final Replicas replicas;
@@ -80,7 +81,7 @@ public final class MetaLeader {
    * @param states the reports that nodes send while this one leads
    */
   public MetaLeader(
-      NodeConfig config,
+      Supplier<NodeConfig> config,
       ClusterClock clock,
       MetaRecovery recovery,
       NodeStates states,
@@ -100,7 +101,7 @@ public final class MetaLeader {
     this.expiringKeys = expiringKeys;
     this.tasks = jobs.tasks();
     this.recovery = recovery;
-    this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
+    this.signingKeys = new SigningKeyRotator(catalogService, config.get().cluster().masterKeys());
     this.config = config;
     this.clock = clock;
     this.peers = peers;
@@ -185,7 +186,7 @@ public final class MetaLeader {
         observer.current().orElse(ObservedCluster.getDefaultInstance()),
         moves.readyToHandOver(),
         () -> moves.isRepairPending(view),
-        config.raft().historyMs(),
+        config.get().raft().historyMs(),
         nowMs,
         MonotonicClock.nowMs());
   }
@@ -258,7 +259,10 @@ public final class MetaLeader {
             .or(
                 () ->
                     ScheduledBackups.next(
-                        catalog.tenants(), context, config.controller().parallelBackups(), tasks));
+                        catalog.tenants(),
+                        context,
+                        config.get().controller().parallelBackups(),
+                        tasks));
     checkedJobs = catalog.view().getJobsCount();
     nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
     return next;
@@ -285,23 +289,23 @@ public final class MetaLeader {
   private BootstrapPlan bootstrapPlan(long nowMs) {
     Map<String, String> seen = peers.firstSeen();
     List<NodeRecord> nodes = new ArrayList<>();
-    for (String nodeId : config.initialNodes()) {
-      boolean self = nodeId.equals(config.node().id());
+    for (String nodeId : config.get().initialNodes()) {
+      boolean self = nodeId.equals(config.get().node().id());
       nodes.add(
           NodeRecord.newBuilder()
               .setNodeId(nodeId)
               .setAddress(initialAddress.apply(nodeId).toString())
               .setIncarnation(seen.getOrDefault(nodeId, ""))
-              .setMetricsAddress(self ? config.node().metricsListen().toString() : "")
+              .setMetricsAddress(self ? config.get().node().metricsListen().toString() : "")
               .build());
     }
     return new BootstrapPlan(
         ClusterIds.random(),
-        config.cluster().name(),
+        config.get().cluster().name(),
         nodes,
-        config.metaMembers(),
-        config.bootstrap(),
-        SigningKeys.generate(nowMs, config.cluster().masterKeys().keys()),
+        config.get().metaMembers(),
+        config.get().bootstrap(),
+        SigningKeys.generate(nowMs, config.get().cluster().masterKeys().keys()),
         nowMs);
   }
 }

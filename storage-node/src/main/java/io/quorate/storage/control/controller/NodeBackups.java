@@ -38,6 +38,7 @@ import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A node's part in backups and reverts, as the rest of the node uses it: the steps of jobs, the
@@ -67,7 +68,7 @@ public final class NodeBackups {
    * @param restores limits restores and reverts, which have no rate setting of their own
    */
   public NodeBackups(
-      NodeConfig config,
+      Supplier<NodeConfig> config,
       CopyOrigin origin,
       ClusterClock clock,
       CatalogFeed feed,
@@ -82,15 +83,17 @@ public final class NodeBackups {
       BackgroundThrottle restores,
       UsageLedger usage,
       BooleanSupplier stopping) {
-    String nodeId = config.node().id();
+    String nodeId = config.get().node().id();
     this.origin = origin;
     this.clock = clock;
-    this.gossip = new OriginGossip(nodeId, config.node().advertise().toString(), origin, peers);
+    this.gossip =
+        new OriginGossip(nodeId, config.get().node().advertise().toString(), origin, peers);
     this.feed = feed;
     this.groups = groups;
-    this.store = new BackupStore(config.backup());
+    this.store = new BackupStore(config.get().backup());
     this.archiver =
-        new Archiver(store, config.backup().archiveMs(), throttle, stopping, clock::nowMs);
+        new Archiver(
+            store, () -> config.get().backup().archiveMs(), throttle, stopping, clock::nowMs);
     this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
     RestoreStart restoreStart = new RestoreStart(store, catalog, archiver, recordCutSoon);
     this.previews = new RestorePreviews(nodeId, restoreStart, groups, feed, pageCalls, restores);
@@ -104,7 +107,7 @@ public final class NodeBackups {
             origin::beganAtMs,
             restoreStart);
     this.steps = new BackupSteps(copier, stopping, System::nanoTime);
-    RevertHolds revertHolds = new RevertHolds(config.raft().historyMs());
+    RevertHolds revertHolds = new RevertHolds(() -> config.get().raft().historyMs());
     this.history = new JobHistory(new BackupHolds(), revertHolds);
     this.reverts =
         new RevertSteps(
@@ -116,7 +119,8 @@ public final class NodeBackups {
             stopping);
     var unused =
         feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
-    catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor, archiver.intervalMs() > 0));
+    catalog.prepareBy(
+        new BackupPreparation(feed, cuts, store, monitor, () -> archiver.intervalMs() > 0));
   }
 
   public BackupStore store() {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +31,7 @@ public final class JobRunner {
   private static final String ADVANCE = "advance";
   private static final String EXPIRE = "enforce the deadline of";
 
-  private final long deadlineMs;
+  private final LongSupplier deadlineMs;
   private final TaskBackoff tasks;
   private volatile Map<Long, Progress> progress = Map.of();
 
@@ -40,11 +41,11 @@ public final class JobRunner {
   /**
    * @param deadlineMs how long a job may make no progress
    */
-  public JobRunner(long deadlineMs) {
+  public JobRunner(LongSupplier deadlineMs) {
     this(deadlineMs, new TaskBackoff(MonotonicClock::nowMs));
   }
 
-  JobRunner(long deadlineMs, TaskBackoff tasks) {
+  JobRunner(LongSupplier deadlineMs, TaskBackoff tasks) {
     this.deadlineMs = deadlineMs;
     this.tasks = tasks;
   }
@@ -132,8 +133,8 @@ public final class JobRunner {
       return Optional.of(fixed.error())
           .filter(error -> Math.max(nowMs - fixed.sinceMs(), stalledMs) > fixed.periodMs());
     }
-    return stalledMs > deadlineMs
-        ? Optional.of("the job has made no progress for " + TimeSpan.words(deadlineMs))
+    return stalledMs > deadlineMs.getAsLong()
+        ? Optional.of("the job has made no progress for " + TimeSpan.words(deadlineMs.getAsLong()))
         : Optional.empty();
   }
 
@@ -147,7 +148,7 @@ public final class JobRunner {
   }
 
   private List<Finding> stalled() {
-    long warningMs = Math.min(STALLED_MS, deadlineMs / 2);
+    long warningMs = Math.min(STALLED_MS, deadlineMs.getAsLong() / 2);
     return progress.values().stream()
         .filter(last -> last.stalledMs() > warningMs)
         .limit(MAX_FINDINGS)

@@ -2,6 +2,7 @@ package io.quorate.storage.data.group;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 
 /**
  * Retention of history by age.
@@ -14,13 +15,12 @@ final class CompactionWindow {
   private static final int SAMPLES = 60;
   private static final long WIDEST_SPACING_MS = 60_000;
 
-  private final long windowMs;
-  private final long spacingMs;
+  private final LongSupplier windowMs;
+
   private final ConcurrentSkipListMap<Long, Long> revisionByMs = new ConcurrentSkipListMap<>();
 
-  CompactionWindow(long windowMs) {
+  CompactionWindow(LongSupplier windowMs) {
     this.windowMs = windowMs;
-    this.spacingMs = Math.min(windowMs / SAMPLES, WIDEST_SPACING_MS);
   }
 
   /**
@@ -29,12 +29,13 @@ final class CompactionWindow {
    * @param nowMs monotonic time: a clock jump must not expire the history
    */
   void sample(long nowMs, long revision) {
+    long spacingMs = Math.min(windowMs.getAsLong() / SAMPLES, WIDEST_SPACING_MS);
     Map.Entry<Long, Long> last = revisionByMs.lastEntry();
     if (last == null || nowMs - last.getKey() >= spacingMs) {
       revisionByMs.put(nowMs, revision);
     }
     // The oldest sample that matters is the newest one outside the window.
-    Long oldest = revisionByMs.floorKey(nowMs - windowMs);
+    Long oldest = revisionByMs.floorKey(nowMs - windowMs.getAsLong());
     if (oldest != null) {
       revisionByMs.headMap(oldest).clear();
     }
@@ -42,7 +43,7 @@ final class CompactionWindow {
 
   /** The revision up to which history may be compacted, 0 for none. */
   long compactRevision(long nowMs) {
-    return presentAt(nowMs - windowMs);
+    return presentAt(nowMs - windowMs.getAsLong());
   }
 
   /** The revision that was current at a time, or an earlier one; 0 when unknown. */

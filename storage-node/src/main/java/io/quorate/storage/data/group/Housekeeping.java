@@ -84,7 +84,7 @@ public final class Housekeeping implements AutoCloseable {
 
   private final Group group;
   private final Host host;
-  private final Settings settings;
+  private final Supplier<Settings> settings;
   private final IntToLongFunction tenantWindowMs;
   private final LongSupplier monotonicMs;
   private final CompactionWindow window;
@@ -106,7 +106,7 @@ public final class Housekeeping implements AutoCloseable {
    */
   public Housekeeping(
       Group group,
-      Settings settings,
+      Supplier<Settings> settings,
       Host host,
       IntToLongFunction tenantWindowMs,
       LongSupplier monotonicMs) {
@@ -115,7 +115,7 @@ public final class Housekeeping implements AutoCloseable {
     this.settings = settings;
     this.tenantWindowMs = tenantWindowMs;
     this.monotonicMs = monotonicMs;
-    this.window = new CompactionWindow(settings.windowMs());
+    this.window = new CompactionWindow(() -> settings.get().windowMs());
     this.wallOffsetMs = group.clock().wallMs() - monotonicMs.getAsLong();
     this.ledSinceMs = monotonicMs.getAsLong();
     group.limitHistory(this::oldestReadable);
@@ -133,7 +133,7 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   public synchronized void start(ScheduledExecutorService scheduler) {
-    repeat(scheduler, "housekeeping", this::tick, settings.intervalMs());
+    repeat(scheduler, "housekeeping", this::tick, settings.get().intervalMs());
     repeat(scheduler, "ending long waits", group::endLongWaits, WAITS_EVERY_MS);
   }
 
@@ -163,7 +163,7 @@ public final class Housekeeping implements AutoCloseable {
     if (!proposes) {
       return;
     }
-    if (!hasCheckpointed || nowMs - lastCheckpointMs >= settings.checkpointEveryMs()) {
+    if (!hasCheckpointed || nowMs - lastCheckpointMs >= settings.get().checkpointEveryMs()) {
       checkpoint(nowMs, position);
     }
   }
@@ -185,7 +185,8 @@ public final class Housekeeping implements AutoCloseable {
       HistoryShares shares = new HistoryShares(view.historyUsage(), view.compactRevisions());
       long limitBytes =
           Math.min(
-              settings.windowBytes(), host.budget().limitOf(group.groupId(), shares.totalBytes()));
+              settings.get().windowBytes(),
+              host.budget().limitOf(group.groupId(), shares.totalBytes()));
       host.reports().accept(HistoryReport.of(view, shares, limitBytes));
       List<HistoryHold> holds =
           group
@@ -208,7 +209,7 @@ public final class Housekeeping implements AutoCloseable {
     // counts.
     Optional<Boolean> isByTenant = host.catalog().get().map(FormatLevel.LARGE_DATA::isActiveIn);
     if (!isByTenant.orElse(true)) {
-      long byCount = view.position().revision() - settings.windowRevisions();
+      long byCount = view.position().revision() - settings.get().windowRevisions();
       revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
     }
     revision = HistoryHold.limit(holds, Math.min(revision, maxRevision));
@@ -232,7 +233,7 @@ public final class Housekeeping implements AutoCloseable {
     long wallMs = group.clock().wallMs();
     long startMs =
         Math.min(group.clock().clusterTime().earliestMs(), nowMs + wallOffsetMs)
-            - settings.windowMs();
+            - settings.get().windowMs();
     return new Timeline(view).at(startMs, wallMs).map(Timeline.Point::revision).orElse(0L);
   }
 

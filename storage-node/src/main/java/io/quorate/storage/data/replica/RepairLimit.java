@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Limits the automatic repairs of each group's replica on this node within any 24 hours, so that a
@@ -13,18 +14,18 @@ import java.util.concurrent.TimeUnit;
 final class RepairLimit {
   private static final long WINDOW_MS = TimeUnit.DAYS.toMillis(1);
 
-  private final int perDay;
+  private final IntSupplier perDay;
   private final Map<String, Deque<Long>> repairs = new HashMap<>();
 
   /**
    * @param perDay 0: no automatic repairs
    */
-  RepairLimit(int perDay) {
+  RepairLimit(IntSupplier perDay) {
     this.perDay = perDay;
   }
 
   synchronized boolean allows(String groupId, long nowMs) {
-    return recent(groupId, nowMs).size() < perDay;
+    return recent(groupId, nowMs).size() < perDay.getAsInt();
   }
 
   synchronized void repaired(String groupId, long nowMs) {

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,7 +38,8 @@ public final class Replicas implements Groups, AutoCloseable {
   /**
    * @param repairsPerDay the limit of automatic repairs for each replica
    */
-  public Replicas(String nodeId, ReplicaFactory factory, int repairsPerDay, DamageCounts damage) {
+  public Replicas(
+      String nodeId, ReplicaFactory factory, IntSupplier repairsPerDay, DamageCounts damage) {
     this.repairs = new RepairLimit(repairsPerDay);
     this.diagnosis = new FailureDiagnosis(nodeId, repairs, damage);
     this.factory = factory;

@@ -4,6 +4,7 @@ import io.quorate.storage.data.raft.RaftReplica;
 import io.quorate.storage.platform.config.NodeConfig;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,18 +18,18 @@ public final class SnapshotSchedule {
   /** Delay before a failed snapshot is retried. */
   private static final long RETRY_MS = 60_000;
 
-  private final NodeConfig.Raft config;
+  private final Supplier<NodeConfig.Raft> config;
   private final Map<String, LastSnapshot> groups = new HashMap<>();
 
   /** A replica's newest snapshot index, when it was first seen, and when the last attempt began. */
   private record LastSnapshot(long index, long sinceMs, long attemptedMs) {}
 
-  public SnapshotSchedule(NodeConfig.Raft config) {
+  public SnapshotSchedule(Supplier<NodeConfig.Raft> config) {
     this.config = config;
   }
 
   public void tick(RaftReplica replica, long nowMs) {
-    if (config.snapshotEntries() == 0 && config.snapshotIntervalMs() == 0) {
+    if (config.get().snapshotEntries() == 0 && config.get().snapshotIntervalMs() == 0) {
       return;
     }
     RaftReplica.Status status = replica.status();
@@ -59,8 +60,9 @@ public final class SnapshotSchedule {
     long entries = appliedIndex - snapshotIndex;
     boolean isDue =
         nowMs - last.attemptedMs >= RETRY_MS
-            && (isReached(entries, config.snapshotEntries())
-                || (entries > 0 && isReached(nowMs - last.sinceMs, config.snapshotIntervalMs())));
+            && (isReached(entries, config.get().snapshotEntries())
+                || (entries > 0
+                    && isReached(nowMs - last.sinceMs, config.get().snapshotIntervalMs())));
     groups.put(groupId, isDue ? new LastSnapshot(last.index, last.sinceMs, nowMs) : last);
     return isDue;
   }

@@ -60,4 +60,12 @@ public record BackupConfig(
       throw new ConfigException("set either backup.directory or backup.s3.bucket");
     }
   }
+
+  public boolean hasSameStoreAs(BackupConfig other) {
+    return directory.equals(other.directory) && bucket.equals(other.bucket);
+  }
+
+  BackupConfig withKeys(MasterKeySource other) {
+    return new BackupConfig(directory, bucket, other, archiveMs, ownerRestores, bytesPerSecond);
+  }
 }

@@ -4,6 +4,7 @@ import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.NodeSource;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.settings.Reloadable;
 import io.quorate.proto.settings.Secret;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.platform.memory.MemoryBudget;
@@ -41,7 +42,8 @@ public record NodeConfig(
     BackupConfig backup,
     Integrity integrity,
     Controller controller,
-    Map<String, String> settings) {
+    Map<String, String> settings)
+    implements Reloadable<NodeConfig> {
 
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
@@ -184,6 +186,46 @@ public record NodeConfig(
       requireLoopback("node.listen", node.listen());
       requireLoopback("node.metrics_listen", node.metricsListen());
     }
+  }
+
+  @Override
+  public NodeConfig reloadedFrom(NodeConfig next, Map<String, String> shown) {
+    // Without a key of their own, backups use the master key, which only a restart replaces.
+    boolean usesMasterKeys = next.backup.keys().equals(next.cluster.masterKeys());
+    return new NodeConfig(
+        cluster,
+        new Node(
+            node.id,
+            node.dataDir,
+            node.storeDir,
+            node.listen,
+            node.advertise,
+            node.metricsListen,
+            node.eventLoops,
+            node.zone,
+            node.memoryBudgetBytes,
+            next.node.slowWriteMs),
+        peers,
+        founders,
+        join,
+        bootstrap,
+        new Raft(
+            raft.electionTimeoutMs,
+            raft.snapshotLogBytes,
+            next.raft.historyMs,
+            next.raft.historyBytes,
+            next.raft.snapshotEntries,
+            next.raft.snapshotIntervalMs),
+        tls,
+        plaintext,
+        usesMasterKeys ? next.backup.withKeys(cluster.masterKeys()) : next.backup,
+        new Integrity(
+            next.integrity.scrubIntervalMs,
+            next.integrity.scrubBytesPerSecond,
+            next.integrity.repairsPerDay,
+            integrity.erasureDeadlineMs),
+        next.controller,
+        shown);
   }
 
   /**

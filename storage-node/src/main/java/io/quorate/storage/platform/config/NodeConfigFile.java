@@ -4,6 +4,7 @@ import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.DiscoverySettings;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.Secret;
 import io.quorate.proto.settings.Setting;
 import io.quorate.proto.settings.Settings;
@@ -81,70 +82,93 @@ public final class NodeConfigFile {
                   "Log growth that triggers a snapshot. After a larger snapshot, the log"
                       + " may grow by that snapshot's size, up to 8 times this value"),
           Setting.number("raft.snapshot_entries", 0, 0, 1L << 40)
-              .means("New log entries that trigger a snapshot; 0: no limit"),
+              .means("New log entries that trigger a snapshot; 0: no limit")
+              .reloadable(),
           Setting.number("raft.snapshot_interval_ms", 0, 0, 365L * 24 * 3_600 * 1_000)
               .means(
-                  "Age of the last snapshot that triggers a new one, if there are new entries; 0: no limit"),
+                  "Age of the last snapshot that triggers a new one, if there are new entries; 0: no limit")
+              .reloadable(),
           Setting.number("raft.history_ms", 600_000, 1_000, 7L * 24 * 3_600 * 1_000)
-              .means("How long old versions of keys can be read"),
+              .means("How long old versions of keys can be read")
+              .reloadable(),
           Setting.number("raft.history_bytes", 2L << 30, 64L << 20, 1L << 40)
               .means(
                   "Space for a group's old versions; beyond it the tenant with the most loses its o"
-                      + "ldest. All groups of a node together use at most a quarter of its disk"),
+                      + "ldest. All groups of a node together use at most a quarter of its disk")
+              .reloadable(),
           Setting.number("scrub.interval_ms", 24L * 3_600 * 1_000, 0, 365L * 24 * 3_600 * 1_000)
-              .means("Pause between two scrubs of a replica's files; 0: only on request"),
+              .means("Pause between two scrubs of a replica's files; 0: only on request")
+              .reloadable(),
           Setting.number("scrub.bytes_per_second", 32L << 20, 0, 1L << 40)
-              .means("Rate limit of a node's scrubs; 0: no limit"),
+              .means("Rate limit of a node's scrubs; 0: no limit")
+              .reloadable(),
           Setting.number("repair.max_per_day", 3, 0, 10_000)
-              .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none"),
+              .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none")
+              .reloadable(),
           Setting.number("erasure.deadline_ms", 86_400_000, 10_000, 86_400_000)
               .means(
                   "Time within which purged values and tenants leave the files; the same in all nodes"),
           Setting.number("jobs.deadline_ms", 86_400_000, 10_000, 2_592_000_000L)
-              .means("How long a job can make no progress before it fails"),
+              .means("How long a job can make no progress before it fails")
+              .reloadable(),
           Setting.number("autopilot.replace_after_ms", 900_000, 10_000, 604_800_000)
-              .means("How long a replica must be down before the autopilot replaces it"),
+              .means("How long a replica must be down before the autopilot replaces it")
+              .reloadable(),
           Setting.number("autopilot.balance_after_ms", 300_000, 1_000, 604_800_000)
-              .means("How long nodes and members must be unchanged before the autopilot balances"),
+              .means("How long nodes and members must be unchanged before the autopilot balances")
+              .reloadable(),
           Setting.number("autopilot.group_bytes", 512L << 20, 1 << 20, 1L << 40)
               .means(
-                  "Size of a group's keys and values above which the autopilot moves shards away"),
+                  "Size of a group's keys and values above which the autopilot moves shards away")
+              .reloadable(),
           Setting.number("autopilot.group_operations_per_second", 10_000, 10, 1_000_000_000)
               .means(
-                  "Reads and writes of a group, weighted by their work, above which the autopilot moves shards away"),
+                  "Reads and writes of a group, weighted by their work, above which the autopilot moves shards away")
+              .reloadable(),
           Setting.number("log.slow_write_ms", 250, 0, 600_000)
               .means(
-                  "Writes and syncs that take longer are logged, and the writes counted; 0: none"),
+                  "Writes and syncs that take longer are logged, and the writes counted; 0: none")
+              .reloadable(),
+          Setting.text("backup.directory", "Backup store of all nodes: a directory that they share")
+              .reloadable(),
           Setting.text(
-              "backup.directory", "Backup store of all nodes: a directory that they share"),
+                  "backup.s3.bucket",
+                  "Backup store of all nodes: a bucket in S3 or an S3-compatible store")
+              .reloadable(),
+          Setting.text("backup.s3.prefix", "Prefix of all object names").reloadable(),
+          Setting.text("backup.s3.region", "us-east-1", "Region of the bucket").reloadable(),
+          Setting.text("backup.s3.endpoint", "URL of a store that is not Amazon's").reloadable(),
           Setting.text(
-              "backup.s3.bucket",
-              "Backup store of all nodes: a bucket in S3 or an S3-compatible store"),
-          Setting.text("backup.s3.prefix", "Prefix of all object names"),
-          Setting.text("backup.s3.region", "us-east-1", "Region of the bucket"),
-          Setting.text("backup.s3.endpoint", "URL of a store that is not Amazon's"),
+                  "backup.s3.allowed_endpoints[]",
+                  "Hosts that `backup.s3.endpoint` can have, such as `s3.example`; default: any")
+              .reloadable(),
           Setting.text(
-              "backup.s3.allowed_endpoints[]",
-              "Hosts that `backup.s3.endpoint` can have, such as `s3.example`; default: any"),
+                  "backup.s3.addressing",
+                  "auto",
+                  "Where requests name the bucket: `path` or `virtual_host`; `auto` is `path` with an endpoint")
+              .reloadable(),
+          Setting.text("backup.s3.ca", "PEM file that the store's certificate is verified with")
+              .reloadable(),
           Setting.text(
-              "backup.s3.addressing",
-              "auto",
-              "Where requests name the bucket: `path` or `virtual_host`; `auto` is `path` with an endpoint"),
-          Setting.text("backup.s3.ca", "PEM file that the store's certificate is verified with"),
-          Setting.text(
-              "backup.key_file",
-              "File with the key that encrypts backups; default: the cluster's master key"),
+                  "backup.key_file",
+                  "File with the key that encrypts backups; default: the cluster's master key")
+              .reloadable(),
           Setting.secret(
-              "backup.key_command",
-              "Shell command that prints the backup key at start; instead of `backup.key_file`"),
+                  "backup.key_command",
+                  "Shell command that prints the backup key at start; instead of `backup.key_file`")
+              .reloadable(),
           Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
-              .means("Rate limit of a node's backups; 0: no limit"),
+              .means("Rate limit of a node's backups; 0: no limit")
+              .reloadable(),
           Setting.number("backup.archive_interval_ms", 0, 0, LONGEST_ARCHIVE_INTERVAL_MS)
-              .means("How often changes are archived for point-in-time restores; 0: never"),
+              .means("How often changes are archived for point-in-time restores; 0: never")
+              .reloadable(),
           Setting.number("backup.owner_restores", 3, 0, 1_000)
-              .means("Restored tenants that a tenant's owners can have at a time"),
+              .means("Restored tenants that a tenant's owners can have at a time")
+              .reloadable(),
           Setting.number("backup.parallel_jobs", 4, 1, 64)
-              .means("Scheduled backups start while fewer backups and restores than this run"),
+              .means("Scheduled backups start while fewer backups and restores than this run")
+              .reloadable(),
           Setting.text(
               "tls.ca",
               "PEM file that certificates of gateways and other nodes are verified with. Read again"
@@ -155,6 +179,11 @@ public final class NodeConfigFile {
   /** Reads a configuration file; environment variables override it. */
   public static NodeConfig read(Path file, Map<String, String> environment) {
     return Settings.read(file, environment, SETTINGS, NodeConfigFile::config);
+  }
+
+  /** Reads a configuration file that can be reloaded later. */
+  public static LiveConfig<NodeConfig> open(Path file, Map<String, String> environment) {
+    return LiveConfig.open(file, environment, SETTINGS, NodeConfigFile::config);
   }
 
   /**

@@ -3,8 +3,8 @@ package io.quorate.storage.platform.throttle;
 import io.quorate.internal.v1.JobPriority;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -67,19 +67,6 @@ public final class BackgroundThrottle {
     }
   }
 
-  /** A rate limit that all threads share. Idle time is not saved up for a burst. */
-  private record ByteLimit(long bytesPerSecond, AtomicLong freeNanos) {
-    /** Reserves the bytes, and returns how long the caller must wait for its turn. */
-    long reserve(int bytes, long nowNanos) {
-      if (bytesPerSecond == 0 || bytes == 0) {
-        return 0;
-      }
-      long nanos = (long) (bytes * 1e9 / bytesPerSecond);
-      long free = freeNanos.getAndUpdate(at -> (at - nowNanos > 0 ? at : nowNanos) + nanos);
-      return Math.max(0, free - nowNanos);
-    }
-  }
-
   /** Creates a node's throttle, which has normal priority and no limit in bytes. */
   public BackgroundThrottle(NodeLoad load, WorkClock clock) {
     this(
@@ -87,7 +74,7 @@ public final class BackgroundThrottle {
         clock,
         ThreadLocal.withInitial(() -> new Account(clock)),
         new DutyCycle(load, clock),
-        new ByteLimit(0, new AtomicLong()),
+        new ByteLimit(() -> 0),
         () -> JobPriority.JOB_PRIORITY_NORMAL);
   }
 
@@ -116,8 +103,8 @@ public final class BackgroundThrottle {
    *
    * @param bytesPerSecond 0: no limit
    */
-  public BackgroundThrottle limitedTo(long bytesPerSecond) {
-    ByteLimit rate = new ByteLimit(bytesPerSecond, new AtomicLong(clock.nanoTime()));
+  public BackgroundThrottle limitedTo(LongSupplier bytesPerSecond) {
+    ByteLimit rate = new ByteLimit(bytesPerSecond);
     return new BackgroundThrottle(load, clock, accounts, cycle, rate, priority);
   }
 
@@ -203,8 +190,10 @@ public final class BackgroundThrottle {
     return Math.max(-MAX_BALANCE_NANOS, Math.min(nanos, MAX_BALANCE_NANOS));
   }
 
+  /** A new rate limit ends the wait. */
   private void await(long dueNanos, BooleanSupplier cancelled) {
-    while (true) {
+    long rate = limit.rate();
+    while (rate == limit.rate()) {
       if (cancelled.getAsBoolean()) {
         throw new CancellationException("cancelled");
       }

@@ -20,7 +20,11 @@ import java.util.function.Function;
  * @param reports receives each report of a gateway
  */
 public record RatesService(
-    CatalogFeed feed, Groups groups, RateShares shares, Consumer<ShareRequest> reports)
+    CatalogFeed feed,
+    Groups groups,
+    RateShares shares,
+    Consumer<ShareRequest> reports,
+    GatewayRelay relay)
     implements Service {
 
   @Override
@@ -30,7 +34,9 @@ public record RatesService(
         Methods.RATES_SHARE,
         report -> {
           reports.accept(report);
-          return shares.share(report);
+          return shares.share(report).toBuilder()
+              .putAllSettingsRequests(relay.exchange(report))
+              .build();
         });
     serve(server, Methods.RATES_TRAFFIC, request -> shares.traffic(request.getTenantId()));
   }

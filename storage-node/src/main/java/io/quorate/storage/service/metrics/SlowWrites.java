@@ -74,7 +74,7 @@ public final class SlowWrites implements EntryObserver {
     }
   }
 
-  private final long slowMs;
+  private final LongSupplier slowMs;
   private final LongSupplier pausedMs;
   private final LongSupplier nanoTime;
   private final LineLimiter writeLines;
@@ -86,15 +86,16 @@ public final class SlowWrites implements EntryObserver {
   /**
    * @param slowMs writes and syncs that take at least this long are reported; 0: none
    */
-  public SlowWrites(long slowMs, MeterRegistry registry) {
+  public SlowWrites(LongSupplier slowMs, MeterRegistry registry) {
     this(slowMs, registry, new CollectorPauses()::totalMs, System::nanoTime);
   }
 
   /**
    * @param pausedMs the total time for which garbage collections have paused the process
    */
-  SlowWrites(long slowMs, MeterRegistry registry, LongSupplier pausedMs, LongSupplier nanoTime) {
-    this.slowMs = slowMs == 0 ? Long.MAX_VALUE : slowMs;
+  SlowWrites(
+      LongSupplier slowMs, MeterRegistry registry, LongSupplier pausedMs, LongSupplier nanoTime) {
+    this.slowMs = slowMs;
     this.pausedMs = pausedMs;
     this.nanoTime = nanoTime;
     this.writeLines = new LineLimiter(nanoTime);
@@ -118,11 +119,11 @@ public final class SlowWrites implements EntryObserver {
   /** Records a sync that has just ended. */
   public void synced(long nanos) {
     long ms = NANOSECONDS.toMillis(nanos);
-    if (ms >= slowMs / STALL_DIVISOR) {
+    if (ms >= thresholdMs() / STALL_DIVISOR) {
       long nowNanos = nanoTime.getAsLong();
       keep(new Stall(nowNanos - nanos, nowNanos));
     }
-    if (ms >= slowMs) {
+    if (ms >= thresholdMs()) {
       long gcMs = Math.min(ms, pausedMs.getAsLong() - pausedMsAtSyncStart);
       syncLines.write(
           skipped -> LOG.warn("slow log sync ms={} gc_ms={} skipped={}", ms, gcMs, skipped));
@@ -157,7 +158,7 @@ public final class SlowWrites implements EntryObserver {
     long pausedBefore = pausedMs.getAsLong();
     long proposedNanos = nanoTime.getAsLong();
     return (groupId, operations, bytes, times) -> {
-      if (times.totalMicros() / 1_000 >= slowMs) {
+      if (times.totalMicros() / 1_000 >= thresholdMs()) {
         long syncMs = stalledMs(proposedNanos, times.loggedMicros());
         long gcMs = pausedMs.getAsLong() - pausedBefore;
         report(
@@ -185,5 +186,10 @@ public final class SlowWrites implements EntryObserver {
                 waits.applyMs(),
                 waits.gcMs(),
                 skipped));
+  }
+
+  private long thresholdMs() {
+    long ms = slowMs.getAsLong();
+    return ms == 0 ? Long.MAX_VALUE : ms;
   }
 }

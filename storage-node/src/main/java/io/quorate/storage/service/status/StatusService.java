@@ -8,6 +8,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.clock.ClusterClock;
 import io.quorate.proto.link.LinkMonitor;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.settings.LiveConfig;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.cluster.health.DiskSpace;
 import io.quorate.storage.cluster.health.NodeFindings;
@@ -24,6 +25,7 @@ import io.quorate.storage.data.replica.SnapshotArchives;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.SharedSettings;
+import io.quorate.storage.platform.finding.Findings;
 import io.vertx.grpc.server.GrpcServer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
 
 /** The method of {@code quorate.internal.v1.Node} that returns a node's status. */
 public record StatusService(
-    NodeConfig config,
+    LiveConfig<NodeConfig> live,
     long startedAtMs,
     ClusterClock clock,
     Replicas replicas,
@@ -69,6 +71,7 @@ public record StatusService(
   }
 
   private NodeStatus status(StatusRequest request) {
+    NodeConfig config = live.get();
     if (request.getTimeOnly()) {
       return NodeStatus.newBuilder()
           .setNodeId(config.node().id())
@@ -111,6 +114,13 @@ public record StatusService(
       status.putAllConfiguration(config.settings());
     }
     findings.addTo(status);
+    if (!live.rejection().isEmpty()) {
+      status.addFindings(
+          Findings.warning(
+              "settings_rejected",
+              "A reload has rejected the configuration file: " + live.rejection(),
+              "Correct the file, and run quorate cluster reload. The node keeps its current settings, but may not start with this file."));
+    }
     ClockFinding.of(clock).ifPresent(status::addFindings);
     eraser.finding().ifPresent(status::addFindings);
     backups.addTo(status, request);

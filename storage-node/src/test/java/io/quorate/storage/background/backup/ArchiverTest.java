@@ -93,7 +93,8 @@ class ArchiverTest {
     AtomicLong wallMs = new AtomicLong(System.currentTimeMillis());
     try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
       Archiver archiver =
-          new Archiver(store, 600_000, BackgroundThrottle.unlimited(), () -> false, wallMs::get);
+          new Archiver(
+              store, () -> 600_000, BackgroundThrottle.unlimited(), () -> false, wallMs::get);
       CatalogView.Builder catalog = CatalogView.newBuilder();
       catalog.getClusterBuilder().setClusterId("c1c2c3c4");
       put(group);
@@ -178,7 +179,7 @@ class ArchiverTest {
       Archiver archiver =
           new Archiver(
               store,
-              600_000,
+              () -> 600_000,
               BackgroundThrottle.unlimited(),
               () -> false,
               System::currentTimeMillis);

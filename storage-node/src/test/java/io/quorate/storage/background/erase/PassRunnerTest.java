@@ -43,7 +43,7 @@ final class PassRunnerTest {
   void open() {
     saved = new SavedReplica(directory);
     Node node = new Node();
-    replicas = new Replicas("n1", node, 0, new DamageCounts());
+    replicas = new Replicas("n1", node, () -> 0, new DamageCounts());
     replicas.open("g1", List.of("n1"), 0);
     Await.until(() -> replicas.serving("g1").isPresent());
     ledger = new ErasureLedger(directory.resolve("erasure"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ScrubScheduleTest {
   private static final long INTERVAL_MS = 1_000_000;
 
-  private final ScrubSchedule schedule = new ScrubSchedule(INTERVAL_MS);
+  private final ScrubSchedule schedule = new ScrubSchedule(() -> INTERVAL_MS);
 
   @Test
   void existingFilesAreScrubbedSoonAndThenAfterEachPause() {
@@ -50,7 +50,7 @@ class ScrubScheduleTest {
 
   @Test
   void withoutAnIntervalOnlyRequestsCount() {
-    ScrubSchedule manual = new ScrubSchedule(0);
+    ScrubSchedule manual = new ScrubSchedule(() -> 0);
     manual.opened(0, false);
     assertThat(manual.isDue(INTERVAL_MS)).isFalse();
     manual.request();

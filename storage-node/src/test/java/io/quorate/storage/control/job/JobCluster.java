@@ -84,7 +84,7 @@ final class JobCluster {
   }
 
   final MoveCatalog catalog = new MoveCatalog();
-  final JobRunner runner = new JobRunner(DEADLINE_MS, new TaskBackoff(() -> catalog.nowMs));
+  final JobRunner runner = new JobRunner(() -> DEADLINE_MS, new TaskBackoff(() -> catalog.nowMs));
 
   /** The jobs whose events the catalog rejects. */
   final Set<Long> rejected = new HashSet<>();

@@ -26,7 +26,7 @@ public final class JobContexts {
 
   /** The next change of any job, at a leader that has just been elected. */
   public static Optional<CatalogChange.Builder> next(JobContext context) {
-    JobRunner runner = new JobRunner(Long.MAX_VALUE);
+    JobRunner runner = new JobRunner(() -> Long.MAX_VALUE);
     return runner
         .next(context, false)
         .or(() -> runner.next(context, true))

@@ -10,7 +10,7 @@ class CompactionWindowTest {
 
   /** Revisions are the ticks since the start. */
   private static CompactionWindow ticked(long windowMs, long ticks) {
-    CompactionWindow window = new CompactionWindow(windowMs);
+    CompactionWindow window = new CompactionWindow(() -> windowMs);
     for (long tick = 1; tick <= ticks; tick++) {
       window.sample(tick * TICK_MS, tick);
     }

@@ -63,7 +63,7 @@ final class HistoryHoldsTest {
     housekeeping =
         new Housekeeping(
             fixture.group,
-            new Housekeeping.Settings(1_000, 600_000, 100, 10_000, 30_000),
+            () -> new Housekeeping.Settings(1_000, 600_000, 100, 10_000, 30_000),
             new Housekeeping.Host(
                 () -> Optional.of(catalog),
                 new HistoryBudget(() -> 0),

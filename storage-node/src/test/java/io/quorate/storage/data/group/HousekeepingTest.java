@@ -34,7 +34,7 @@ class HousekeepingTest {
     housekeeping =
         new Housekeeping(
             fixture.group,
-            SETTINGS,
+            () -> SETTINGS,
             OLDER_NODES,
             tenantId -> tenantId == GroupFixture.TENANT ? tenantWindowMs : 0,
             () -> nowMs);
@@ -161,7 +161,8 @@ class HousekeepingTest {
   /** As after a restart: the group has its marks, and no samples. */
   private void restart() {
     housekeeping =
-        new Housekeeping(fixture.group, SETTINGS, OLDER_NODES, id -> tenantWindowMs, () -> nowMs);
+        new Housekeeping(
+            fixture.group, () -> SETTINGS, OLDER_NODES, id -> tenantWindowMs, () -> nowMs);
   }
 
   /** Revisions 3 to 12 at one time, and 13 to 17 ten seconds later. */

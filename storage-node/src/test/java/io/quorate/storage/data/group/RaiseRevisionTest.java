@@ -175,7 +175,7 @@ class RaiseRevisionTest {
     try (Housekeeping housekeeping =
         new Housekeeping(
             fixture.group,
-            settings,
+            () -> settings,
             FixedHost.of(CatalogView.getDefaultInstance()),
             id -> 0,
             () -> 0)) {

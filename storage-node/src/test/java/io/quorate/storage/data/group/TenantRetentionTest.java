@@ -53,7 +53,7 @@ final class TenantRetentionTest {
     housekeeping =
         new Housekeeping(
             fixture.group,
-            new Housekeeping.Settings(1_000, 600_000, 5, 10_000, 30_000),
+            () -> new Housekeeping.Settings(1_000, 600_000, 5, 10_000, 30_000),
             new Housekeeping.Host(
                 () -> catalog, new HistoryBudget(() -> 0), () -> false, last -> report = last),
             tenantId -> 0,

@@ -10,7 +10,7 @@ class RepairLimitTest {
 
   @Test
   void aReplicaGetsAnotherRepairADayAfterItsOldestOne() {
-    RepairLimit limit = new RepairLimit(2);
+    RepairLimit limit = new RepairLimit(() -> 2);
     limit.repaired("g1", 0);
     assertThat(limit.allows("g1", 1)).isTrue();
     limit.repaired("g1", 1_000);
@@ -22,6 +22,6 @@ class RepairLimitTest {
 
   @Test
   void zeroAllowsNone() {
-    assertThat(new RepairLimit(0).allows("g1", 0)).isFalse();
+    assertThat(new RepairLimit(() -> 0).allows("g1", 0)).isFalse();
   }
 }

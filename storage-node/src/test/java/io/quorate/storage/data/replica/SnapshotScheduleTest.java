@@ -10,7 +10,7 @@ class SnapshotScheduleTest {
 
   @Test
   void aSnapshotIsDueAfterSoManyEntries() {
-    SnapshotSchedule schedule = new SnapshotSchedule(new NodeConfig.Raft(1, 1, 1, 1, 100, 0));
+    SnapshotSchedule schedule = new SnapshotSchedule(() -> new NodeConfig.Raft(1, 1, 1, 1, 100, 0));
     assertThat(schedule.isDue("g1", 5, 104, 0)).isFalse();
     assertThat(schedule.isDue("g1", 5, 105, 1)).isTrue();
     assertThat(schedule.isDue("g1", 5, 106, 2)).as("while it is being made").isFalse();
@@ -23,7 +23,7 @@ class SnapshotScheduleTest {
   @Test
   void snapshotsContinueAfterTheClockHasGoneBack() {
     SnapshotSchedule schedule =
-        new SnapshotSchedule(new NodeConfig.Raft(1, 1, 1, 1, 100, 10 * MINUTE));
+        new SnapshotSchedule(() -> new NodeConfig.Raft(1, 1, 1, 1, 100, 10 * MINUTE));
     assertThat(schedule.isDue("g1", 5, 5, 600 * MINUTE)).isFalse();
     assertThat(schedule.isDue("g2", 5, 5, 600 * MINUTE)).isFalse();
     assertThat(schedule.isDue("g1", 5, 105, 0)).isTrue();
@@ -34,7 +34,7 @@ class SnapshotScheduleTest {
   @Test
   void aSnapshotIsDueAfterATimeWithEntries() {
     SnapshotSchedule schedule =
-        new SnapshotSchedule(new NodeConfig.Raft(1, 1, 1, 1, 0, 10 * MINUTE));
+        new SnapshotSchedule(() -> new NodeConfig.Raft(1, 1, 1, 1, 0, 10 * MINUTE));
     assertThat(schedule.isDue("g1", 5, 6, 0)).isFalse();
     assertThat(schedule.isDue("g1", 5, 5, 10 * MINUTE)).isFalse();
     assertThat(schedule.isDue("g1", 5, 6, 10 * MINUTE)).isTrue();

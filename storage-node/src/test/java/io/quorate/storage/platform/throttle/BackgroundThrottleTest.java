@@ -194,7 +194,7 @@ final class BackgroundThrottleTest {
   @Test
   void aConfiguredLimitHoldsForAllJobsTogetherAtAnyPriority() {
     machine.framesPerSecond = 0;
-    BackgroundThrottle limited = node.limitedTo(1_000_000);
+    BackgroundThrottle limited = node.limitedTo(() -> 1_000_000);
     long began = machine.nanos;
     for (int i = 0; i <= 10; i++) {
       limited.withPriority(() -> JOB_PRIORITY_HIGH).passBlock(100_000, () -> false);
@@ -204,7 +204,7 @@ final class BackgroundThrottleTest {
 
   @Test
   void cancellingEndsALongWait() {
-    BackgroundThrottle limited = node.limitedTo(1);
+    BackgroundThrottle limited = node.limitedTo(() -> 1);
     limited.pass(1_000, () -> false);
     long began = machine.nanos;
 

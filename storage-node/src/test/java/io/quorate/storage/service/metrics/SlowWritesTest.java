@@ -22,7 +22,7 @@ final class SlowWritesTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private long pausedMs;
   private long nanos;
-  private final SlowWrites slow = new SlowWrites(200, registry, () -> pausedMs, () -> nanos);
+  private final SlowWrites slow = new SlowWrites(() -> 200, registry, () -> pausedMs, () -> nanos);
 
   @BeforeEach
   void capture() {
@@ -129,7 +129,7 @@ final class SlowWritesTest {
 
   @Test
   void zeroTurnsItOff() {
-    SlowWrites off = new SlowWrites(0, registry);
+    SlowWrites off = new SlowWrites(() -> 0, registry);
     off.synced(9_000 * MS);
     apply(off.proposed(), 9_000, 9_000, 9_000);
 

@@ -43,13 +43,15 @@ final class ConfigurationPageTest {
   }
 
   private static String table(List<Setting> settings) {
-    StringBuilder text = new StringBuilder("| Key | Default | Meaning |\n|---|---|---|");
+    StringBuilder text =
+        new StringBuilder("| Key | Default | Reload | Meaning |\n|---|---|---|---|");
     for (Setting setting : settings) {
       text.append(
-          "\n| `%s` | %s | %s%s |"
+          "\n| `%s` | %s | %s | %s%s |"
               .formatted(
                   setting.key().replace("[]", ""),
                   initial(setting),
+                  setting.isReloadable() ? "yes" : "",
                   setting.meaning(),
                   range(setting)));
     }

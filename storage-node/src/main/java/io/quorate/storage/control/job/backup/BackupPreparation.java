@@ -15,6 +15,7 @@ import io.quorate.storage.control.catalog.CatalogService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -27,7 +28,11 @@ import java.util.function.Function;
  * @param storeThread runs the calls to the store, which block
  */
 public record BackupPreparation(
-    CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread, boolean isArchiving)
+    CatalogFeed feed,
+    Cuts cuts,
+    BackupStore store,
+    Executor storeThread,
+    BooleanSupplier isArchiving)
     implements CatalogService.Preparation {
 
   @Override
@@ -66,7 +71,7 @@ public record BackupPreparation(
     } else {
       return CompletableFuture.allOf();
     }
-    String archiving = isArchiving ? feed.require().getCluster().getClusterId() : "";
+    String archiving = isArchiving.getAsBoolean() ? feed.require().getCluster().getClusterId() : "";
     return CompletableFuture.runAsync(
         () -> PointInTime.requireArchive(store, backupId, archiving), storeThread);
   }

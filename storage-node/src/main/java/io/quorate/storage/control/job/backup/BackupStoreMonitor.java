@@ -54,6 +54,7 @@ public final class BackupStoreMonitor implements Executor {
           });
 
   private String checkedId = "";
+  private int checkedGeneration;
   private long adoptedNanos = System.nanoTime() - CHECK_EVERY_NANOS;
   private volatile long checkedNanos = adoptedNanos;
   private volatile boolean isChecking;
@@ -88,7 +89,10 @@ public final class BackupStoreMonitor implements Executor {
     long nowNanos = System.nanoTime();
     String storeId = view.getCluster().getBackupStore().getStoreId();
     if (!isChecking
-        && (nowNanos - checkedNanos >= CHECK_EVERY_NANOS || !storeId.equals(checkedId))) {
+        && (nowNanos - checkedNanos >= CHECK_EVERY_NANOS
+            || !storeId.equals(checkedId)
+            || store.generation() != checkedGeneration)) {
+      checkedGeneration = store.generation();
       checkedId = storeId;
       checkedNanos = nowNanos;
       isChecking = true;
@@ -152,6 +156,9 @@ public final class BackupStoreMonitor implements Executor {
 
   /** Why this node can't use the store; empty if its last check succeeded. */
   public Optional<QuorateException> failure() {
+    if (store.location().isEmpty()) {
+      return Optional.empty();
+    }
     if (isChecking && System.nanoTime() - checkedNanos > HANGS_AFTER_NANOS) {
       return Optional.of(
           ErrorCode.BACKUP_STORE_FAILED.error(store.location() + " does not respond"));

@@ -10,13 +10,14 @@ import io.quorate.storage.data.apply.state.StoredHolds.HeldRevision;
 import io.quorate.storage.data.group.Group;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The history that reverts need.
  *
  * @param historyMs how long the cluster keeps history
  */
-public record RevertHolds(long historyMs) implements HistoryNeeds {
+public record RevertHolds(LongSupplier historyMs) implements HistoryNeeds {
   /** Compactions lag behind the history window by less than this. */
   private static final long WINDOW_MARGIN_MS = TimeUnit.MINUTES.toMillis(2);
 
@@ -33,7 +34,7 @@ public record RevertHolds(long historyMs) implements HistoryNeeds {
   @Override
   public HeldRevision hold(JobRecord job, long revision, Group group, CatalogView view) {
     // Otherwise each revert could take over an earlier one's hold, and keep the history forever.
-    long oldest = group.revisionAt(job.getStartedAtMs() - historyMs - WINDOW_MARGIN_MS);
+    long oldest = group.revisionAt(job.getStartedAtMs() - historyMs.getAsLong() - WINDOW_MARGIN_MS);
     return new HeldRevision(
         Math.max(revision, oldest), view.getRevision(), job.getRevert().getScope().getTenantId());
   }

@@ -61,7 +61,7 @@ class BackupStepsTest {
     housekeeping =
         new Housekeeping(
             group,
-            keepsNothing,
+            () -> keepsNothing,
             new Housekeeping.Host(
                 () -> Optional.of(CatalogView.getDefaultInstance()),
                 new HistoryBudget(() -> 0),

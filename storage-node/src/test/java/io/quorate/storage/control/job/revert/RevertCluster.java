@@ -62,7 +62,7 @@ final class RevertCluster implements AutoCloseable {
           BackgroundThrottle.unlimited(),
           (group, tenantId) -> group.machine().usage(tenantId),
           this::read,
-          new RevertHolds(600_000),
+          new RevertHolds(() -> 600_000),
           () -> false);
   private long viewRevision;
 
@@ -208,7 +208,7 @@ final class RevertCluster implements AutoCloseable {
     CatalogView view = catalog.view().toBuilder().setRevision(++viewRevision).build();
     groups.forEach(
         (id, group) -> {
-          new JobHistory(new BackupHolds(), new RevertHolds(600_000)).tick(group, view);
+          new JobHistory(new BackupHolds(), new RevertHolds(() -> 600_000)).tick(group, view);
           // Proposals are applied in order.
           apply(id, new Command.CatalogUpdate(List.of(), List.of()));
         });

@@ -43,7 +43,7 @@ class RevertStepsTest {
           BackgroundThrottle.unlimited(),
           (led, tenant) -> Usage.NONE,
           read -> fail("no shard has moved"),
-          new RevertHolds(600_000),
+          new RevertHolds(() -> 600_000),
           () -> false);
   private final CatalogView.Builder catalog = CatalogView.newBuilder().setRevision(10);
   private Group group;
@@ -95,7 +95,7 @@ class RevertStepsTest {
   }
 
   private void updateHolds(CatalogView view) {
-    new JobHistory(new RevertHolds(600_000)).tick(group, view);
+    new JobHistory(new RevertHolds(() -> 600_000)).tick(group, view);
     // Proposals are applied in order.
     var unused =
         group.propose(new Command.CatalogUpdate(List.of(), List.of())).toCompletableFuture().join();
@@ -171,7 +171,7 @@ class RevertStepsTest {
   private Housekeeping housekeeping() {
     return new Housekeeping(
         group,
-        Housekeeping.Settings.DEFAULT,
+        () -> Housekeeping.Settings.DEFAULT,
         FixedHost.of(catalog.build()),
         tenant -> 0,
         nowMs::get);
