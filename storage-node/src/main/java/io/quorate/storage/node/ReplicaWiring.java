@@ -1,8 +1,10 @@
 package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.job.Claims;
 import io.quorate.proto.job.Use;
 import io.quorate.proto.rpc.Methods;
@@ -318,7 +320,15 @@ final class ReplicaWiring implements ReplicaFactory {
       if (!log.exists(groupId)) {
         log.create(groupId);
       }
-      raft.raiseTerm(groupId, directory.identity().deletedTerms().getOrDefault(groupId, 0L));
+      long deletedTerm = directory.identity().deletedTerms().getOrDefault(groupId, 0L);
+      long floor =
+          process
+              .feed
+              .current()
+              .flatMap(view -> Memberships.group(view, groupId))
+              .map(GroupRecord::getTermFloor)
+              .orElse(0L);
+      raft.raiseTerm(groupId, Math.max(deletedTerm, floor));
     }
     directory.recordReplica(groupId, voters, joinedEpoch);
   }

@@ -111,6 +111,29 @@ class ClusterMembersTest {
     assertThat(cluster.replica(cluster.leaderOf("g1"), "g1").getTerm()).isGreaterThan(500);
   }
 
+  /** A node that has lost its disk has no term of a deleted replica, like this spare one. */
+  @Test
+  void aNewReplicaHasTheTermOfTheLastChangeBeforeAnyLeaderReachesIt() {
+    String spare = spare(operator.group("g1"));
+    String only = follower(operator.group("g1"));
+    assertSucceeds(operator.setVoters("g1", List.of(only)));
+    long term = cluster.replica(only, "g1").getTerm();
+    cluster.stop(only);
+
+    var unused =
+        change(operator.group("g1"), WantedMembers.newBuilder().addVoters(only).addVoters(spare));
+
+    ReplicaStatus added =
+        TestCluster.eventually(
+            30_000,
+            "replica",
+            () -> {
+              assertThat(cluster.group(spare, "g1")).isPresent();
+              return cluster.replica(spare, "g1");
+            });
+    assertThat(added.getTerm()).isGreaterThan(1).isEqualTo(term);
+  }
+
   @Test
   void leadersAreReplacedThoseOfTheCatalogToo() {
     operator.put("before");

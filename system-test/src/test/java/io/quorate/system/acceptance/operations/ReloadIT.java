@@ -144,8 +144,9 @@ final class ReloadIT {
     var unused = cluster.client("default").kv().put("archived", "later".getBytes(UTF_8));
     String at = Instant.now().plusSeconds(3).toString();
     Await.until("the time", Instant::now, now -> now.isAfter(Instant.parse(at).plusSeconds(1)));
-    staff("restore", "start", "--source", "default", "--into", "copy", "--at", at).orFail();
-    assertThat(cluster.client("copy").kv().get("archived").orElseThrow().valueText())
+    var unusedWrong = cluster.client("default").kv().put("archived", "wrong".getBytes(UTF_8));
+    staff("restore", "in-place", "default", "--at", at, "--yes").orFail();
+    assertThat(cluster.client("default").kv().get("archived").orElseThrow().valueText())
         .isEqualTo("later");
     assertThat(store).isDirectoryRecursivelyContaining("glob:**.qsnap");
 

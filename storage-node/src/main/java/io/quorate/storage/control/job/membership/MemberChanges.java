@@ -315,6 +315,7 @@ public final class MemberChanges implements JobKind {
             .getChangedBuilder()
             .setGroupId(group.getGroupId())
             .setEpoch(change.getEpoch())
+            .setTerm(context.states().lastReport(group.getGroupId()).getTerm())
             .setRejection(rejection);
         return Optional.of(event);
       }
@@ -337,7 +338,7 @@ public final class MemberChanges implements JobKind {
     }
     catalog.put(
         event.getRejection().isEmpty()
-            ? changed(group)
+            ? changed(group, event.getTerm())
             : RejectedRecovery.undo(group, event.getRejection(), job));
     // Nodes only delete a removed replica if the catalog's epoch is newer than the replica's.
     var unused = CatalogNumbers.nextEpoch(catalog);
@@ -346,7 +347,7 @@ public final class MemberChanges implements JobKind {
     beginSteps(job, catalog);
   }
 
-  private static GroupRecord changed(GroupRecord group) {
+  private static GroupRecord changed(GroupRecord group, long term) {
     WantedMembers members = group.getChange().getWanted();
     Set<String> replicas = new LinkedHashSet<>(Memberships.all(members));
     Map<String, Long> joined = new HashMap<>(group.getJoinedMap());
@@ -360,6 +361,7 @@ public final class MemberChanges implements JobKind {
         .addAllLearners(members.getLearnersList())
         .clearJoined()
         .putAllJoined(joined)
+        .setTermFloor(term)
         .setRevisionFloor(Memberships.revisionFloor(group))
         .build();
   }
