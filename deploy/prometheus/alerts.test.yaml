@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, group: g1}
             exp_annotations:
-              summary: 'Raft group g1 serves neither reads nor writes'
+              summary: 'Raft group g1 serves no writes, and only stale reads'
               runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   # Another cluster's group of the same name hides nothing.
   - interval: 1m
@@ -87,7 +87,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: a, group: g1}
             exp_annotations:
-              summary: 'Raft group g1 serves neither reads nor writes'
+              summary: 'Raft group g1 serves no writes, and only stale reads'
               runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   # All replicas of g1 are lost. g2 was removed, which n3 has missed.
   - interval: 1m
@@ -111,7 +111,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, group: g1}
             exp_annotations:
-              summary: 'Raft group g1 serves neither reads nor writes'
+              summary: 'Raft group g1 serves no writes, and only stale reads'
               runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   # All nodes with g1 are lost; g2 has moved; cluster b was taken down.
   - interval: 1m
@@ -129,7 +129,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: a, group: g1}
             exp_annotations:
-              summary: 'Raft group g1 serves neither reads nor writes'
+              summary: 'Raft group g1 serves no writes, and only stale reads'
               runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
   - interval: 1m
     input_series:

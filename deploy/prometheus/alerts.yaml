@@ -49,7 +49,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: 'Raft group {{ $labels.group }} serves neither reads nor writes'
+          summary: 'Raft group {{ $labels.group }} serves no writes, and only stale reads'
           runbook: docs/operating/OPERATIONS.md#a-majority-is-lost
       - alert: QuorateFrequentElections
         # Transfers of leadership don't count, so a rolling restart raises no alert.

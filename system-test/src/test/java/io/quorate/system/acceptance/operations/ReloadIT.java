@@ -145,7 +145,8 @@ final class ReloadIT {
     String at = Instant.now().plusSeconds(3).toString();
     Await.until("the time", Instant::now, now -> now.isAfter(Instant.parse(at).plusSeconds(1)));
     var unusedWrong = cluster.client("default").kv().put("archived", "wrong".getBytes(UTF_8));
-    staff("restore", "in-place", "default", "--at", at, "--yes").orFail();
+    String backup = cluster.admin().get("/admin/v1/backups").findValue("backup_id").asText();
+staff("restore", "in-place", backup, "default", "--at", at, "--yes").orFail();
     assertThat(cluster.client("default").kv().get("archived").orElseThrow().valueText())
         .isEqualTo("later");
     assertThat(store).isDirectoryRecursivelyContaining("glob:**.qsnap");
