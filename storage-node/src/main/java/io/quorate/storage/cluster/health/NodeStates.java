@@ -92,16 +92,15 @@ public final class NodeStates {
   }
 
   /**
-   * Whether a group's leader reports that it has completed this change, and has the wanted members.
+   * The report of a group's leader, if it has completed this change, and has the wanted members.
    * The epoch alone is no proof: a catalog that was recovered may have used it before.
    */
-  public synchronized boolean isDone(String groupId, GroupChange change) {
+  public synchronized Optional<LedGroup> completionOf(String groupId, GroupChange change) {
     return led(groupId)
         .map(Led::group)
         .filter(led -> led.getChangedEpoch() == change.getEpoch())
         .filter(
-            led -> !led.hasMembers() || Memberships.areSame(led.getMembers(), change.getWanted()))
-        .isPresent();
+            led -> !led.hasMembers() || Memberships.areSame(led.getMembers(), change.getWanted()));
   }
 
   /** Why the survivor has rejected a recovery; empty if it has not. */

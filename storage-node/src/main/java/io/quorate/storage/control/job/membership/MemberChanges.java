@@ -9,6 +9,7 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
+import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.WantedMembers;
@@ -309,13 +310,14 @@ public final class MemberChanges implements JobKind {
         continue;
       }
       String rejection = context.states().rejectionOf(change);
-      if (!rejection.isEmpty() || context.states().isDone(group.getGroupId(), change)) {
+      Optional<LedGroup> done = context.states().completionOf(group.getGroupId(), change);
+      if (!rejection.isEmpty() || done.isPresent()) {
         AdvanceJobRequest.Builder event = AdvanceJobRequest.newBuilder();
         event
             .getChangedBuilder()
             .setGroupId(group.getGroupId())
             .setEpoch(change.getEpoch())
-            .setTerm(context.states().lastReport(group.getGroupId()).getTerm())
+            .setTerm(done.map(LedGroup::getTerm).orElse(0L))
             .setRejection(rejection);
         return Optional.of(event);
       }
@@ -361,7 +363,7 @@ public final class MemberChanges implements JobKind {
         .addAllLearners(members.getLearnersList())
         .clearJoined()
         .putAllJoined(joined)
-        .setTermFloor(term)
+        .setTermFloor(Math.max(group.getTermFloor(), term))
         .setRevisionFloor(Memberships.revisionFloor(group))
         .build();
   }
