@@ -1,10 +1,13 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.discovery.DiscoveryReport;
+import io.quorate.proto.discovery.FixedAddress;
+import io.quorate.proto.discovery.ProbedAddress;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.Passwords;
@@ -97,13 +100,38 @@ public final class AdminResetMain {
     try {
       PeerClient client = NetworkWiring.commandClient(vertx, node);
       List<HostPort> addresses = new ArrayList<>(node.addresses());
-      DiscoveryReport.collect(vertx, node.sources(), client::status).nodes().stream()
-          .filter(found -> found.mayBeOf(node.clusterName()))
-          .forEach(found -> addresses.add(found.address()));
+      addresses.addAll(
+          ofOneCluster(
+              node.clusterName(),
+              DiscoveryReport.collect(
+                      vertx,
+                      Stream.concat(
+                              node.sources().stream(),
+                              Stream.of(new FixedAddress(addresses.get(0))))
+                          .toList(),
+                      client::status)
+                  .nodes()));
       new LeaderSearch(vertx, client, addresses).submit(change.build(), RETRY_FOR);
       return password;
     } finally {
       vertx.close();
     }
+  }
+
+  /** A stale record can lead to an earlier installation with the same name and secret. */
+  static List<HostPort> ofOneCluster(String clusterName, List<ProbedAddress> probed) {
+    List<ProbedAddress> named =
+        probed.stream().filter(found -> found.mayBeOf(clusterName)).toList();
+    if (named.stream()
+            .flatMap(found -> found.status().stream())
+            .map(NodeStatus::getClusterId)
+            .filter(id -> !id.isEmpty())
+            .distinct()
+            .count()
+        > 1) {
+      throw ErrorCode.CONFLICT.error(
+          "the discovered nodes belong to several clusters; list them with --discover, and remove the addresses of the others");
+    }
+    return named.stream().map(ProbedAddress::address).toList();
   }
 }

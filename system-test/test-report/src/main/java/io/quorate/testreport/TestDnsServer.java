@@ -63,7 +63,9 @@ public final class TestDnsServer implements AutoCloseable {
         DatagramPacket query = new DatagramPacket(new byte[512], 512);
         socket.receive(query);
         ByteBuffer reply = reply(query.getData());
-        socket.send(new DatagramPacket(reply.array(), reply.position(), query.getSocketAddress()));
+        socket.send(
+            new DatagramPacket(
+                reply.array(), reply.arrayOffset(), reply.position(), query.getSocketAddress()));
       }
     } catch (IOException e) {
       if (!socket.isClosed()) {

@@ -45,12 +45,22 @@ public record NodeAddresses(
     Stream<HostPort> configured = configured(nodeId);
     // Last, since a copied data directory has the original's addresses.
     Stream<HostPort> remembered =
-        Stream.ofNullable(identity.get().addresses().get(nodeId)).map(HostPort::parse);
+        Stream.ofNullable(identity.get().addresses().get(nodeId))
+            .filter(any -> !mayBeDiscoveredCopy())
+            .map(HostPort::parse);
     return Stream.of(recorded, configured, remembered)
         .flatMap(addresses -> addresses)
         .distinct()
         .map(HostPort::socketAddress)
         .toList();
+  }
+
+  /** Until discovery has an answer, a copy would have only the original's addresses to try. */
+  private boolean mayBeDiscoveredCopy() {
+    String former = identity.get().addresses().get(config.node().id());
+    return config.founders().isPresent()
+        && former != null
+        && !former.equals(config.node().advertise().toString());
   }
 
   /** The address with which the first catalog records an initial node. */

@@ -48,6 +48,7 @@ record DiscoveryRule(List<String> ids, DiscoveredNodes discovered) {
           objection()
               .or(() -> missing(found))
               .or(() -> unanswered(found, rule.excused()))
+              .or(() -> failedSource(rule.excused()))
               .or(() -> disagreement(found, answers))
               .<Decision>map(rule::waiting)
               .orElse(found);
@@ -90,6 +91,13 @@ record DiscoveryRule(List<String> ids, DiscoveredNodes discovered) {
         : Optional.of(
             "it waits for %s, which may have a cluster's data. Start the node there, or remove its record"
                 .formatted(silent.get(0) + (silent.size() > 1 ? " and others" : "")));
+  }
+
+  /** An operator who has excused a node has seen the problem in the reason for the wait. */
+  private Optional<String> failedSource(Set<String> excused) {
+    return discovered.problems().isEmpty() || !excused.isEmpty()
+        ? Optional.empty()
+        : Optional.of("it waits until every source lists nodes, since one of them may have data");
   }
 
   private Optional<String> disagreement(Found found, Map<String, NodeAnswer> answers) {

@@ -156,7 +156,7 @@ public record NodeIdentity(
   /** Whether a catalog can be that of this directory's cluster. An empty one can join any. */
   public boolean mayFollow(CatalogView view) {
     return clusterId.isEmpty()
-        ? isEmpty() || !isReplacedIn(view)
+        ? isEmpty() || (isListedIn(view) && !isReplacedIn(view))
         : clusterId.equals(view.getCluster().getClusterId());
   }
 

@@ -177,4 +177,12 @@ final class DiscoveryRuleTest {
   private static ProbedAddress at(NodeStatus.Builder node) {
     return new ProbedAddress(new HostPort(node.getIncarnation(), 1), Optional.of(node.build()), "");
   }
+
+  @Test
+  void aSourceThatFailsMayHideANodeWithData() {
+    DiscoveredNodes found = new DiscoveredNodes("dev", ALL, List.of("consul+quorate: refused"));
+
+    assertThat(decide(N1, node -> new DiscoveryRule(IDS, found)))
+        .contains("waits until every source");
+  }
 }
