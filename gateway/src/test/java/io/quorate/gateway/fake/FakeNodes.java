@@ -134,7 +134,7 @@ public final class FakeNodes implements NodeClient {
     on(Methods.RATES_TRAFFIC, (node, request) -> traffic());
   }
 
-  private <Q, R> void on(Method<Q, R> method, BiFunction<String, Q, R> handler) {
+  public <Q, R> void on(Method<Q, R> method, BiFunction<String, Q, R> handler) {
     handlers.put(method, handler);
   }
 

@@ -2,10 +2,12 @@ package io.quorate.gateway.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.proto.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +31,16 @@ class GatewayReloadTest {
     GatewayConfig after =
         before.reloadedFrom(read(setting.key() + ": " + other), before.settings());
 
-    assertThat(after.equals(before)).isEqualTo(!setting.isReloadable());
+    assertThat(numbersOf(after).equals(numbersOf(before))).isEqualTo(!setting.isReloadable());
+  }
+
+  private static List<Object> numbersOf(GatewayConfig config) {
+    return List.of(
+        config.upstream(),
+        config.limits(),
+        config.telemetry(),
+        config.etcd(),
+        config.auth().withProxies(AuthConfig.DEFAULTS.proxies()));
   }
 
   private GatewayConfig read(String more) throws IOException {

@@ -42,7 +42,9 @@ public record SettingsActions(
 
   private Future<List<ServerSettings>> reload(boolean isDryRun) {
     Future<List<ServerSettings>> checked =
-        atAllServers(Action.CHECK).map(all -> requireAccepted(all, "no server was reloaded"));
+        atAllServers(Action.CHECK)
+            .map(all -> requireAccepted(all, "no server was reloaded"))
+            .map(SettingsActions::requireOneStore);
     return isDryRun
         ? checked
         : checked
@@ -61,6 +63,23 @@ public record SettingsActions(
             .toList();
     if (!reasons.isEmpty()) {
       throw ErrorCode.CONFLICT.error(outcome + ": " + String.join("; ", reasons));
+    }
+    return servers;
+  }
+
+  /** Backups fail while the nodes have different stores or keys. */
+  private static List<ServerSettings> requireOneStore(List<ServerSettings> servers) {
+    boolean changesStore =
+        servers.stream()
+            .flatMap(server -> server.applied().stream())
+            .anyMatch(
+                change -> change.key().matches("backup\\.(directory|s3\\.(bucket|prefix)|key_.*)"));
+    for (ServerSettings server : servers) {
+      if (changesStore && server.kind().equals("node") && server.state().equals("unknown")) {
+        throw ErrorCode.CONFLICT.error(
+            "no server was reloaded: all nodes must change the backup store or key together, but %s does not respond (%s); bring it back, or send SIGHUP to the others"
+                .formatted(server.server(), server.error()));
+      }
     }
     return servers;
   }

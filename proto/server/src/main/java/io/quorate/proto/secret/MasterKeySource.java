@@ -5,6 +5,7 @@ import io.quorate.proto.file.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,11 @@ public final class MasterKeySource {
 
   public Optional<MasterKeys> keys() {
     return Optional.ofNullable(keys).map(Supplier::get);
+  }
+
+  /** The ids of the current keys. The first one encrypts. */
+  public List<String> keyIds() {
+    return keys().map(MasterKeys::keyIds).orElse(List.of());
   }
 
   @Override

@@ -4,7 +4,9 @@ import io.quorate.internal.v1.SettingsReport;
 import io.quorate.internal.v1.SettingsReport.Change;
 import io.quorate.internal.v1.SettingsRequest;
 import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.secret.MasterKeySource;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,11 +33,14 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
   private static final long LOCK_WAIT_SECONDS = 15;
 
   private record Loaded<T>(
-      T config, Map<String, Setting.Value> values, Map<String, String> logLevels) {}
+      T config,
+      Map<String, Setting.Value> values,
+      Map<String, String> logLevels,
+      Map<String, MasterKeySource> printedKeys) {}
 
   /** Reads the file. The check's errors get their line, like those of the parser. */
   private interface Source<T> {
-    Loaded<T> load(Consumer<T> check);
+    Loaded<T> load(Map<String, MasterKeySource> printedKeys, Consumer<T> check);
   }
 
   private final Source<T> source;
@@ -50,7 +55,7 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
 
   private LiveConfig(Source<T> source) {
     this.source = source;
-    this.running = source.load(config -> {});
+    this.running = source.load(new HashMap<>(), config -> {});
     logLevels.apply(running.logLevels());
   }
 
@@ -62,12 +67,16 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
       Function<Settings, T> type) {
     SettingsFile file = new SettingsFile(path, environment, schema);
     return new LiveConfig<T>(
-        check ->
+        (keys, check) ->
             file.read(
+                keys,
                 settings -> {
                   Loaded<T> loaded =
                       new Loaded<>(
-                          type.apply(settings), settings.effective(), LogLevels.read(settings));
+                          type.apply(settings),
+                          settings.effective(),
+                          LogLevels.read(settings),
+                          keys);
                   check.accept(loaded.config());
                   return loaded;
                 }));
@@ -75,7 +84,7 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
 
   /** A configuration without a file, in which a reload finds no change. */
   public static <T extends Reloadable<T>> LiveConfig<T> fixed(T config) {
-    return new LiveConfig<T>(check -> new Loaded<>(config, Map.of(), Map.of()));
+    return new LiveConfig<T>((keys, check) -> new Loaded<>(config, Map.of(), Map.of(), keys));
   }
 
   @Override
@@ -139,15 +148,20 @@ public final class LiveConfig<T extends Reloadable<T>> implements Supplier<T> {
     }
   }
 
+  private void check(T next) {
+    T effective = get().reloadedFrom(next, next.settings());
+    checks.forEach(check -> check.accept(effective));
+  }
+
   private SettingsReport reload(boolean applies) {
-    Loaded<T> next = source.load(config -> checks.forEach(check -> check.accept(config)));
+    Loaded<T> next = source.load(new HashMap<>(running.printedKeys()), this::check);
     SettingsChanges changes = SettingsChanges.between(running.values(), next.values());
     if (applies) {
       needsRestart = changes.needsRestart();
       rejection = "";
       if (!changes.applied().isEmpty()) {
         T config = get().reloadedFrom(next.config(), Settings.masked(changes.inForce()));
-        running = new Loaded<>(config, changes.inForce(), next.logLevels());
+        running = new Loaded<>(config, changes.inForce(), next.logLevels(), next.printedKeys());
         logLevels.apply(next.logLevels());
         listeners.forEach(listener -> listener.accept(config));
       }

@@ -11,6 +11,7 @@ public interface Reloadable<T> {
    * Returns this configuration with the {@link Setting#isReloadable reloadable} values of another.
    *
    * @param settings the result's {@link #settings}
+   * @throws io.quorate.proto.config.ConfigException if those values are unsafe without the others
    */
   T reloadedFrom(T next, Map<String, String> settings);
 }

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,7 @@ public final class Settings {
       Map<String, String> environment,
       List<Setting> schema,
       Function<Settings, T> type) {
-    return new SettingsFile(file, environment, schema).read(type);
+    return new SettingsFile(file, environment, schema).read(new HashMap<>(), type);
   }
 
   /** The effective configuration by key, defaults included. Secrets are masked. */

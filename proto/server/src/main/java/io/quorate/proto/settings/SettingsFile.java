@@ -5,7 +5,6 @@ import io.quorate.proto.file.TextFile;
 import io.quorate.proto.secret.MasterKeySource;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +43,6 @@ final class SettingsFile {
 
   private final Path file;
   private final Map<String, String> environment;
-  private final Map<String, MasterKeySource> printedKeys = new HashMap<>();
 
   /** Settings by name, in declaration order. */
   private final Map<String, Setting> schema = new LinkedHashMap<>();
@@ -58,8 +56,12 @@ final class SettingsFile {
         .forEach(setting -> schema.put(setting.name(), setting));
   }
 
-  /** Reads what the file has now. */
-  <T> T read(Function<Settings, T> type) {
+  /**
+   * Reads what the file has now.
+   *
+   * @param printedKeys the known outputs of key commands; afterwards, those of this file
+   */
+  <T> T read(Map<String, MasterKeySource> printedKeys, Function<Settings, T> type) {
     Path absolute = file.toAbsolutePath().normalize();
     String parsed = "";
     try {

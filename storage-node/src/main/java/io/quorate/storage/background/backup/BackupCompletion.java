@@ -57,16 +57,18 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
     if (work.getTenant().getShards() == 0 && work.getGroup().isEmpty()) {
       parts.add(writer.write(work, meta, catalog));
     }
-    requireFound(work.getBackupId(), parts, catalog);
+    BackupStore store = writer.store().pinned();
+    requireFound(store, work.getBackupId(), parts, catalog);
     Map<String, byte[]> sums = new HashMap<>();
     parts.forEach(part -> sums.put(part.getFile(), part.getSha256().toByteArray()));
-    writer.store().complete(manifest(job, parts, catalog, meta.clock().wallMs()), sums);
+    store.complete(manifest(job, parts, catalog, meta.clock().wallMs()), sums);
     writer.store().requireIdentity();
-    return new BackupCleanup(writer.store(), new BackupRecords(meta), catalogs, copyBeganAtMs)
+    return new BackupCleanup(store, new BackupRecords(meta), catalogs, copyBeganAtMs)
         .after(job, writer.throttle(), writer.cancelled());
   }
 
-  private void requireFound(String backupId, List<BackupPart> parts, CatalogView catalog) {
+  private void requireFound(
+      BackupStore store, String backupId, List<BackupPart> parts, CatalogView catalog) {
     BackupFilesRequest.Builder own = BackupFilesRequest.newBuilder().setBackupId(backupId);
     Map<String, Long> sizes = new TreeMap<>();
     for (BackupPart part : parts) {
@@ -76,7 +78,7 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
       }
     }
     // A part's name has its writer, so a failure names both nodes.
-    writer.store().requireFiles(backupId, sizes);
+    store.requireFiles(backupId, sizes);
     if (own.getSizesCount() > 0) {
       witness.requireFound(own.build(), catalog);
     }

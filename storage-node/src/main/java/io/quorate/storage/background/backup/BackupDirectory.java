@@ -49,12 +49,6 @@ record BackupDirectory(BackupFiles files, String backupId) {
       }
       return false;
     }
-    // A reload or a mount may have replaced the store since the parts were checked.
-    if (!files.list(backupId).containsAll(sums.keySet())) {
-      throw ErrorCode.BACKUP_STORE_MISMATCH.error(
-          "%s lacks files of backup %s, so the store has changed meanwhile: back up again"
-              .formatted(files, backupId));
-    }
     byte[] json = ApiJson.MAPPER.writeValueAsBytes(manifest);
     StringBuilder lines = new StringBuilder(sum(Sha256.of(json), MANIFEST));
     for (BackupInfo.Part part : manifest.parts()) {

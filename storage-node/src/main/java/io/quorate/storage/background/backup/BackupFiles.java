@@ -50,4 +50,7 @@ interface BackupFiles {
 
   /** Maps a failure of the other methods to an error code. */
   ErrorCode codeOf(IOException failure);
+
+  /** Closes the connections, if there are any. */
+  default void disconnect() {}
 }

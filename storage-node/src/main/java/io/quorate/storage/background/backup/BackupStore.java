@@ -43,21 +43,33 @@ public final class BackupStore implements StoredBackups {
   /** About the heap of one tenant, part or history in a manifest. */
   private static final int ITEM_BYTES = 256;
 
-  /** What a reload can replace. */
-  private record Backend(@Nullable BackupFiles files, Encryption encryption, int generation) {}
+  /**
+   * What a reload can replace.
+   *
+   * @param listed caches manifests: they never change, and listings read them again and again
+   */
+  private record Backend(
+      @Nullable BackupFiles files,
+      Encryption encryption,
+      int generation,
+      Cache<String, BackupInfo> listed) {
+    Backend(@Nullable BackupFiles files, Encryption encryption, int generation) {
+      this(
+          files,
+          encryption,
+          generation,
+          Caffeine.newBuilder()
+              .maximumWeight(CACHE_BYTES)
+              .weigher((String backupId, BackupInfo backup) -> heapBytes(backup))
+              .executor(Runnable::run)
+              .build());
+    }
+  }
 
   private volatile Backend backend;
 
   /** The id that the store's marker must have; empty while the cluster has adopted no store. */
   private volatile String expectedId = "";
-
-  /** Cache of manifests: they never change, and listings read them again and again. */
-  private final Cache<String, BackupInfo> listed =
-      Caffeine.newBuilder()
-          .maximumWeight(CACHE_BYTES)
-          .weigher((String backupId, BackupInfo backup) -> heapBytes(backup))
-          .executor(Runnable::run)
-          .build();
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
@@ -66,6 +78,20 @@ public final class BackupStore implements StoredBackups {
 
   BackupStore(@Nullable BackupFiles files, MasterKeySource keys) {
     this.backend = new Backend(files, new Encryption(keys), 0);
+  }
+
+  private BackupStore(BackupStore other) {
+    this.backend = other.backend;
+    this.expectedId = other.expectedId;
+  }
+
+  /** A view that no reload changes, for work that acts on what it has checked. */
+  BackupStore pinned() {
+    return new BackupStore(this);
+  }
+
+  String expectedId() {
+    return expectedId;
   }
 
   private static @Nullable BackupFiles filesOf(BackupConfig config) {
@@ -79,11 +105,10 @@ public final class BackupStore implements StoredBackups {
   /** Changes to another directory or bucket. Running work sees that like a change of a mount. */
   synchronized void moveTo(BackupConfig config) {
     backend = new Backend(filesOf(config), new Encryption(config.keys()), generation() + 1);
-    listed.invalidateAll();
   }
 
   synchronized void useKeys(MasterKeySource keys) {
-    backend = new Backend(backend.files(), new Encryption(keys), generation());
+    backend = new Backend(backend.files(), new Encryption(keys), generation(), backend.listed());
   }
 
   /** How often the directory or bucket has changed since the start. */
@@ -214,6 +239,7 @@ public final class BackupStore implements StoredBackups {
 
   /** A backup's manifest, from the cache if possible; empty if it is missing or damaged. */
   Optional<BackupInfo> find(String backupId) {
+    Cache<String, BackupInfo> listed = backend.listed();
     BackupInfo known = listed.getIfPresent(backupId);
     if (known != null) {
       return Optional.of(known);
@@ -295,7 +321,7 @@ public final class BackupStore implements StoredBackups {
 
   /** Deletes a backup, or what is left of one that was never completed. */
   public void delete(String backupId) {
-    listed.invalidate(requireId(backupId));
+    backend.listed().invalidate(requireId(backupId));
     run(
         () -> {
           files().delete(backupId, BackupDirectory.MANIFEST);

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.platform.config.BackupConfig;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -22,19 +23,29 @@ public final class BackupStoreReload {
     this.current = current;
   }
 
-  /** Rejects a new store that this node can't read. Writes nothing. */
+  /**
+   * Rejects a new store that this node can't read, and keys that can't read its backups. Writes
+   * nothing.
+   */
   public void check(BackupConfig next) {
     BackupStore other = new BackupStore(next);
-    if (next.hasSameStoreAs(current) || other.location().isEmpty()) {
+    Optional<String> droppedKey =
+        current.keys().keyIds().stream()
+            .findFirst()
+            .filter(id -> !next.keys().keyIds().contains(id));
+    if ((next.hasSameStoreAs(current) && droppedKey.isEmpty()) || other.location().isEmpty()) {
       return;
     }
     String key = next.directory().isPresent() ? "backup.directory" : "backup.s3.bucket";
     // A lost network file system blocks its caller.
-    FutureTask<?> probe =
-        new FutureTask<>(() -> other.access(() -> new StoreMarker(other.files()).read()));
+    FutureTask<Boolean> probe = new FutureTask<>(() -> hasOwnBackups(other));
     new DefaultThreadFactory("backup-store-probe", true).newThread(probe).start();
     try {
-      var unused = probe.get(PROBE_SECONDS, TimeUnit.SECONDS);
+      if (probe.get(PROBE_SECONDS, TimeUnit.SECONDS) && droppedKey.isPresent()) {
+        throw new ConfigException(
+            "the new backup keys lack the key %s, which the store's backups need; keep it on a further line of backup.key_file"
+                .formatted(droppedKey.get()));
+      }
     } catch (ExecutionException e) {
       String reason =
           e.getCause() instanceof QuorateException known ? known.detail() : e.getMessage();
@@ -46,6 +57,18 @@ public final class BackupStoreReload {
       throw ConfigException.unavailable("interrupted while " + key + " was checked", e);
     } finally {
       probe.cancel(true);
+    }
+  }
+
+  /** Whether this is the cluster's store or a copy of it, and has backups. */
+  private boolean hasOwnBackups(BackupStore other) {
+    try {
+      return other
+              .access(() -> new StoreMarker(other.files()).read())
+              .equals(Optional.of(store.expectedId()))
+          && !other.backupIds().isEmpty();
+    } finally {
+      other.files().disconnect();
     }
   }
 

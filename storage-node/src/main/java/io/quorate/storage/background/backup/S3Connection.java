@@ -107,6 +107,13 @@ final class S3Connection {
     return client;
   }
 
+  synchronized void close() {
+    if (client != null) {
+      client.close();
+      client = null;
+    }
+  }
+
   private Apache5HttpClient.Builder httpClient() {
     Apache5HttpClient.Builder http = Apache5HttpClient.builder();
     bucket.ca().ifPresent(ca -> http.tlsTrustManagersProvider(() -> trusting(ca)));

@@ -181,4 +181,9 @@ final class S3Files implements BackupFiles {
   public String toString() {
     return connection.url(prefix);
   }
+
+  @Override
+  public void disconnect() {
+    connection.close();
+  }
 }

@@ -192,6 +192,12 @@ public record NodeConfig(
   public NodeConfig reloadedFrom(NodeConfig next, Map<String, String> shown) {
     // Without a key of their own, backups use the master key, which only a restart replaces.
     boolean usesMasterKeys = next.backup.keys().equals(next.cluster.masterKeys());
+    if (usesMasterKeys
+        && !next.cluster.masterKeys().keyIds().equals(cluster.masterKeys().keyIds())
+        && !(backup.hasSameStoreAs(next.backup) && backup.keys().equals(cluster.masterKeys()))) {
+      throw new ConfigException(
+          "the new backup settings rely on another master key, which only a restart applies; restart the node");
+    }
     return new NodeConfig(
         cluster,
         new Node(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.SettingsReport;
 import io.quorate.internal.v1.SettingsReport.Change;
 import io.quorate.internal.v1.SettingsRequest.Action;
+import io.quorate.proto.secret.MasterKeys;
 import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.Setting;
 import java.io.IOException;
@@ -30,6 +31,8 @@ class NodeReloadTest {
       peers: {n1: "127.0.0.1:7101"}
       """;
   private static final String KEY = Base64.getEncoder().encodeToString(new byte[32]);
+
+  private static final String OTHER_KEY = "B" + KEY.substring(1);
 
   @TempDir Path directory;
   private LiveConfig<NodeConfig> live;
@@ -145,5 +148,26 @@ class NodeReloadTest {
     assertThat(logger.isTraceEnabled()).isTrue();
     reload("");
     assertThat(logger.isTraceEnabled()).isFalse();
+  }
+
+  @Test
+  void backupsDoNotLoseTheirKeyToAMasterKeyThatWaitsForARestart() throws IOException {
+    reload("backup.key_command: echo " + KEY);
+
+    assertThat(reload("cluster.master_key: " + KEY).getRejection()).contains("restart");
+    assertThat(live.get().backup().keys().keys()).isPresent();
+  }
+
+  @Test
+  void aReloadDoesNotUseTheKeyThatACheckHasFetched() throws IOException {
+    Path vault = Files.writeString(directory.resolve("vault"), OTHER_KEY);
+    write("backup.key_command: cat '" + vault + "'");
+    assertThat(live.handle(Action.CHECK).getRejection()).isEmpty();
+    Files.writeString(vault, KEY);
+
+    assertThat(live.handle(Action.RELOAD).getRejection()).isEmpty();
+
+    assertThat(live.get().backup().keys().keys().orElseThrow().keyIds())
+        .isEqualTo(MasterKeys.parse(KEY).keyIds());
   }
 }
