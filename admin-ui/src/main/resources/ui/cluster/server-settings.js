@@ -96,7 +96,8 @@ function remarks({ kind, server, state, error, needs_restart: pending = [] }) {
   const texts = [];
   if (state === 'rejected') texts.push(`The last reload of ${kind} ${server} has rejected ${error}`);
   if (state === 'unknown') texts.push(`The settings of ${kind} ${server} are unknown: ${error}`);
-  if (pending.length > 0) texts.push(`Restart ${kind} ${server} to change ${pending.map(({ key }) => key).join(', ')}.`);
+  if (pending.length > 0)
+    texts.push(`Restart ${kind} ${server} to change ${pending.map(({ key }) => key).join(', ')}.`);
   return texts;
 }
 

@@ -45,7 +45,7 @@ class Settings extends Page {
   /** @param {Api['SigningKey'][]} keys */
   sections(keys) {
     return html`${this.auditLogs()} ${this.session.mayOperate() ? this.newNodes() : nothing} ${this.certificates()}
-    ${this.signingKeys(keys)} <q-server-settings .session=${this.session}></q-server-settings>`;
+      ${this.signingKeys(keys)} <q-server-settings .session=${this.session}></q-server-settings>`;
   }
 
   /** @param {Api['SigningKey'][]} keys */

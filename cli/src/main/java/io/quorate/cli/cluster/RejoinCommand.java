@@ -45,7 +45,7 @@ final class RejoinCommand extends MembershipCommand {
 
   @Override
   String warning() {
-    return "The cluster accepts the new data directory of %s, and rejects its old one from then on."
+    return "This makes the cluster accept the new data directory of %s, and reject its old one."
         .formatted(node);
   }
 

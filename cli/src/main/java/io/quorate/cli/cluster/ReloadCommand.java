@@ -5,10 +5,12 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.admin.ClusterRequests.ReloadSettings;
 import io.quorate.client.admin.ServerSettings;
 import io.quorate.client.admin.ServerSettings.SettingChange;
+import io.quorate.proto.time.TimeSpan;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,11 +34,19 @@ final class ReloadCommand extends ResultCommand {
     timeoutAtLeast(60);
     List<ServerSettings> servers = admin().call(new ReloadSettings(dryRun));
     print(
-        servers,
+        Map.of("items", servers),
         all ->
-            all.stream()
+            servers.stream()
                 .flatMap(server -> lines(server).stream())
                 .collect(Collectors.joining("\n")));
+    List<String> differing =
+        servers.stream().flatMap(server -> server.differing().stream()).distinct().toList();
+    if (!dryRun && !differing.isEmpty()) {
+      shell.say(
+          "The servers differ in "
+              + String.join(", ", differing)
+              + "; see quorate cluster settings --diff");
+    }
     return exitCode(servers);
   }
 
@@ -69,8 +79,15 @@ final class ReloadCommand extends ResultCommand {
                         .formatted(
                             verb,
                             change.key(),
-                            Objects.toString(change.before(), "(not set)"),
-                            Objects.toString(change.after(), "(not set)"))));
+                            text(change.key(), change.before()),
+                            text(change.key(), change.after()))));
+  }
+
+  private static String text(String key, @Nullable String value) {
+    if (value == null) {
+      return "(default)";
+    }
+    return key.endsWith("_ms") && !value.equals("0") ? TimeSpan.text(Long.parseLong(value)) : value;
   }
 
   private static String line(ServerSettings server, String text) {

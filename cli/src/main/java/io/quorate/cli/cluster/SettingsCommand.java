@@ -71,6 +71,10 @@ final class SettingsCommand extends ResultCommand {
             .text("DIFFERS", row -> row.differs() ? "yes" : null)
             .text("VALUE", SettingRow::value),
         rows);
+    if (rows.isEmpty()) {
+      shell.say(
+          onlyDiffering ? "The servers that have responded do not differ." : "No such key is set.");
+    }
     for (ServerSettings server : servers) {
       ReloadCommand.remarks(server).forEach(shell::say);
     }

@@ -194,7 +194,7 @@ public final class SnapshotCommand extends CommandGroup {
             .text("NODE", TruncatedLog::nodeId)
             .text("SNAPSHOT", TruncatedLog::snapshotId)
             .number("FIRST", TruncatedLog::logFirstIndex)
-            .number("LAST", TruncatedLog::logLastIndex)
+            .number("ENTRIES", log -> log.logLastIndex() - log.logFirstIndex() + 1)
             .text("SIZE", log -> Units.bytes(log.logBytes())),
         logs.items());
     if (logs.skipped().isEmpty()) {

@@ -39,6 +39,10 @@ final class LogLevels {
         .text(LEVEL.name())
         .filter(text -> !text.isBlank())
         .ifPresent(text -> levels.put("io.quorate", level(LEVEL, text)));
+    if (!levels.isEmpty()) {
+      // The log is the only response to SIGHUP.
+      levels.put(LiveConfig.class.getName(), "info");
+    }
     for (String entry : settings.list(LEVELS.name())) {
       String[] pair = entry.split("\\s*=\\s*", 2);
       if (pair.length < 2 || pair[0].isEmpty()) {

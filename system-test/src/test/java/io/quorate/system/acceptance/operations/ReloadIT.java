@@ -61,22 +61,26 @@ final class ReloadIT {
 
   @Test
   void sighupReloadsOneNodeAndTheDifferenceIsShown() throws Exception {
-    add("n2", "raft.history_ms: 1h\nnode.event_loops: 77");
+    add("n2", "raft.history_ms: 1h\nnode.event_loops: 77\nlog.level: error");
 
     cluster.node("n2").reload();
 
     Await.until(
         "the difference",
-        () -> staff("cluster", "settings", "--diff").out(),
+        () -> staff("cluster", "settings", "--diff", "raft").out(),
         out -> out.contains("3600000"));
-    Command.Ended shown = staff("cluster", "settings", "--diff").orFail();
+    Command.Ended shown = staff("cluster", "settings", "--diff", "raft").orFail();
     assertThat(shown.out().lines().skip(1).map(line -> line.strip().replaceAll(" +", " ")))
         .containsExactly("raft.history_ms n1,n3 yes 600000", "raft.history_ms n2 yes 3600000");
+    assertThat(shown.err()).contains("node n2: needs a restart to change node.event_loops");
+    assertThat(cluster.node("n2").log()).content().contains("needs_restart=[node.event_loops=77]");
   }
 
   @Test
   void oneWrongFileStopsTheReloadOfAllServers() throws Exception {
     add("n1", "raft.history_ms: 1h");
+    assertThat(staff("cluster", "reload", "--dry-run").orFail().out())
+        .contains("node n1: would change raft.history_ms from 10m to 1h");
     add("n3", "backup.directory: unmounted");
 
     Command.Ended reload = staff("cluster", "reload");
@@ -146,7 +150,7 @@ final class ReloadIT {
     Await.until("the time", Instant::now, now -> now.isAfter(Instant.parse(at).plusSeconds(1)));
     var unusedWrong = cluster.client("default").kv().put("archived", "wrong".getBytes(UTF_8));
     String backup = cluster.admin().get("/admin/v1/backups").findValue("backup_id").asText();
-staff("restore", "in-place", backup, "default", "--at", at, "--yes").orFail();
+    staff("restore", "in-place", backup, "default", "--at", at, "--yes").orFail();
     assertThat(cluster.client("default").kv().get("archived").orElseThrow().valueText())
         .isEqualTo("later");
     assertThat(store).isDirectoryRecursivelyContaining("glob:**.qsnap");
