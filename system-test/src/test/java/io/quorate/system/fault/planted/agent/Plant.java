@@ -115,7 +115,7 @@ public enum Plant {
       Server.NODE,
       new Graft("background.backup.StoreMarker", "require", 1, RecoveryBugs.Unchecked.class),
       new Graft(
-          "background.backup.BackupCompletion", "requireFound", 3, RecoveryBugs.Unchecked.class)),
+          "background.backup.BackupCompletion", "requireFound", 4, RecoveryBugs.Unchecked.class)),
   /** All copies of a group have the same history id, so only revisions identify a state. */
   HISTORIES_CONFUSED(
       Server.NODE,
