@@ -92,6 +92,6 @@ class LastBackup extends LitElement {
   }
 }
 
-customElements.define('q-last-backup', LastBackup);
+customElements.define('q-backup-first', LastBackup);
 
-export const lastBackup = () => html`<q-last-backup></q-last-backup>`;
+export const lastBackup = () => html`<q-backup-first></q-backup-first>`;
