@@ -9,7 +9,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.clock.ClockPoll;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
-import io.quorate.storage.background.backup.BackupStoreReload;
+import io.quorate.storage.background.backup.store.BackupStoreReload;
 import io.quorate.storage.background.cut.CutCoordinator;
 import io.quorate.storage.background.cut.CutParticipant;
 import io.quorate.storage.background.cut.CutRecorder;

@@ -2,7 +2,7 @@ package io.quorate.storage.node;
 
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.FormatLevel;
-import io.quorate.storage.background.backup.Archiver;
+import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.control.job.backup.BackupHolds;
 import io.quorate.storage.data.group.Group;

@@ -6,7 +6,7 @@ import io.quorate.proto.settings.CompilerPriority;
 import io.quorate.proto.settings.LiveConfig;
 import io.quorate.proto.settings.ReloadSignal;
 import io.quorate.proto.settings.SoftwareVersion;
-import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.platform.config.NodeConfig;
 import io.quorate.storage.platform.config.NodeConfigFile;
 import io.quorate.storage.platform.file.DurableFiles;

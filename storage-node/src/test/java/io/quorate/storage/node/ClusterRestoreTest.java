@@ -19,7 +19,7 @@ import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
-import io.quorate.storage.background.backup.PointInTime;
+import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.node.NodeCalls.Refused;

@@ -7,7 +7,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
-import io.quorate.storage.background.backup.PointInTime;
+import io.quorate.storage.background.backup.replay.PointInTime;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;

@@ -14,7 +14,7 @@ import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.TenantInfo;
 import io.quorate.client.admin.TenantRequests.ListTenants;
 import io.quorate.client.admin.UserRequests.CreateUser;
-import io.quorate.storage.background.backup.S3Server;
+import io.quorate.storage.background.backup.files.S3Server;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;

@@ -2,6 +2,10 @@
  * Backups and the change archive: their formats in the backup store, and copying keys to and from
  * it. The jobs that call this code are in {@code storage.control.job.backup}.
  *
+ * <p>The packages build on each other in this order: {@code files} has the backends, {@code store}
+ * the backups in them, and {@code archive} the changes. {@code create} writes a backup, {@code
+ * replay} finds the state of a time, and {@code restore} writes it to groups, through {@code rows}.
+ *
  * <p>A <i>point</i> is a group's revision together with the id of the history that it belongs to. A
  * <i>cut</i> is a set of points that all groups had at one instant. In this example, a tenant has
  * keys in the groups g1 and g2, and {@code 100/A} is revision 100 of history A.

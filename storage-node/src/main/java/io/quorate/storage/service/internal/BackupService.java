@@ -10,7 +10,7 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.rpc.InboundCall;
 import io.quorate.storage.cluster.rpc.Service;

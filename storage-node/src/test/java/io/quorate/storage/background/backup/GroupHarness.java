@@ -27,7 +27,7 @@ public final class GroupHarness {
   }
 
   /** A group whose time is behind the wall clock, as after an outage of that length. */
-  static Group group(Path directory, BooleanSupplier diskFull, long lagMs) {
+  public static Group group(Path directory, BooleanSupplier diskFull, long lagMs) {
     AtomicLong behindMs = new AtomicLong(lagMs);
     Group group = group(directory, diskFull, () -> System.currentTimeMillis() - behindMs.get());
     behindMs.set(0);

@@ -10,7 +10,7 @@ import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.client.admin.TenantRequests;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeys;
-import io.quorate.storage.background.backup.S3Server;
+import io.quorate.storage.background.backup.files.S3Server;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.HttpConnection;

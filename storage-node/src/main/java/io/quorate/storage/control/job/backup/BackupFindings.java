@@ -7,7 +7,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.background.backup.Archiver;
+import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.platform.finding.Findings;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.control.job.step.StepRunner;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.RevisionException;

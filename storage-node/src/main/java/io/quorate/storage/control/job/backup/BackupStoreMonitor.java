@@ -9,7 +9,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.background.backup.BackupStore;
+import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.cluster.rpc.GrpcFailure;

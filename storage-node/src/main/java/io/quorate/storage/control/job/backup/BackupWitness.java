@@ -7,7 +7,7 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.background.backup.BackupCompletion;
+import io.quorate.storage.background.backup.create.BackupCompletion;
 import io.quorate.storage.cluster.client.PeerCalls;
 import java.util.ArrayList;
 import java.util.Collections;

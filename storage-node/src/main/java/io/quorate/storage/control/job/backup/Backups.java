@@ -23,7 +23,7 @@ import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.job.Claim;
 import io.quorate.proto.job.Use;
-import io.quorate.storage.background.backup.BackupId;
+import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.control.admin.access.RestoredCopies;
 import io.quorate.storage.control.admin.tenant.BackupSchedules;
 import io.quorate.storage.control.admin.tenant.TenantCreation;

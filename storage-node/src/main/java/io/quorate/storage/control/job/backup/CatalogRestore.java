@@ -11,7 +11,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.storage.background.backup.RestoredCatalog;
+import io.quorate.storage.background.backup.restore.RestoredCatalog;
 import io.quorate.storage.control.admin.access.ApiKeys;
 import io.quorate.storage.control.admin.access.Sessions;
 import io.quorate.storage.control.admin.tenant.TenantCreation;

@@ -14,7 +14,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.background.backup.BackupReader;
+import io.quorate.storage.background.backup.restore.BackupReader;
 import io.quorate.storage.cluster.catalog.CatalogFeed;
 import io.quorate.storage.cluster.client.LeaderCalls;
 import io.quorate.storage.cluster.client.PeerCalls;

@@ -19,13 +19,14 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.VersionRuleRecords;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.background.backup.Archiver;
-import io.quorate.storage.background.backup.BackupContents;
-import io.quorate.storage.background.backup.BackupCuts;
-import io.quorate.storage.background.backup.BackupReader;
-import io.quorate.storage.background.backup.BackupStore;
-import io.quorate.storage.background.backup.PointInTime;
-import io.quorate.storage.background.backup.RestoredCatalog;
+import io.quorate.storage.background.backup.archive.Archiver;
+import io.quorate.storage.background.backup.replay.PointInTime;
+import io.quorate.storage.background.backup.restore.BackupReader;
+import io.quorate.storage.background.backup.restore.RestoredCatalog;
+import io.quorate.storage.background.backup.store.BackupContents;
+import io.quorate.storage.background.backup.store.BackupCuts;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.BackupTenants;
 import io.quorate.storage.cluster.catalog.BootstrapPlan;
 import io.quorate.storage.control.catalog.CatalogService;
 import io.quorate.storage.data.group.Group;
@@ -147,7 +148,7 @@ public record RestoreStart(
     if (work.getTenant().getShards() > 0
         && !work.getOverwrite()
         && FormatLevel.AUTHORS.isActiveIn(view)) {
-      List<VersionRuleInfo> rules = BackupReader.source(backup, work.getSource()).keepVersions();
+      List<VersionRuleInfo> rules = BackupTenants.source(backup, work.getSource()).keepVersions();
       result.addAllVersionRules(VersionRuleRecords.checked(VersionRuleRecords.records(rules)));
     }
     audit(meta, job);
@@ -217,7 +218,8 @@ public record RestoreStart(
     if (work.getTenant().getShards() == 0) {
       return;
     }
-    Optional<String> damage = RestoreChecks.damageOf(BackupReader.source(backup, work.getSource()));
+    Optional<String> damage =
+        RestoreChecks.damageOf(BackupTenants.source(backup, work.getSource()));
     if (damage.isPresent()) {
       throw ErrorCode.CONFLICT.error(damage.get());
     }
@@ -230,7 +232,7 @@ public record RestoreStart(
         .setKeys(backup.keys())
         .setBytes(backup.sizeBytes())
         .setReadByEachGroup(
-            shards > 0 && shards != BackupReader.source(backup, work.getSource()).shards())
+            shards > 0 && shards != BackupTenants.source(backup, work.getSource()).shards())
         .build();
   }
 
@@ -262,7 +264,7 @@ public record RestoreStart(
   private static int tenantId(BackupWork work, BackupInfo backup) {
     return work.getTenant().getShards() == 0
         ? 0
-        : BackupReader.source(backup, work.getSource()).tenantId();
+        : BackupTenants.source(backup, work.getSource()).tenantId();
   }
 
   private void write(Group meta, JobRecord job, RestoreCatalogRequest.Builder batch) {

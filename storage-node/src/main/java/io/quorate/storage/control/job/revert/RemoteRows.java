@@ -3,7 +3,7 @@ package io.quorate.storage.control.job.revert;
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.RevertRead;
 import io.quorate.internal.v1.RevertRows;
-import io.quorate.storage.background.backup.StateMerge;
+import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Version;

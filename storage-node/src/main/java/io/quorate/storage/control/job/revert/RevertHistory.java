@@ -6,7 +6,7 @@ import io.quorate.internal.v1.RevertRows;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.background.backup.StateMerge;
+import io.quorate.storage.background.backup.rows.StateMerge;
 import io.quorate.storage.data.apply.state.RevisionHistory;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreKeys;

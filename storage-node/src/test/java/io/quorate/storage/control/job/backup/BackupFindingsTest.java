@@ -10,7 +10,7 @@ import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.storage.background.backup.Archiver;
+import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobContexts;

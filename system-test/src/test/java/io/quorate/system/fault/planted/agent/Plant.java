@@ -113,9 +113,12 @@ public enum Plant {
   /** A node takes any directory for the backup store, and nobody looks for a backup's parts. */
   BACKUP_UNCHECKED(
       Server.NODE,
-      new Graft("background.backup.StoreMarker", "require", 1, RecoveryBugs.Unchecked.class),
+      new Graft("background.backup.store.StoreMarker", "require", 1, RecoveryBugs.Unchecked.class),
       new Graft(
-          "background.backup.BackupCompletion", "requireFound", 4, RecoveryBugs.Unchecked.class)),
+          "background.backup.create.BackupCompletion",
+          "requireFound",
+          4,
+          RecoveryBugs.Unchecked.class)),
   /** All copies of a group have the same history id, so only revisions identify a state. */
   HISTORIES_CONFUSED(
       Server.NODE,
@@ -127,7 +130,7 @@ public enum Plant {
   /** The last state whose time is known is taken for the state at the requested time. */
   TIME_ASSUMED(
       Server.NODE,
-      new Graft("background.backup.ArchivedCuts", "add", 4, RecoveryBugs.TimeAssumed.class)),
+      new Graft("background.backup.replay.ArchivedCuts", "add", 4, RecoveryBugs.TimeAssumed.class)),
   /** One group contributes a revision of an earlier moment to each cut. */
   CUT_UNCONFIRMED(
       Server.NODE,
@@ -147,7 +150,10 @@ public enum Plant {
   CATALOG_NOT_REPLAYED(
       Server.NODE,
       new Graft(
-          "background.backup.ArchivedCatalog", "records", 0, AccessBugs.BackupsCatalog.class)),
+          "background.backup.replay.ArchivedCatalog",
+          "records",
+          0,
+          AccessBugs.BackupsCatalog.class)),
 
   /** A watcher that falls behind goes on after what it could not take. */
   LOST_PAGE(Server.GATEWAY, new Graft("watch.WatchPage", "before", 0, WatchBugs.LostPage.class)),
@@ -197,7 +203,7 @@ public enum Plant {
   /** Fault: reverts and restores stop between deciding on a batch of writes and sending it. */
   STALLED_BATCH(
       Server.NODE,
-      new Graft("background.backup.WriteBatch", "send", 0, Faults.StalledBatch.class),
+      new Graft("background.backup.rows.WriteBatch", "send", 0, Faults.StalledBatch.class),
       new Graft("control.job.revert.RevertTransaction", "commit", 1, Faults.StalledBatch.class)),
   /** Fault: each sync of the write-ahead log takes half a second longer. */
   SLOW_SYNC(

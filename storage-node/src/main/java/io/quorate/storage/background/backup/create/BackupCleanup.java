@@ -1,0 +1,168 @@
+package io.quorate.storage.background.backup.create;
+
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.backup.ScheduledSubject;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.store.BackupId;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.background.backup.store.BackupTenants;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes from the store what a completed backup makes needless: the remains of abandoned backups,
+ * and the backups that a schedule does not retain. It deletes only what the catalog records as its
+ * own, so a copy of the cluster leaves the original's later backups alone. The catalog of a copy
+ * also records the original's earlier backups, which stay because they are older than the copy.
+ * Blocks.
+ */
+record BackupCleanup(
+    BackupStore store, BackupRecords records, Supplier<CatalogView> catalog, long copyBeganAtMs) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCleanup.class);
+
+  /** Bounds the catalog transaction that forgets them; the next backup deletes more. */
+  private static final int MAX_DELETED = 1_000;
+
+  /**
+   * Cleans up after a job's backup. A failure of the store is only logged.
+   *
+   * @return the schedule's recorded backups that are not in the store any more
+   * @throws QuorateException BACKUP_DAMAGED if the new backup fails its verification
+   */
+  List<String> after(JobRecord job, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+    List<String> gone = new ArrayList<>();
+    try {
+      Set<String> present = new HashSet<>(store.backupIds());
+      present.forEach(this::deleteIfAbandoned);
+      records.scheduled(job.getBackup()).stream()
+          .map(ScheduledBackup::getBackupId)
+          .filter(backupId -> !present.contains(backupId))
+          .forEach(gone::add);
+      List<String> expired = expired(job, present);
+      if (!expired.isEmpty()) {
+        var unused = store.verify(job.getBackup().getBackupId(), throttle, cancelled);
+        // That can take long, and meanwhile the schedule may have been changed.
+        expired = expired(job, present);
+      }
+      for (String backupId : expired) {
+        if (catalog.get().getJobsList().stream().anyMatch(one -> BackupWorks.uses(one, backupId))) {
+          continue;
+        }
+        BackupStore.throwIfCancelled(cancelled);
+        store.cleanUp(
+            () -> {
+              store.delete(backupId);
+              gone.add(backupId);
+            });
+      }
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.BACKUP_DAMAGED) {
+        store.cleanUp(() -> store.delete(job.getBackup().getBackupId()));
+        throw e;
+      }
+      LOG.warn("earlier backups not deleted job={} error={}", job.getJobId(), e.detail());
+    }
+    return gone.subList(0, Math.min(gone.size(), MAX_DELETED));
+  }
+
+  private void deleteIfAbandoned(String backupId) {
+    BackupId.parse(backupId)
+        .filter(id -> id.isOf(catalog.get().getCluster().getClusterId()))
+        .filter(id -> records.isAbandoned(backupId, id.jobId()))
+        .ifPresent(id -> store.cleanUp(() -> store.deleteIfIncomplete(backupId)));
+  }
+
+  /** The backups that the current schedule does not keep. */
+  private List<String> expired(JobRecord job, Set<String> present) {
+    BackupWork work = job.getBackup();
+    TenantRecord tenant = work.getTenant();
+    Optional<BackupSchedule> schedule =
+        ScheduledSubject.all(catalog.get())
+            .filter(
+                one ->
+                    one.tenant().getTenantId() == tenant.getTenantId()
+                        && one.group().equals(work.getGroup()))
+            .map(ScheduledSubject::schedule)
+            .findFirst();
+    // The older backups of the cluster may have the only copy of a damaged tenant's keys.
+    boolean isIncomplete =
+        tenant.getShards() == 0
+            && catalog.get().getTenantsList().stream().anyMatch(LostShards::isDamaged);
+    if (work.getKeep() == 0 || schedule.isEmpty() || isIncomplete) {
+      return List.of();
+    }
+    List<ScheduledBackup> made =
+        new ArrayList<>(work.getGroup().isEmpty() ? ofEarlierVersions(tenant, present) : List.of());
+    records.scheduled(work).stream()
+        .filter(recorded -> present.contains(recorded.getBackupId()))
+        .forEach(made::add);
+    made.removeIf(backup -> backup.getBackupId().equals(work.getBackupId()));
+    if (made.removeIf(backup -> backup.getCreatedAtMs() < copyBeganAtMs)) {
+      LOG.info(
+          "retention skips backups from before the cluster was copied or moved tenant={} before={}",
+          tenant.getName(),
+          Instant.ofEpochMilli(copyBeganAtMs));
+    }
+    // Job ids follow the catalog's history, whatever the clocks showed.
+    made.sort(Comparator.comparingLong(BackupCleanup::jobId).reversed());
+    // The verified backup counts as the newest, also if a clock was set back.
+    made.add(0, scheduled(work.getBackupId(), job.getStartedAtMs()));
+    return Retention.expired(made, schedule.get(), records.meta().clock().clusterTime()).stream()
+        .map(ScheduledBackup::getBackupId)
+        .limit(MAX_DELETED)
+        .toList();
+  }
+
+  /** The scheduled backups that versions without these records made, from their manifests. */
+  private List<ScheduledBackup> ofEarlierVersions(TenantRecord tenant, Set<String> present) {
+    String clusterId = catalog.get().getCluster().getClusterId();
+    return present.stream()
+        .filter(
+            backupId ->
+                BackupId.parse(backupId)
+                    .filter(
+                        id ->
+                            !id.hasCut()
+                                && id.isOf(clusterId)
+                                && id.name().equals(tenant.getName()))
+                    .isPresent())
+        .flatMap(backupId -> store.find(backupId).stream())
+        .filter(backup -> backup.scheduled() && backup.clusterId().equals(clusterId))
+        // Tenant names are reused: the backups of a former tenant with this name must stay.
+        .filter(
+            backup ->
+                tenant.getShards() == 0
+                    || backup.tenants().isEmpty()
+                    || BackupTenants.hasTenant(backup, tenant))
+        .map(
+            backup ->
+                scheduled(backup.backupId(), Instant.parse(backup.createdAt()).toEpochMilli()))
+        .toList();
+  }
+
+  private static long jobId(ScheduledBackup backup) {
+    return BackupId.parse(backup.getBackupId()).map(BackupId::jobId).orElse(0L);
+  }
+
+  private static ScheduledBackup scheduled(String backupId, long createdAtMs) {
+    return ScheduledBackup.newBuilder().setBackupId(backupId).setCreatedAtMs(createdAtMs).build();
+  }
+}

@@ -1,0 +1,39 @@
+package io.quorate.storage.background.backup.create;
+
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.proto.backup.ScheduledSubject;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.storage.cluster.catalog.CatalogRecord;
+import io.quorate.storage.data.group.Group;
+import java.util.List;
+
+/** What the catalog records of this history's backups, from the local replica of {@code meta}. */
+record BackupRecords(Group meta) {
+  /** Further ones are expired in a later run, since names sort by day. */
+  private static final int MAX_SCHEDULED = 100_000;
+
+  /** The backups that the schedule of a backup's tenant or group has made and not deleted. */
+  List<ScheduledBackup> scheduled(BackupWork work) {
+    byte[] start = CatalogKeys.bytes(ScheduledSubject.recordsOf(work));
+    return meta
+        .readOwnLocally(keys -> keys.list(start, KeyPrefix.end(start), MAX_SCHEDULED))
+        .stream()
+        .map(entry -> CatalogRecord.of(entry).parse(ScheduledBackup.parser()))
+        .toList();
+  }
+
+  /**
+   * Whether a job of this history wrote to a backup's directory, and then failed or was cancelled.
+   */
+  boolean isAbandoned(String backupId, long jobId) {
+    byte[] key = CatalogKeys.bytes(CatalogKeys.endedJob(jobId));
+    return meta.readOwnLocally(keys -> keys.get(key))
+        .map(entry -> CatalogRecord.of(entry).parse(JobRecord.parser()))
+        .filter(job -> !job.getResult().equals("ok") && !job.getBackup().getRestore())
+        .filter(job -> job.getBackup().getBackupId().equals(backupId))
+        .isPresent();
+  }
+}

@@ -1,0 +1,259 @@
+package io.quorate.storage.background.backup.restore;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.RevertEffect;
+import io.quorate.proto.op.Condition;
+import io.quorate.storage.background.backup.rows.KeyDifference;
+import io.quorate.storage.background.backup.rows.StateMerge;
+import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
+import io.quorate.storage.background.backup.store.BackupCuts;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.data.mvcc.Version;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * In-place restore: merges a group's keys with a backup's in key order, and writes the differences.
+ * A preview is the same merge without the writes.
+ *
+ * <p>Only versions that were backed up before the restore are replaced. So later writes and
+ * deletions survive, even when a new leader starts over. Keys with a lease are left alone, since
+ * live clients hold them. The job holds the history since that backup. Blocks; not thread-safe.
+ */
+final class InPlaceRestore {
+  /** Limit on the archived changes that are buffered in memory for sorting. */
+  private static final long MAX_CHANGES_BYTES = 32L << 20;
+
+  private final BackupReader reader;
+  private final BackupInfo backup;
+  private final long savedRevision;
+
+  /** The groups that may have had the keys. */
+  private final Predicate<String> groups;
+
+  private final List<BackupInfo.Part> parts;
+
+  /** The changes between the backup and the target time, by key. */
+  private final SortedChanges changes = new SortedChanges();
+
+  /**
+   * @param savedRevision the group's revision at which its current keys were backed up
+   */
+  InPlaceRestore(BackupReader reader, BackupInfo backup, String groupId, long savedRevision) {
+    this.reader = reader;
+    this.backup = backup;
+    this.savedRevision = savedRevision;
+    this.groups = reader.work.hasScope() || reader.hasMovedShards() ? any -> true : groupId::equals;
+    // After a rollback of the disks, routes can differ from the backup without any handover.
+    this.parts =
+        BackupCuts.dataParts(reader.narrowed(backup)).stream()
+            .filter(part -> backup.stateAt() != null || groups.test(part.groupId()))
+            .toList();
+    if (parts.isEmpty()) {
+      throw ErrorCode.CONFLICT.error("the backup has no keys of " + groupId);
+    }
+  }
+
+  /**
+   * Writes the differences.
+   *
+   * @param ranges the store key ranges to restore, ascending
+   * @param replicasKeepDeletions whether the cluster has the format level {@code UNDO}. Below it, a
+   *     key comes back that a client creates and deletes while its write is in flight.
+   */
+  void run(List<KeyRange> ranges, boolean replicasKeepDeletions) throws IOException {
+    readChanges();
+    try (StateView view = reader.group.confirmedView()) {
+      long revision = view.position().revision();
+      if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
+        throw ErrorCode.CONFLICT.error(
+            "the group was compacted or recovered after the restore began, so it can't keep later deletions");
+      }
+      boolean isUntouched = !view.mayHaveChanged(ranges, savedRevision);
+      // The saved state is compared, so a leader that starts over counts the earlier writes too.
+      compare(
+          view,
+          savedRevision,
+          ranges,
+          difference -> {
+            byte[] storeKey = difference.storeKey();
+            Version current = isUntouched ? difference.replaced() : view.get(storeKey, revision);
+            boolean hasChanged =
+                current == null
+                    ? !isUntouched && view.isSupersededAfter(storeKey, savedRevision)
+                    : current.modRevision() > savedRevision;
+            if (!hasChanged) {
+              write(difference, view, replicasKeepDeletions);
+            }
+            boolean isRestored = !hasChanged || isWritten(difference.wanted(), current);
+            reader.tally.add(
+                difference.key(), isRestored ? difference.effect() : RevertEffect.SKIP);
+          });
+      reader.batch.flush();
+    }
+  }
+
+  /** Counts the differences from the current state, and writes nothing. */
+  void preview(List<KeyRange> ranges) throws IOException {
+    readChanges();
+    try (StateView view = reader.group.confirmedView()) {
+      reader.requireShards(view);
+      compare(
+          view,
+          view.position().revision(),
+          ranges,
+          difference -> reader.tally.add(difference.key(), difference.effect()));
+    }
+  }
+
+  /** Passes on each key whose version at a revision is not the wanted one. */
+  private void compare(
+      StateView view, long revision, List<KeyRange> ranges, Consumer<KeyDifference> sink)
+      throws IOException {
+    try (MergedParts saved = new MergedParts(reader.store, backup, reader.source(backup))) {
+      for (BackupInfo.Part part : parts) {
+        saved.open(part, ranges);
+      }
+      StateMerge.join(
+          new Wanted(saved),
+          StateMerge.rowsAt(view, revision, ranges),
+          (storeKey, wanted, stored) -> {
+            reader.batch.keyRead();
+            byte[] key = StoreKeys.keyOf(storeKey);
+            Destination place = reader.place(storeKey, key).orElse(null);
+            if (place == null) {
+              return;
+            }
+            if (stored != null) {
+              reader.tally.addCurrentKey();
+            }
+            RevertEffect effect = effect(wanted, stored);
+            if (effect != RevertEffect.NONE) {
+              Version next = effect == RevertEffect.DELETE ? null : wanted;
+              sink.accept(new KeyDifference(place, key, effect, next, stored, revision, false));
+            }
+          });
+    }
+  }
+
+  /** Buffers the archived changes, and fails if they exceed the memory limit. */
+  void readChanges() throws IOException {
+    reader.forEachChange(backup, groups, this::change);
+  }
+
+  private void change(byte[] key, Version version) {
+    changes.add(key, version);
+    if (changes.bytes() > MAX_CHANGES_BYTES) {
+      throw ErrorCode.CONFLICT.error(
+          "too much has changed since the backup: restore a newer one, a prefix, or into a new"
+              + " tenant");
+    }
+  }
+
+  /** Iterates over the target state in key order: the backup, overlaid with the changes. */
+  private final class Wanted implements StateMerge.SortedRows {
+    private final StateMerge.SortedRows rows;
+    private final Iterator<Map.Entry<byte[], Version>> changed =
+        changes.byKey().entrySet().iterator();
+    private @Nullable KeyVersion row;
+    private @Nullable KeyVersion change;
+
+    Wanted(StateMerge.SortedRows rows) {
+      this.rows = rows;
+      this.row = nextRow();
+      this.change = nextChange();
+    }
+
+    @Override
+    public @Nullable KeyVersion next() {
+      KeyVersion saved = row;
+      KeyVersion later = change;
+      int order =
+          saved == null ? 1 : later == null ? -1 : Arrays.compareUnsigned(saved.key(), later.key());
+      if (order <= 0) {
+        row = nextRow();
+      }
+      if (order >= 0) {
+        change = nextChange();
+      }
+      return order < 0 ? saved : later;
+    }
+
+    private @Nullable KeyVersion nextRow() {
+      KeyVersion found = rows.next();
+      if (found != null) {
+        reader.copied.increment();
+      }
+      return found;
+    }
+
+    private @Nullable KeyVersion nextChange() {
+      if (!changed.hasNext()) {
+        return null;
+      }
+      Map.Entry<byte[], Version> found = changed.next();
+      return new KeyVersion(found.getKey(), found.getValue());
+    }
+  }
+
+  /** Compares two versions of a key, each of which is null if its state lacks the key. */
+  private RevertEffect effect(@Nullable Version wanted, @Nullable Version stored) {
+    // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
+    if (wanted != null
+        && stored != null
+        && isAlike(wanted, stored)
+        && (!stored.expires() || wanted.visibleRevision() == stored.visibleRevision())) {
+      return RevertEffect.NONE;
+    } else if ((stored != null && stored.leaseId() != 0)
+        || (wanted != null && wanted.leaseId() != 0)) {
+      return RevertEffect.SKIP;
+    } else if (wanted == null || reader.isGone(wanted)) {
+      return stored == null ? RevertEffect.NONE : RevertEffect.DELETE;
+    }
+    return stored == null ? RevertEffect.UNDELETE : RevertEffect.OVERWRITE;
+  }
+
+  private static boolean isAlike(Version wanted, Version stored) {
+    return !wanted.isDeleted()
+        && Arrays.equals(wanted.value(), stored.value())
+        && wanted.expires() == stored.expires()
+        && wanted.leaseId() == stored.leaseId();
+  }
+
+  /** Whether a key is as the restore would write it. */
+  private static boolean isWritten(@Nullable Version wanted, @Nullable Version current) {
+    return wanted == null ? current == null : current != null && isAlike(wanted, current);
+  }
+
+  /** Adds a write that applies only if the key is still as it was saved. */
+  private void write(KeyDifference difference, StateView view, boolean replicasKeepDeletions) {
+    if (difference.effect() == RevertEffect.SKIP) {
+      return;
+    }
+    Destination place = difference.shard();
+    byte[] key = difference.key();
+    Version wanted = difference.wanted();
+    Version saved = difference.replaced();
+    if (saved != null) {
+      // A block compares the revisions of this group, and a deletion those that clients see.
+      long revision = wanted == null ? saved.visibleRevision() : saved.modRevision();
+      reader.write(place, key, wanted, new Condition.Revisions(new long[] {revision}));
+    } else if (replicasKeepDeletions) {
+      Version put = Objects.requireNonNull(wanted);
+      reader.batch.putUntouched(place, key, put, reader.ttlMs(put), savedRevision);
+    } else if (!view.isSupersededAfter(difference.storeKey(), savedRevision)) {
+      reader.write(place, key, wanted, Condition.ABSENT);
+    }
+  }
+}

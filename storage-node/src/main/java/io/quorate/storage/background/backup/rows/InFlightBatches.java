@@ -1,0 +1,128 @@
+package io.quorate.storage.background.backup.rows;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.group.WaitingCalls;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Sliding window of a restore's batches that are in flight in a group's log, bounded in number and
+ * in bytes.
+ *
+ * <p>Writes that are rejected by an election, a full queue or a full disk are retried, and so are
+ * those with an unknown outcome. So a write must be harmless if it is applied twice, or after a
+ * later batch. A disk that stays full fails the restore, whose keys take space that all tenants
+ * need. Blocks; for one thread.
+ */
+final class InFlightBatches {
+  /** Enough for the log, the followers and the apply thread to work at the same time. */
+  static final int MAX_BATCHES = 4;
+
+  private static final int MAX_BYTES = 2 << 20;
+  private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** How long to retry on overload: a full queue or a temporarily full disk clears by then. */
+  private static final long LONGEST_OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private final Group group;
+  private final BooleanSupplier cancelled;
+  private final LongSupplier nanoTime;
+  private final Deque<SentBatch> inFlight = new ArrayDeque<>();
+  private int bytesInFlight;
+
+  private record SentBatch(
+      List<Command.Data> writes, int bytes, CompletableFuture<Reply<Outcome>> reply) {}
+
+  /**
+   * @param cancelled checked before each attempt; true makes it throw {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  InFlightBatches(Group group, BooleanSupplier cancelled, LongSupplier nanoTime) {
+    this.group = group;
+    this.cancelled = cancelled;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Sends a batch as soon as the window has room for it. */
+  void send(List<Command.Data> writes, int bytes) {
+    while (inFlight.size() >= MAX_BATCHES
+        || (!inFlight.isEmpty() && bytesInFlight + bytes > MAX_BYTES)) {
+      awaitOldest();
+    }
+    inFlight.addLast(new SentBatch(writes, bytes, attempt(writes)));
+    bytesInFlight += bytes;
+  }
+
+  /** Blocks until all batches are applied. */
+  void drain() {
+    while (!inFlight.isEmpty()) {
+      awaitOldest();
+    }
+  }
+
+  private CompletableFuture<Reply<Outcome>> attempt(List<Command.Data> writes) {
+    BackupStore.throwIfCancelled(cancelled);
+    CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
+    WaitingCalls.of(group).restore(writes, reply::complete);
+    return reply;
+  }
+
+  private void awaitOldest() {
+    SentBatch oldest = inFlight.removeFirst();
+    bytesInFlight -= oldest.bytes();
+    long acceptedNanos = nanoTime.getAsLong();
+    Reply<Outcome> reply = oldest.reply().join();
+    List<Command.Data> left = rejected(oldest.writes(), reply);
+    while (!left.isEmpty()) {
+      if (!isOverloaded(reply)) {
+        acceptedNanos = nanoTime.getAsLong();
+      } else if (nanoTime.getAsLong() - acceptedNanos > LONGEST_OVERLOAD_NANOS) {
+        throw ErrorCode.CONFLICT.error(
+            "the group has accepted no keys for minutes; its leader's disk may be full: free some"
+                + " space and restore again");
+      }
+      LockSupport.parkNanos(RETRY_PAUSE_NANOS);
+      reply = attempt(left).join();
+      left = rejected(left, reply);
+    }
+  }
+
+  private static boolean isOverloaded(Reply<Outcome> reply) {
+    return reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.OVERLOADED;
+  }
+
+  private static List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {
+    if (reply instanceof Reply.Failed<Outcome> failed) {
+      requireRetryable(failed.code());
+      return batch;
+    }
+    List<Outcome> outcomes = ((Reply.Results<Outcome>) reply).results();
+    List<Command.Data> rejected = new ArrayList<>();
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Refused refused) {
+        // The routing epoch is stale until the group learns that it holds the tenant's shards.
+        requireRetryable(refused.code());
+        rejected.add(batch.get(i));
+      }
+    }
+    return rejected;
+  }
+
+  private static void requireRetryable(ErrorCode code) {
+    if (!code.isTransient()) {
+      throw code.error("the group rejected a restored key: " + code.title());
+    }
+  }
+}

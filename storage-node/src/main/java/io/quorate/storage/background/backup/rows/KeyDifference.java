@@ -1,0 +1,44 @@
+package io.quorate.storage.background.backup.rows;
+
+import io.quorate.proto.kv.RevertEffect;
+import io.quorate.storage.background.backup.rows.WriteBatch.Destination;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.mvcc.Version;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key that differs between the two states of a revert or a restore in place.
+ *
+ * @param since the owner's revision after which any change of the key is kept
+ * @param hasChanged whether a client has changed the key before that, in its former group
+ */
+public record KeyDifference(
+    Destination shard,
+    byte[] key,
+    RevertEffect effect,
+    @Nullable Version wanted,
+    @Nullable Version replaced,
+    long since,
+    boolean hasChanged) {
+
+  public KeyDifference changed() {
+    return new KeyDifference(shard, key, effect, wanted, replaced, since, true);
+  }
+
+  public byte[] storeKey() {
+    return StoreKeys.of(shard.tenantId(), shard.shard(), key);
+  }
+
+  public long addedBytes() {
+    return bytes(wanted) - bytes(replaced);
+  }
+
+  /** The size of both versions. */
+  public long bytes() {
+    return bytes(wanted) + bytes(replaced);
+  }
+
+  private long bytes(@Nullable Version version) {
+    return version == null ? 0 : key.length + version.value().length;
+  }
+}

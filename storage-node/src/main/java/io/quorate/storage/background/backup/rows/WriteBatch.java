@@ -1,0 +1,302 @@
+package io.quorate.storage.background.backup.rows;
+
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.op.Author;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Keys;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Operation.Ingest.Mode;
+import io.quorate.proto.op.SortedBlock;
+import io.quorate.proto.op.WriteContext;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.command.Command;
+import io.quorate.storage.data.group.Group;
+import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches the writes of a restore into a group's log, and throttles them. Puts travel as sorted
+ * blocks, one for each shard and condition, once {@link #useBlocks} was called. They may be added
+ * in any order, but only ascending keys make large blocks.
+ *
+ * <p>Several batches are in flight, and a retry may reorder them. So a key may be written only once
+ * between two calls of {@link #flush}. Blocks; for one thread.
+ */
+public final class WriteBatch {
+  /** Client writes wait while the replicas apply a batch, so that must take only milliseconds. */
+  private static final int MAX_BYTES = 256 << 10;
+
+  /** The cost of a single operation, as a multiple of the cost of a row in a block. */
+  private static final int OPERATION_ROWS = 5;
+
+  private static final int MAX_ROWS = Limits.MAX_BLOCK_KEYS;
+  private static final int MAX_ROWS_GIVING_WAY = 200;
+  private static final int FIRST_ROWS = 50;
+
+  /** Keys read (to be compared or skipped) between two throttle pauses. */
+  private static final int READ_KEYS = 1_000;
+
+  private static final int KEYS_BETWEEN_CANCEL_CHECKS = 20;
+
+  /** A shard of the store that keys are restored to, with the routing epoch. */
+  public record Destination(int tenantId, int shard, long epoch) {}
+
+  private record BlockId(Destination destination, Mode mode) {}
+
+  /** A block that still takes rows. */
+  private static final class OpenBlock {
+    final BlockId id;
+    final SortedBlock.Builder rows;
+    long unchangedSince;
+
+    OpenBlock(BlockId id, SortedBlock.Builder rows) {
+      this.id = id;
+      this.rows = rows;
+    }
+
+    Operation build() {
+      Destination to = id.destination();
+      return new Operation.Ingest(
+          to.tenantId(),
+          StoreKeys.routedShard(to.shard()),
+          to.epoch(),
+          id.mode(),
+          unchangedSince,
+          rows.build());
+    }
+  }
+
+  private final InFlightBatches window;
+  private final BackgroundThrottle throttle;
+  private final BooleanSupplier cancelled;
+
+  private final List<Command.Data> singles = new ArrayList<>();
+  private final Map<BlockId, OpenBlock> blocks = new LinkedHashMap<>();
+  private @Nullable OpenBlock lastBlock;
+
+  /** The buffer of each batch's first block, which is usually its only one. */
+  private SortedBlock.Builder firstRows = new SortedBlock.Builder(0);
+
+  private IntFunction<WriteContext> contexts = tenantId -> WriteContext.NONE;
+  private boolean isCopy;
+
+  private boolean usesBlocks;
+  private int rows;
+  private int bytes;
+  private int readKeys;
+
+  /** The first batches are small, until the replicas' JIT has compiled the apply path. */
+  private int fullRows = FIRST_ROWS;
+
+  /**
+   * @param cancelled checked before each batch; true makes it throw {@link CancellationException}
+   */
+  public WriteBatch(
+      Group group, BackgroundThrottle throttle, BooleanSupplier cancelled, LongSupplier nanoTime) {
+    this.window = new InFlightBatches(group, cancelled, nanoTime);
+    this.throttle = throttle;
+    this.cancelled = cancelled;
+  }
+
+  /** Sends further puts as blocks. All replicas must have the format level for that. */
+  public void useBlocks() {
+    usesBlocks = true;
+  }
+
+  /**
+   * Makes the writes changes by a job, which keep versions by the tenants' rules. To be called
+   * before the first write.
+   */
+  public void recordAs(JobRecord job, CatalogView catalog) {
+    contexts = contextsOf(job, catalog);
+  }
+
+  /** The context of a job's changes, by tenant. */
+  public static IntFunction<WriteContext> contextsOf(JobRecord job, CatalogView catalog) {
+    TenantDirectory tenants = TenantDirectory.of(catalog);
+    RoutingTable routing = RoutingTable.of(tenants);
+    Actor actor = job.getActor();
+    return tenantId -> {
+      boolean isOwnUser =
+          tenants
+              .find(tenantId)
+              .filter(tenant -> tenant.getName().equals(actor.getTenant()))
+              .isPresent();
+      String user = isOwnUser ? actor.getSubject() : actor.getTenant() + "/" + actor.getSubject();
+      return routing.change(tenantId, new Author(user, "", job.getJobId()));
+    };
+  }
+
+  /**
+   * Makes the rows keep their own times and authors. To be called before the first write; it needs
+   * the format level {@code AUTHORS}.
+   */
+  public void copy() {
+    isCopy = true;
+    contexts = tenantId -> WriteContext.COPY;
+    firstRows = new SortedBlock.Builder(0, true);
+  }
+
+  private Command.Data write(Destination to, Operation operation) {
+    return new Command.Data(
+        operation,
+        StoreKeys.isKept(to.shard())
+            ? WriteContext.KEPT
+            : contexts.apply(to.tenantId()).narrowedTo(operation));
+  }
+
+  /**
+   * Adds a put, and sends the batch when it is full.
+   *
+   * @param condition always, absent, or the key's mod revision. All such revisions must come from
+   *     one state of the group: a block checks only that a key is no newer than the highest of
+   *     them.
+   */
+  public void put(Destination to, byte[] key, Version version, long ttlMs, Condition condition) {
+    byte[] value = version.value();
+    if (!usesBlocks) {
+      Lifetime lifetime = Lifetime.ofTtl(ttlMs);
+      singles.add(
+          write(
+              to,
+              new Operation.Put(
+                  to.tenantId(), to.shard(), to.epoch(), condition, key, value, lifetime)));
+      added(OPERATION_ROWS, key.length + value.length);
+      return;
+    }
+    long since = condition instanceof Condition.Revisions unchanged ? unchanged.revisions()[0] : 0;
+    addRow(to, key, version, ttlMs, modeOf(condition), since);
+  }
+
+  /**
+   * Adds a put that is skipped if the key was written or deleted after a revision. All replicas
+   * must have the format level {@code UNDO}.
+   *
+   * @param since the same for all keys of a tenant
+   */
+  public void putUntouched(Destination to, byte[] key, Version version, long ttlMs, long since) {
+    addRow(to, key, version, ttlMs, Mode.IF_UNTOUCHED, since);
+  }
+
+  private void addRow(
+      Destination to, byte[] key, Version version, long ttlMs, Mode mode, long since) {
+    byte[] value = version.value();
+    OpenBlock block = block(to, mode);
+    if (!block.rows.hasRoomFor(key.length, value.length)
+        || !block.rows.isNext(key, 0, key.length)) {
+      send();
+      block = block(to, mode);
+    }
+    block.rows.add(key, value, ttlMs, version.stamp().modification());
+    block.unchangedSince = Math.max(block.unchangedSince, since);
+    added(1, key.length + value.length);
+  }
+
+  /** Adds a deletion, and sends the batch when it is full. */
+  public void delete(Destination to, byte[] key, Condition condition) {
+    int shard = StoreKeys.routedShard(to.shard());
+    // The name of a kept version may be longer than a key.
+    singles.add(
+        write(
+            to,
+            StoreKeys.isKept(to.shard())
+                ? new Operation.DeleteRange(
+                    to.tenantId(), shard, to.epoch(), key, Keys.successor(key), 1)
+                : new Operation.Delete(to.tenantId(), shard, to.epoch(), condition, key)));
+    added(OPERATION_ROWS, key.length);
+  }
+
+  /** Changes a tenant's revisions after all earlier writes, and blocks until that is applied. */
+  public void revise(Destination of, Operation.Revise.Action action, long revision) {
+    flush();
+    window.send(
+        List.of(
+            new Command.Data(
+                new Operation.Revise(of.tenantId(), of.shard(), of.epoch(), action, revision))),
+        0);
+    window.drain();
+  }
+
+  private static Mode modeOf(Condition condition) {
+    return switch (condition.kind()) {
+      case ALWAYS -> Mode.OVERWRITE;
+      case ABSENT -> Mode.IF_ABSENT;
+      case REVISIONS -> Mode.IF_UNCHANGED;
+      case EXISTS -> throw new IllegalArgumentException("a block has no mode for " + condition);
+    };
+  }
+
+  private OpenBlock block(Destination to, Mode mode) {
+    OpenBlock block = lastBlock;
+    if (block == null || block.id.mode() != mode || !block.id.destination().equals(to)) {
+      boolean isFirst = blocks.isEmpty();
+      block =
+          blocks.computeIfAbsent(
+              new BlockId(to, mode),
+              id -> new OpenBlock(id, isFirst ? firstRows : new SortedBlock.Builder(0, isCopy)));
+      lastBlock = block;
+    }
+    return block;
+  }
+
+  private void added(int moreRows, int moreBytes) {
+    rows += moreRows;
+    bytes += moreBytes;
+    if (rows >= fullRows || bytes >= MAX_BYTES) {
+      send();
+    }
+  }
+
+  /** Counts a key that was read, so that reading is throttled and cancellable too. */
+  public void keyRead() {
+    if (readKeys++ % KEYS_BETWEEN_CANCEL_CHECKS == 0) {
+      BackupStore.throwIfCancelled(cancelled);
+    }
+    if (readKeys > READ_KEYS) {
+      readKeys = 0;
+      throttle.passReplicated(0, cancelled);
+    }
+  }
+
+  /** Blocks until all writes are applied. */
+  public void flush() {
+    if (rows > 0) {
+      send();
+    }
+    window.drain();
+  }
+
+  private void send() {
+    List<Command.Data> writes = new ArrayList<>(singles);
+    blocks.values().forEach(block -> writes.add(write(block.id.destination(), block.build())));
+    window.send(writes, bytes);
+    boolean givesWay = throttle.isGivingWay();
+    if (givesWay) {
+      window.drain();
+    }
+    throttle.passReplicated(bytes, cancelled);
+    fullRows = Math.min(fullRows + FIRST_ROWS, givesWay ? MAX_ROWS_GIVING_WAY : MAX_ROWS);
+    singles.clear();
+    blocks.clear();
+    lastBlock = null;
+    rows = 0;
+    bytes = 0;
+    readKeys = 0;
+  }
+}

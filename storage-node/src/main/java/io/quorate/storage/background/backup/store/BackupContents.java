@@ -1,0 +1,89 @@
+package io.quorate.storage.background.backup.store;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.key.Shards;
+import io.quorate.storage.background.backup.legacy.LegacyParts;
+import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.data.mvcc.MvccStores.Row;
+import io.quorate.storage.data.mvcc.Version;
+import io.quorate.storage.data.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** Reads what a backup holds without restoring it. Methods block. */
+public record BackupContents(BackupStore store, BackupInfo backup) {
+
+  /** Passes the name and bytes of each catalog record in a cluster backup to the sink. */
+  public void forEachCatalogRecord(BiConsumer<String, byte[]> sink) {
+    BackupCuts.catalogPart(backup).ifPresent(part -> store.run(() -> read(part, sink)));
+  }
+
+  private void read(BackupInfo.Part part, BiConsumer<String, byte[]> sink) throws IOException {
+    try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
+      for (Iterator<Row> rows = reader.rows(); rows.hasNext(); ) {
+        Row row = rows.next();
+        String name = new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8);
+        sink.accept(name, row.versions().get(0).value());
+      }
+    }
+  }
+
+  /** The earliest time at which one of the groups was copied. */
+  public long earliestMs() {
+    return store.access(
+        () -> {
+          long earliestMs = Long.MAX_VALUE;
+          for (BackupInfo.Part part : backup.parts()) {
+            earliestMs = Math.min(earliestMs, store.savedMs(backup, part));
+          }
+          return earliestMs;
+        });
+  }
+
+  /** Writes a tenant's keys as lines for an import, and returns their number. */
+  long extract(String tenant, OutputStream lines) {
+    BackupInfo.Tenant source = BackupTenants.source(backup, tenant);
+    long nowMs = System.currentTimeMillis();
+    long keys = 0;
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      keys += store.access(() -> extract(part, source, nowMs, lines));
+    }
+    return keys;
+  }
+
+  private long extract(
+      BackupInfo.Part part, BackupInfo.Tenant source, long nowMs, OutputStream lines)
+      throws IOException {
+    long keys = 0;
+    try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
+      int tenantId = source.tenantId();
+      KeyRange all = StoreKeys.keysOf(tenantId, 0, Shards.MAX_SHARDS - 1);
+      Iterator<Row> rows = LegacyParts.rows(reader, backup, part, tenantId, List.of(all));
+      while (rows.hasNext()) {
+        Row row = rows.next();
+        Version version = row.versions().get(0);
+        long expiresAtMs = version.expiresAtMs();
+        if (version.leaseId() == 0 && (expiresAtMs == 0 || expiresAtMs > nowMs)) {
+          Map<String, Object> record = new LinkedHashMap<>();
+          record.put("key", StoreKeys.keyOf(row.key()));
+          record.put("value", version.value());
+          if (expiresAtMs > 0) {
+            record.put("expires_in_ms", expiresAtMs - nowMs);
+          }
+          lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
+          lines.write('\n');
+          keys++;
+        }
+      }
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,399 @@
+package io.quorate.storage.background.backup.store;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.proto.backup.StoredBackups;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.background.backup.files.BackupFiles;
+import io.quorate.storage.background.backup.files.DirectoryFiles;
+import io.quorate.storage.background.backup.files.S3Files;
+import io.quorate.storage.data.snapshot.SnapshotDamagedException;
+import io.quorate.storage.data.snapshot.SnapshotReader;
+import io.quorate.storage.platform.config.BackupConfig;
+import io.quorate.storage.platform.file.UncheckedIo;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.SeekableByteChannel;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Backups in a directory or bucket that all nodes share. Each has a {@link BackupDirectory}.
+ * Listings cache manifests, which are evicted on deletion or when the cache is full. Failures are
+ * {@link QuorateException}s. Thread-safe; blocks.
+ */
+public final class BackupStore implements StoredBackups {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupStore.class);
+
+  private static final Pattern ID = Pattern.compile("[a-z0-9][a-z0-9-]{0,127}");
+
+  private static final int CACHE_BYTES = 16 << 20;
+
+  /** About the heap of one tenant, part or history in a manifest. */
+  private static final int ITEM_BYTES = 256;
+
+  /**
+   * What a reload can replace.
+   *
+   * @param listed caches manifests: they never change, and listings read them again and again
+   */
+  private record Backend(
+      @Nullable BackupFiles files,
+      Encryption encryption,
+      int generation,
+      Cache<String, BackupInfo> listed) {
+    Backend(@Nullable BackupFiles files, Encryption encryption, int generation) {
+      this(
+          files,
+          encryption,
+          generation,
+          Caffeine.newBuilder()
+              .maximumWeight(CACHE_BYTES)
+              .weigher((String backupId, BackupInfo backup) -> heapBytes(backup))
+              .executor(Runnable::run)
+              .build());
+    }
+  }
+
+  private volatile Backend backend;
+
+  /** The id that the store's marker must have; empty while the cluster has adopted no store. */
+  private volatile String expectedId = "";
+
+  /** Opens the configured store; if none is configured, every use fails with an explanation. */
+  public BackupStore(BackupConfig config) {
+    this(filesOf(config), config.keys());
+  }
+
+  public BackupStore(@Nullable BackupFiles files, MasterKeySource keys) {
+    this.backend = new Backend(files, new Encryption(keys), 0);
+  }
+
+  private BackupStore(BackupStore other) {
+    this.backend = other.backend;
+    this.expectedId = other.expectedId;
+  }
+
+  /** A view that no reload changes, for work that acts on what it has checked. */
+  public BackupStore pinned() {
+    return new BackupStore(this);
+  }
+
+  String expectedId() {
+    return expectedId;
+  }
+
+  private static @Nullable BackupFiles filesOf(BackupConfig config) {
+    return config
+        .directory()
+        .<BackupFiles>map(DirectoryFiles::new)
+        .or(() -> config.bucket().map(S3Files::new))
+        .orElse(null);
+  }
+
+  /** Changes to another directory or bucket. Running work sees that like a change of a mount. */
+  synchronized void moveTo(BackupConfig config) {
+    backend = new Backend(filesOf(config), new Encryption(config.keys()), generation() + 1);
+  }
+
+  synchronized void useKeys(MasterKeySource keys) {
+    backend = new Backend(backend.files(), new Encryption(keys), generation(), backend.listed());
+  }
+
+  /** How often the directory or bucket has changed since the start. */
+  public int generation() {
+    return backend.generation();
+  }
+
+  public BackupFiles files() {
+    BackupFiles files = backend.files();
+    if (files == null) {
+      throw ErrorCode.BACKUP_STORE_MISSING.error(
+          "the nodes have no backup store: set backup.directory, to a directory that all nodes"
+              + " share, or backup.s3.bucket in the configuration of every node, and run"
+              + " quorate cluster reload");
+    }
+    return files;
+  }
+
+  /** The configured directory or bucket; empty if there is none. */
+  public String location() {
+    return Objects.toString(backend.files(), "");
+  }
+
+  /** Sets the id that the cluster has recorded for its store. */
+  public void expect(String storeId) {
+    expectedId = storeId;
+  }
+
+  /**
+   * Fails unless the store has the marker that the cluster has recorded, if it has recorded one.
+   *
+   * @throws QuorateException BACKUP_STORE_MISMATCH, or a failure of the store
+   */
+  public void requireIdentity() {
+    String expected = expectedId;
+    if (!expected.isEmpty()) {
+      run(() -> new StoreMarker(files()).require(expected));
+    }
+  }
+
+  /** Returns the id in the store's marker, which is written first if the store has none. */
+  public String identify() {
+    return access(() -> new StoreMarker(files()).readOrCreate());
+  }
+
+  /**
+   * Fails unless this node finds a backup's files in the cluster's store.
+   *
+   * @param sizes in bytes, by file name
+   */
+  public void requireFiles(String backupId, Map<String, Long> sizes) {
+    requireIdentity();
+    for (Map.Entry<String, Long> file : sizes.entrySet()) {
+      run(() -> directory(backupId).requireSize(file.getKey(), file.getValue()));
+    }
+  }
+
+  /** Creates a file of a backup. */
+  public BackupFile create(String backupId, String name) throws IOException {
+    return createFile(requireId(backupId), name);
+  }
+
+  /** Creates a file in any directory of the store. */
+  public BackupFile createFile(String directory, String name) throws IOException {
+    return new BackupFile(
+        files().create(directory, name), backend.encryption(), directory + "/" + name);
+  }
+
+  /**
+   * Completes a backup whose parts are written.
+   *
+   * @param sums SHA-256 by file
+   */
+  public void complete(BackupInfo manifest, Map<String, byte[]> sums) {
+    BackupDirectory directory = directory(manifest.backupId());
+    if (access(() -> directory.complete(manifest, sums))) {
+      cleanUp(() -> directory.deleteOtherParts(sums.keySet()));
+      cleanUp(() -> files().deleteUncommitted(manifest.backupId()));
+    }
+  }
+
+  /** Runs a cleanup. A failure is only logged, since it loses nothing. */
+  public void cleanUp(UncheckedIo.Action action) {
+    try {
+      run(action);
+    } catch (QuorateException e) {
+      LOG.warn("unneeded files not deleted from the backup store error={}", e.getMessage());
+    }
+  }
+
+  /** Deletes what an abandoned backup has left, unless it was completed after all. */
+  public void deleteIfIncomplete(String backupId) throws IOException {
+    if (!files().list(backupId).contains(BackupDirectory.MANIFEST)) {
+      LOG.info("deleting what is left of an incomplete backup backup={}", backupId);
+      delete(backupId);
+    }
+  }
+
+  /** The directories of all backups, complete or not. */
+  public List<String> backupIds() {
+    return access(
+        () -> files().directories().stream().filter(id -> ID.matcher(id).matches()).toList());
+  }
+
+  /**
+   * Lists the backups, newest first. Damaged ones are logged and skipped. A store failure is
+   * thrown, so that no backup appears deleted.
+   */
+  @Override
+  public List<BackupInfo> list() {
+    return newest("", Integer.MAX_VALUE);
+  }
+
+  /**
+   * Lists the newest backups, as {@link #list} does.
+   *
+   * @param tenant empty for the backups of all tenants
+   */
+  public List<BackupInfo> newest(String tenant, int limit) {
+    return BackupListing.newest(backupIds(), this::find, tenant, limit);
+  }
+
+  /** The manifest of a cluster's backup lists every tenant, and can take megabytes. */
+  private static int heapBytes(BackupInfo backup) {
+    return ITEM_BYTES
+        * (2 + backup.tenants().size() + backup.parts().size() + backup.history().size());
+  }
+
+  /** A backup's manifest, from the cache if possible; empty if it is missing or damaged. */
+  public Optional<BackupInfo> find(String backupId) {
+    Cache<String, BackupInfo> listed = backend.listed();
+    BackupInfo known = listed.getIfPresent(backupId);
+    if (known != null) {
+      return Optional.of(known);
+    }
+    try {
+      BackupInfo manifest = read(backupId);
+      listed.put(backupId, manifest);
+      return Optional.of(manifest);
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.BACKUP_DAMAGED || e.code() == ErrorCode.BACKUP_FORMAT_UNKNOWN) {
+        LOG.warn("backup left out of the listing backup={} error={}", backupId, e.getMessage());
+      } else if (e.code() != ErrorCode.BACKUP_NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Reads and verifies a backup's manifest; {@link #verify} checks the other files too. */
+  @Override
+  public BackupInfo read(String backupId) {
+    return access(() -> directory(backupId).read());
+  }
+
+  /** Reads all files of a backup, and fails unless each matches its checksum. */
+  @Override
+  public BackupInfo verify(String backupId) {
+    return verify(backupId, BackgroundThrottle.unlimited(), () -> false);
+  }
+
+  /**
+   * Verifies all files of a backup, under a throttle.
+   *
+   * @param cancelled checked while files are read; true makes it throw {@link
+   *     CancellationException}
+   */
+  public BackupInfo verify(
+      String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+    return access(
+        () -> {
+          BackupDirectory directory = directory(backupId);
+          Map<String, String> sums = directory.sums();
+          BackupInfo manifest = directory.read(sums);
+          for (BackupInfo.Part part : manifest.parts()) {
+            directory.requireSum(part.file(), sums, () -> throttle.pass(0, cancelled));
+            // Also check that the file's encryption key is available.
+            decrypt(backupId, part.file()).close();
+          }
+          return manifest;
+        });
+  }
+
+  public static void throwIfCancelled(BooleanSupplier cancelled) {
+    if (cancelled.getAsBoolean()) {
+      throw new CancellationException("cancelled");
+    }
+  }
+
+  /** Opens a snapshot file, whose blocks are verified as they are read. */
+  public SnapshotReader open(String directory, String name) throws IOException {
+    return SnapshotReader.open(decrypt(directory, name));
+  }
+
+  private SeekableByteChannel decrypt(String directory, String name) throws IOException {
+    return backend.encryption().decrypt(files().open(directory, name), directory + "/" + name);
+  }
+
+  /** The time at which the group was at a part's revision. */
+  public long savedMs(BackupInfo backup, BackupInfo.Part part) throws IOException {
+    try (SnapshotReader saved = open(backup.backupId(), part.file())) {
+      return saved.info().createdAtMs();
+    }
+  }
+
+  @Override
+  public long extract(String backupId, String tenant, OutputStream lines) {
+    return new BackupContents(this, verify(backupId)).extract(tenant, lines);
+  }
+
+  /** Deletes a backup, or what is left of one that was never completed. */
+  public void delete(String backupId) {
+    backend.listed().invalidate(requireId(backupId));
+    run(
+        () -> {
+          files().delete(backupId, BackupDirectory.MANIFEST);
+          files().deleteDirectory(backupId);
+        });
+  }
+
+  private BackupDirectory directory(String backupId) {
+    String checked = requireId(backupId);
+    return new BackupDirectory(files(), checked);
+  }
+
+  /** The pattern keeps paths inside the store. */
+  private static String requireId(String backupId) {
+    if (!ID.matcher(backupId).matches()) {
+      throw QuorateException.invalid(
+          "invalid backup id: it has a character other than a-z, 0-9 and -, or is too long");
+    }
+    return backupId;
+  }
+
+  /**
+   * Whether an error is about a node's access to the store, not about one backup. The names of
+   * error codes are part of the API, so the prefix is stable and covers later codes too.
+   */
+  public static boolean isOfStore(QuorateException failure) {
+    return failure.code().name().startsWith("BACKUP_STORE_");
+  }
+
+  /** Runs a file operation, and maps its failures to error codes. */
+  public <T> T access(UncheckedIo.Call<T> work) {
+    try {
+      return work.run();
+    } catch (SnapshotDamagedException e) {
+      throw ErrorCode.BACKUP_DAMAGED.error(
+          "a file of the backup can't be used: " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw failure(e);
+    } catch (UncheckedIOException e) {
+      IOException cause = e.getCause();
+      throw failure(cause == null ? new IOException(e) : cause);
+    }
+  }
+
+  /** {@link #access} for work without a result. */
+  public void run(UncheckedIo.Action action) {
+    var unused =
+        access(
+            () -> {
+              action.run();
+              return true;
+            });
+  }
+
+  private QuorateException failure(IOException e) {
+    if (e.getCause() instanceof GeneralSecurityException) {
+      // Tink wraps a failed authentication, and passes the store's own failures on unchanged.
+      return ErrorCode.BACKUP_DAMAGED.error(
+          "a file of the backup or archive can't be decrypted: it is changed or truncated", e);
+    }
+    ErrorCode code = files().codeOf(e);
+    String what =
+        switch (code) {
+          case BACKUP_STORE_DENIED -> "the node may not access " + e.getMessage();
+          case BACKUP_STORE_FULL -> "there is no space left in " + files();
+          case BACKUP_STORE_NOT_FOUND ->
+              files() + " does not exist: create it, or mount it on every node";
+          default -> "the backup store failed: " + e.getMessage();
+        };
+    return code.error(what, e);
+  }
+}

@@ -1,0 +1,21 @@
+package io.quorate.storage.background.backup.store;
+
+import io.quorate.proto.backup.StoredBackups;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.platform.config.BackupConfig;
+import io.quorate.storage.platform.config.NodeConfigFile;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Opens backup stores for the command line. */
+public final class BackupStoreOpener implements StoredBackups.Opener {
+  @Override
+  public StoredBackups open(
+      Optional<Path> config, Optional<Path> directory, Optional<Path> keyFile) {
+    if (config.isPresent()) {
+      return new BackupStore(NodeConfigFile.read(config.get(), System.getenv()).backup());
+    }
+    MasterKeySource keys = keyFile.map(MasterKeySource::file).orElse(MasterKeySource.NONE);
+    return new BackupStore(new BackupConfig(directory, Optional.empty(), keys));
+  }
+}

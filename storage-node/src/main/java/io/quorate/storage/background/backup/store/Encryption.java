@@ -1,0 +1,114 @@
+package io.quorate.storage.background.backup.store;
+
+import com.google.crypto.tink.StreamingAead;
+import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.proto.secret.RandomBytes;
+import io.quorate.proto.secret.SealedException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+
+/**
+ * Envelope encryption of backup files with AES-256-GCM, in segments for random access. Each file
+ * begins with its own data key, wrapped by a master key:
+ *
+ * <pre>
+ *   file := magic:i64 sealedKey:69 segments
+ * </pre>
+ *
+ * {@code sealedKey} has the format of {@link MasterKeys}; the segments are those of Tink's {@code
+ * AesGcmHkdfStreaming} with HmacSha256 and 16 KiB each. Both authenticate the backup and file name.
+ */
+record Encryption(MasterKeySource keys) {
+  /** "QSEAL" and the format. */
+  private static final long MAGIC = 0x5153_4541_4C00_0001L;
+
+  private static final int KEY_BYTES = 32;
+  private static final int SEALED_BYTES = 69;
+  private static final int HEAD_BYTES = Long.BYTES + SEALED_BYTES;
+
+  /**
+   * Kept small: the JIT compiles the cipher only after many calls, one per segment, and it is a
+   * hundred times slower until then.
+   */
+  private static final int SEGMENT_BYTES = 16 << 10;
+
+  /**
+   * Returns an encrypting stream, or the file itself when there are no master keys.
+   *
+   * @param name the backup and file name
+   */
+  OutputStream encrypt(OutputStream file, String name) throws IOException {
+    if (keys.keys().isEmpty()) {
+      return file;
+    }
+    byte[] key = RandomBytes.of(KEY_BYTES);
+    byte[] sealed = keys.keys().get().seal(name, key);
+    file.write(ByteBuffer.allocate(HEAD_BYTES).putLong(MAGIC).put(sealed).array());
+    try {
+      return cipher(key).newEncryptingStream(file, authenticated(name));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has AES-GCM", e);
+    }
+  }
+
+  /**
+   * Returns a channel of the file's plaintext, encrypted or not. The file is closed with that
+   * channel, or at once on a failure.
+   */
+  SeekableByteChannel decrypt(SeekableByteChannel file, String name) throws IOException {
+    try {
+      return plaintext(file, name);
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  private SeekableByteChannel plaintext(SeekableByteChannel file, String name) throws IOException {
+    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
+    while (head.hasRemaining() && file.read(head) >= 0) {
+      // Read until the header is complete or the file ends.
+    }
+    file.position(0);
+    if (head.hasRemaining() || head.getLong(0) != MAGIC) {
+      return file;
+    }
+    byte[] sealed = new byte[SEALED_BYTES];
+    head.position(Long.BYTES).get(sealed);
+    Optional<MasterKeys> present = keys.keys();
+    if (present.isEmpty()) {
+      throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
+          "can't decrypt %s: it is encrypted under master key %s, and this node has none"
+              .formatted(name, MasterKeys.keyIdOf(sealed).orElse("")));
+    }
+    long size = file.size();
+    try {
+      byte[] key = present.get().open(name, sealed);
+      return cipher(key).newSeekableDecryptingChannel(file, authenticated(name));
+    } catch (IOException e) {
+      // Tink has read nothing yet: it only checks the size.
+      throw ErrorCode.BACKUP_DAMAGED.error(
+          "can't decrypt %s: it is truncated at %s bytes".formatted(name, size), e);
+    } catch (SealedException e) {
+      throw ErrorCode.BACKUP_KEY_UNKNOWN.error("can't decrypt " + name + ": " + e.getMessage(), e);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has AES-GCM", e);
+    }
+  }
+
+  private static StreamingAead cipher(byte[] key) throws GeneralSecurityException {
+    return new AesGcmHkdfStreaming(key, "HmacSha256", KEY_BYTES, SEGMENT_BYTES, HEAD_BYTES);
+  }
+
+  private static byte[] authenticated(String name) {
+    return name.getBytes(StandardCharsets.UTF_8);
+  }
+}
