@@ -26,6 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +44,9 @@ public final class BackupStore implements StoredBackups {
   private static final Pattern ID = Pattern.compile("[a-z0-9][a-z0-9-]{0,127}");
 
   private static final int CACHE_BYTES = 16 << 20;
+
+  /** Stands for the key of a node that writes files without encryption. */
+  public static final String NO_KEY = "none";
 
   /** About the heap of one tenant, part or history in a manifest. */
   private static final int ITEM_BYTES = 256;
@@ -74,6 +79,11 @@ public final class BackupStore implements StoredBackups {
   /** The id that the store's marker must have; empty while the cluster has adopted no store. */
   private volatile String expectedId = "";
 
+  /** The keys under which files may be written; null while the cluster has agreed on none. */
+  private volatile @Nullable List<String> acceptedKeyIds;
+
+  private volatile @Nullable LongSupplier ledgerClock;
+
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
     this(filesOf(config), config.keys());
@@ -83,14 +93,24 @@ public final class BackupStore implements StoredBackups {
     this.backend = new Backend(files, new Encryption(keys), 0);
   }
 
-  private BackupStore(BackupStore other) {
-    this.backend = other.backend;
+  private BackupStore(BackupStore other, Backend backend) {
+    this.backend = backend;
     this.expectedId = other.expectedId;
+    this.acceptedKeyIds = other.acceptedKeyIds;
+    this.ledgerClock = other.ledgerClock;
   }
 
   /** A view that no reload changes, for work that acts on what it has checked. */
   public BackupStore pinned() {
-    return new BackupStore(this);
+    return new BackupStore(this, backend);
+  }
+
+  /** A pinned view that reaches its files through a wrapper, such as a cache of listings. */
+  public BackupStore through(UnaryOperator<BackupFiles> wrapper) {
+    Backend now = backend;
+    return new BackupStore(
+        this,
+        new Backend(wrapper.apply(files()), now.encryption(), now.generation(), now.listed()));
   }
 
   String expectedId() {
@@ -140,6 +160,33 @@ public final class BackupStore implements StoredBackups {
     expectedId = storeId;
   }
 
+  /** Lets this node write only under these keys, which all nodes have had. */
+  public void acceptKeys(List<String> keyIds) {
+    acceptedKeyIds = List.copyOf(keyIds);
+  }
+
+  /** The ids of this node's keys, the encrypting one first; {@link #NO_KEY} if it has none. */
+  public List<String> keyIds() {
+    List<String> keyIds = backend.encryption().keys().keyIds();
+    return keyIds.isEmpty() ? List.of(NO_KEY) : keyIds;
+  }
+
+  /** The id of the key that a file needs; empty if it is not encrypted. */
+  public Optional<String> keyIdOf(String directory, String name) throws IOException {
+    try (SeekableByteChannel file = files().open(directory, name)) {
+      return Encryption.keyIdOf(file);
+    }
+  }
+
+  /** Turns the ledger on. */
+  public void keepLedger(LongSupplier nowMs) {
+    ledgerClock = nowMs;
+  }
+
+  public BackupLedger ledger() {
+    return new BackupLedger(this, ledgerClock);
+  }
+
   /**
    * Fails unless the store has the marker that the cluster has recorded, if it has recorded one.
    *
@@ -176,6 +223,16 @@ public final class BackupStore implements StoredBackups {
 
   /** Creates a file in any directory of the store. */
   public BackupFile createFile(String directory, String name) throws IOException {
+    List<String> accepted = acceptedKeyIds;
+    String keyId = keyIds().get(0);
+    if (accepted != null && !accepted.contains(keyId)) {
+      throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
+          "the node writes nothing to the backup store, because %s: give all nodes the same backup.key_file, and run quorate cluster reload"
+              .formatted(
+                  keyId.equals(NO_KEY)
+                      ? "it has no backup key, and other nodes have one"
+                      : "other nodes lack its backup key " + keyId));
+    }
     return new BackupFile(
         files().create(directory, name), backend.encryption(), directory + "/" + name);
   }
@@ -191,6 +248,7 @@ public final class BackupStore implements StoredBackups {
       cleanUp(() -> directory.deleteOtherParts(sums.keySet()));
       cleanUp(() -> files().deleteUncommitted(manifest.backupId()));
     }
+    ledger().noteBackup(manifest.backupId(), BackupLedger.State.COMPLETE, "");
   }
 
   /** Runs a cleanup. A failure is only logged, since it loses nothing. */
@@ -264,7 +322,21 @@ public final class BackupStore implements StoredBackups {
   /** Reads and verifies a backup's manifest; {@link #verify} checks the other files too. */
   @Override
   public BackupInfo read(String backupId) {
-    return access(() -> directory(backupId).read());
+    return orLost(backupId, () -> directory(backupId).read());
+  }
+
+  /** A completed backup that has lost its manifest is damaged, not absent. */
+  private BackupInfo orLost(String backupId, UncheckedIo.Call<BackupInfo> read) {
+    try {
+      return access(read);
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.BACKUP_NOT_FOUND && ledger().of(backupId).isPresent()) {
+        throw ErrorCode.BACKUP_DAMAGED.error(
+            "backup %s can't be used: %s is missing".formatted(backupId, BackupDirectory.MANIFEST),
+            e);
+      }
+      throw e;
+    }
   }
 
   /** Reads all files of a backup, and fails unless each matches its checksum. */
@@ -281,18 +353,24 @@ public final class BackupStore implements StoredBackups {
    */
   public BackupInfo verify(
       String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {
-    return access(
-        () -> {
-          BackupDirectory directory = directory(backupId);
-          Map<String, String> sums = directory.sums();
-          BackupInfo manifest = directory.read(sums);
-          for (BackupInfo.Part part : manifest.parts()) {
-            directory.requireSum(part.file(), sums, () -> throttle.pass(0, cancelled));
-            // Also check that the file's encryption key is available.
-            decrypt(backupId, part.file()).close();
-          }
-          return manifest;
-        });
+    try {
+      return orLost(backupId, () -> verifyFiles(backupId, () -> throttle.pass(0, cancelled)));
+    } catch (QuorateException e) {
+      ledger().noteFailure(backupId, e);
+      throw e;
+    }
+  }
+
+  private BackupInfo verifyFiles(String backupId, Runnable pause) throws IOException {
+    BackupDirectory directory = directory(backupId);
+    Map<String, String> sums = directory.sums();
+    BackupInfo manifest = directory.read(sums);
+    for (BackupInfo.Part part : manifest.parts()) {
+      directory.requireSum(part.file(), sums, pause);
+      // Also check that the file's encryption key is available.
+      decrypt(backupId, part.file()).close();
+    }
+    return manifest;
   }
 
   public static void throwIfCancelled(BooleanSupplier cancelled) {
@@ -325,11 +403,15 @@ public final class BackupStore implements StoredBackups {
   /** Deletes a backup, or what is left of one that was never completed. */
   public void delete(String backupId) {
     backend.listed().invalidate(requireId(backupId));
+    // A backup that has a mark and no manifest counts as lost.
+    ledger().clear(backupId);
     run(
         () -> {
           files().delete(backupId, BackupDirectory.MANIFEST);
           files().deleteDirectory(backupId);
         });
+    // A test may have marked it meanwhile.
+    ledger().clear(backupId);
   }
 
   private BackupDirectory directory(String backupId) {

@@ -72,17 +72,31 @@ record Encryption(MasterKeySource keys) {
     }
   }
 
-  private SeekableByteChannel plaintext(SeekableByteChannel file, String name) throws IOException {
+  /** The id of the key that a file needs; empty if it is not encrypted. */
+  static Optional<String> keyIdOf(SeekableByteChannel file) throws IOException {
+    return sealedKey(file).flatMap(MasterKeys::keyIdOf);
+  }
+
+  /** Reads the header, and returns to the start of the file. */
+  private static Optional<byte[]> sealedKey(SeekableByteChannel file) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     while (head.hasRemaining() && file.read(head) >= 0) {
       // Read until the header is complete or the file ends.
     }
     file.position(0);
     if (head.hasRemaining() || head.getLong(0) != MAGIC) {
-      return file;
+      return Optional.empty();
     }
     byte[] sealed = new byte[SEALED_BYTES];
     head.position(Long.BYTES).get(sealed);
+    return Optional.of(sealed);
+  }
+
+  private SeekableByteChannel plaintext(SeekableByteChannel file, String name) throws IOException {
+    byte[] sealed = sealedKey(file).orElse(null);
+    if (sealed == null) {
+      return file;
+    }
     Optional<MasterKeys> present = keys.keys();
     if (present.isEmpty()) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
@@ -98,7 +112,17 @@ record Encryption(MasterKeySource keys) {
       throw ErrorCode.BACKUP_DAMAGED.error(
           "can't decrypt %s: it is truncated at %s bytes".formatted(name, size), e);
     } catch (SealedException e) {
-      throw ErrorCode.BACKUP_KEY_UNKNOWN.error("can't decrypt " + name + ": " + e.getMessage(), e);
+      String keyId = MasterKeys.keyIdOf(sealed).orElse("");
+      if (keyId.isEmpty() || present.get().keyIds().contains(keyId)) {
+        throw ErrorCode.BACKUP_DAMAGED.error(
+            "can't decrypt %s: its header is changed, or it is a copy of another file"
+                .formatted(name),
+            e);
+      }
+      throw ErrorCode.BACKUP_KEY_UNKNOWN.error(
+          "can't decrypt %s: it is encrypted under key %s, which this node lacks; add that key on a further line of backup.key_file. If the node that wrote the file had no backup key, it is that cluster's master key"
+              .formatted(name, keyId),
+          e);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has AES-GCM", e);
     }

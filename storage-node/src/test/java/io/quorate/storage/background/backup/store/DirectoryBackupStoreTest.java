@@ -149,7 +149,7 @@ final class DirectoryBackupStoreTest extends BackupStoreTest {
         directory.resolve(ID).resolve("b.qsnap"),
         directory.resolve(ID).resolve("a.qsnap"),
         StandardCopyOption.REPLACE_EXISTING);
-    assertThat(failure(() -> content(key, "a.qsnap"))).isEqualTo(ErrorCode.BACKUP_KEY_UNKNOWN);
+    assertThat(failure(() -> content(key, "a.qsnap"))).isEqualTo(ErrorCode.BACKUP_DAMAGED);
   }
 
   @Test
