@@ -1,8 +1,6 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
-import io.quorate.proto.op.Keys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RowView;
 import io.quorate.storage.data.mvcc.StoreDamagedException;
@@ -13,13 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
@@ -328,30 +322,9 @@ final class CurrentTree {
     return isWorn || (total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2);
   }
 
-  /**
-   * Iterates over the newest version of every key, each as of some moment during the iteration.
-   *
-   * @param reader runs the read of each chunk
-   */
-  Iterator<Row> rows(Function<Supplier<Chunk>, Chunk> reader) {
-    // Writes may have merged the empty leaves. If not, this scan finds them again.
+  /** Precedes a scan of all keys, which finds the empty leaves again unless writes merged them. */
+  void forgetWear() {
     isWorn = false;
-    return Stream.iterate(
-            reader.apply(() -> chunkFrom(new byte[0])),
-            chunk -> !chunk.rows().isEmpty() || chunk.last() != null,
-            chunk -> reader.apply(() -> chunkAfter(chunk)))
-        .flatMap(chunk -> chunk.rows().stream())
-        .map(row -> new Row(row.key(), List.of(row.version())))
-        .iterator();
-  }
-
-  private Chunk chunkFrom(byte[] start) {
-    return ascending(start, RevisionReader.NO_END, 256, 1 << 20, Values.ALL);
-  }
-
-  private Chunk chunkAfter(Chunk chunk) {
-    byte @Nullable [] last = chunk.last();
-    return last == null ? new Chunk(List.of(), null, 0) : chunkFrom(Keys.successor(last));
   }
 
   private void unmap() {

@@ -5,6 +5,7 @@ import io.quorate.storage.data.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -76,30 +77,50 @@ final class LiveTree {
 
   /** As {@link CurrentTree#put}. */
   void put(byte[] key, @Nullable Version previous, Version next) {
+    TreeRebuild running;
     writing.lock();
     try {
       tree.put(key, previous, next);
-      if (rebuild != null) {
-        rebuild.changed(key, previous == null, next.isDeleted());
+      running = rebuild;
+      if (running != null) {
+        running.changed(CopyBacklog.Write.of(key, previous, next));
       }
     } finally {
       writing.unlock();
+    }
+    if (running != null) {
+      running.assist();
     }
   }
 
   /** As {@link CurrentTree#putSorted}. */
   void putSorted(List<byte[]> keys, CurrentTree.SortedWrites versions) {
+    TreeRebuild running;
     writing.lock();
     try {
-      tree.putSorted(keys, versions);
-      if (rebuild != null) {
-        for (byte[] key : keys) {
-          rebuild.changed(key, false, false);
-        }
+      running = rebuild;
+      if (running == null) {
+        tree.putSorted(keys, versions);
+        return;
       }
+      List<CopyBacklog.Write> writes = new ArrayList<>();
+      tree.putSorted(keys, recording(versions, writes));
+      writes.forEach(running::changed);
     } finally {
       writing.unlock();
     }
+    running.assist();
+  }
+
+  private static CurrentTree.SortedWrites recording(
+      CurrentTree.SortedWrites versions, List<CopyBacklog.Write> writes) {
+    return (key, previous, isAdjacent) -> {
+      Version next = versions.next(key, previous, isAdjacent);
+      if (next != null) {
+        writes.add(CopyBacklog.Write.of(key, previous, next));
+      }
+      return next;
+    };
   }
 
   /** The file of the current tree. */
@@ -191,20 +212,23 @@ final class LiveTree {
   }
 
   private void rebuild(CurrentTree old) {
-    TreeRebuild copy =
-        new TreeRebuild(
-            old, MapDbStores.successor(old), writing, policy.limits(), policy.pace(), closed);
-    mirrorWritesTo(copy);
+    old.forgetWear();
+    CurrentTree empty = TreeFiles.create(MapDbStores.successor(old));
+    TreeRebuild copy = new TreeRebuild(old, empty, writing, policy.limits(), fresh -> tree = fresh);
+    reportWritesTo(copy);
     try {
-      copy.run(fresh -> tree = fresh);
+      copy.run(policy.pace(), closed);
+      LOG.info("{}: rebuilt {} bytes as {}", directory, old.fileBytes(), tree.fileBytes());
     } finally {
-      mirrorWritesTo(null);
+      reportWritesTo(null);
+      // The writer may have finished the copy just before it was cancelled.
+      if (tree != old) {
+        old.discard();
+      }
     }
-    LOG.info("{}: rebuilt {} bytes as {}", directory, old.fileBytes(), tree.fileBytes());
-    old.discard();
   }
 
-  private void mirrorWritesTo(@Nullable TreeRebuild next) {
+  private void reportWritesTo(@Nullable TreeRebuild next) {
     writing.lock();
     try {
       rebuild = next;

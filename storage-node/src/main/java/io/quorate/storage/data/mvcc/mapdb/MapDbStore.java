@@ -416,7 +416,7 @@ final class MapDbStore implements MvccStore {
   @Override
   public boolean erase(long revision) throws IOException {
     if (current.isBackingOff()) {
-      throw new IOException("the store's last rebuilds failed, for example under too many writes");
+      throw new IOException("the store's last rebuilds failed; the node's log has the reason");
     }
     if (isNeededBefore(revision) || isMergePlanned.getAndSet(true)) {
       return false;

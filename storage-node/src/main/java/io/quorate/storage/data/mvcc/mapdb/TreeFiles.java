@@ -40,8 +40,22 @@ final class TreeFiles {
   private TreeFiles() {}
 
   static CurrentTree create(Path file) {
-    Opened opened = open(file, 0, true);
-    return opened.with(maker(opened.db).create());
+    try {
+      return withEmptyTree(open(file, 0, true));
+    } catch (Throwable e) {
+      // On a full disk, a part of the file would be in the way of the next attempt.
+      deleteQuietly(file, e);
+      throw e;
+    }
+  }
+
+  private static CurrentTree withEmptyTree(Opened opened) {
+    try {
+      return opened.with(maker(opened.db).create());
+    } catch (Throwable e) {
+      opened.db.close();
+      throw e;
+    }
   }
 
   /** Opens a file that was closed cleanly at this position. */

@@ -1,165 +1,194 @@
 package io.quorate.storage.data.mvcc.mapdb;
 
-import io.quorate.storage.data.mvcc.MvccStores.Row;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.Version;
-import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a tree into a new, smaller file while writes continue.
+ * Copies a tree into a new, smaller file while writes continue at any rate.
  *
- * <p>The first pass copies each key as it was at some moment. The {@link StaleKeys} are then copied
- * again, in catch-up rounds that get shorter, since each takes less time than the one before. The
- * last few are copied under the write lock: then both trees are equal, and the new one takes over
- * before the next write. Otherwise, a write costs only one insertion into a set.
+ * <p>The copy is made in short steps. Each copies the keys again that were written behind the
+ * scan's cursor, and then the scan's next chunk. The last step holds the write lock: then both
+ * trees are equal, and the new one takes over before the next write.
  *
- * <p>One thread runs it; the writer calls {@link #changed} under the write lock.
+ * <p>A background thread runs the steps, and a write costs only an entry in the {@link
+ * CopyBacklog}. If that thread falls behind, the writer runs steps too. This backpressure bounds
+ * the memory, and ends the copy before the writes have added as much work as it began with.
  */
 final class TreeRebuild {
 
   /**
    * The bounds of one rebuild.
    *
-   * @param changedKeys the rebuild is aborted when more keys are stale
-   * @param changedBytes the same limit for the total size of these keys
-   * @param lastKeys the maximum number of keys copied while writes are blocked
-   * @param rounds the rebuild is aborted after this many catch-up rounds, since writes outpace it
+   * @param stepKeys the most stale keys of a step, and the most rows of its chunk
+   * @param stepBytes the size at which each of these ends earlier
+   * @param debtBytes the debt of the {@link CopyBacklog} above which the writer runs steps
    */
-  record Limits(int changedKeys, long changedBytes, int lastKeys, int rounds) {
-    static final Limits DEFAULT = new Limits(250_000, 32L << 20, 250, 30);
+  record Limits(int stepKeys, int stepBytes, long debtBytes) {
+    static final Limits DEFAULT = new Limits(256, 1 << 20, 16L << 20);
   }
 
   private final CurrentTree old;
-  private final Path file;
+  private final CurrentTree fresh;
   private final Lock writing;
   private final Limits limits;
-  private final BackgroundRateLimit pace;
-  private final BooleanSupplier cancelled;
-  private final StaleKeys stale;
+  private final Consumer<CurrentTree> takeOver;
+  private final CopyBacklog backlog;
+
+  /** Held during a step, and taken before the write lock. Fair, so a writer waits for one step. */
+  private final Lock stepping = new ReentrantLock(true);
+
+  // Written under that lock.
+  private boolean isScanned;
+  private boolean isTaken;
+  private volatile boolean hasEnded;
+  private volatile @Nullable Throwable writersFailure;
 
   /**
-   * @param old the caller holds a reference to it
-   * @param file the new tree's file, which must not exist
+   * @param old the caller holds a reference to it until {@link #run} returns
+   * @param fresh an empty tree
    * @param writing the lock that writers of the old tree hold
+   * @param takeOver receives the copy under the write lock, once both trees are equal
    */
   TreeRebuild(
       CurrentTree old,
-      Path file,
+      CurrentTree fresh,
       Lock writing,
       Limits limits,
-      BackgroundRateLimit pace,
-      BooleanSupplier cancelled) {
+      Consumer<CurrentTree> takeOver) {
     this.old = old;
-    this.file = file;
+    this.fresh = fresh;
     this.writing = writing;
     this.limits = limits;
-    this.stale = new StaleKeys(limits);
-    this.pace = pace;
-    this.cancelled = cancelled;
+    this.takeOver = takeOver;
+    this.backlog = new CopyBacklog(limits);
   }
 
-  /** Records that a key was written; under the write lock. */
-  void changed(byte[] key, boolean isCreated, boolean isDeleted) {
-    stale.changed(key, isCreated, isDeleted);
+  /** See {@link CopyBacklog#changed}; under the write lock. */
+  void changed(CopyBacklog.Write write) {
+    backlog.changed(write);
   }
 
   /**
-   * Copies the tree, and hands the copy over under the write lock once both are equal.
-   *
-   * @throws CancellationException when the copy is cancelled or cannot catch up; the new file is
-   *     then deleted, as after any other failure
+   * Runs steps while the copy is too far behind; for the writer, without the write lock. A failure,
+   * such as a full disk, ends only the rebuild, and {@link #run} throws it.
    */
-  void run(Consumer<CurrentTree> takeOver) {
-    CurrentTree fresh = TreeFiles.load(file, paced(old.rows(this::readChunk)), row -> {});
-    boolean isTaken = false;
-    try {
-      for (int round = 0; round < limits.rounds() && !isTaken; round++) {
-        isTaken = catchUp(fresh, takeOver);
+  void assist() {
+    while (!hasEnded && backlog.isOverLimit()) {
+      stepping.lock();
+      try {
+        var unusedBytes = step();
+      } catch (RuntimeException | Error e) {
+        writersFailure = e;
+      } finally {
+        stepping.unlock();
       }
-      if (!isTaken) {
-        throw new CancellationException("it is written faster than it is copied");
+    }
+  }
+
+  /**
+   * Copies the tree and hands it over. After a failure, the new file is deleted.
+   *
+   * @throws CancellationException when the copy is cancelled
+   */
+  void run(BackgroundRateLimit pace, BooleanSupplier cancelled) {
+    try {
+      for (int bytes = step(); !hasEnded; bytes = step()) {
+        pace.pass(bytes, cancelled);
       }
     } finally {
+      end();
+    }
+    if (writersFailure instanceof RuntimeException failure) {
+      throw failure;
+    } else if (writersFailure instanceof Error failure) {
+      throw failure;
+    }
+  }
+
+  private void end() {
+    stepping.lock();
+    try {
+      hasEnded = true;
       if (!isTaken) {
         fresh.discard();
       }
-    }
-  }
-
-  private CurrentTree.Chunk readChunk(Supplier<CurrentTree.Chunk> read) {
-    betweenWrites(stale::beginChunk);
-    CurrentTree.Chunk chunk = read.get();
-    betweenWrites(() -> stale.endChunk(chunk.last()));
-    return chunk;
-  }
-
-  private void betweenWrites(Runnable action) {
-    writing.lock();
-    try {
-      action.run();
     } finally {
-      writing.unlock();
+      stepping.unlock();
     }
   }
 
-  private boolean catchUp(CurrentTree fresh, Consumer<CurrentTree> takeOver) {
-    Set<byte[]> round;
-    pace.pass(0, cancelled); // before taking the lock, since it may block for long
+  /** Returns the bytes that it has copied. */
+  private int step() {
+    stepping.lock();
+    try {
+      if (hasEnded || (isScanned && tryFinish())) {
+        return 0;
+      }
+      // Stale keys come first, since they take memory.
+      boolean hasRoom = backlog.fitsOneStep();
+      return copyStale() + (hasRoom && !isScanned ? copyChunk() : 0);
+    } catch (RuntimeException | Error e) {
+      hasEnded = true; // The copy may lack keys that the backlog no longer has.
+      throw e;
+    } finally {
+      stepping.unlock();
+    }
+  }
+
+  private boolean tryFinish() {
     writing.lock();
     try {
-      round = stale.nextRound();
-      if (round.size() <= limits.lastKeys()) {
-        round.forEach(key -> copy(key, fresh));
+      if (backlog.fitsOneStep()) {
+        var unusedBytes = copyStale();
         takeOver.accept(fresh);
-        return true;
+        isTaken = true;
+        hasEnded = true;
       }
+      return isTaken;
     } finally {
       writing.unlock();
     }
-    for (byte[] key : round) {
-      stale.requireWithinLimits();
-      pace.pass(copy(key, fresh), cancelled);
-    }
-    return false;
   }
 
-  /** Syncs one key from the old tree to the new one; returns its approximate size in bytes. */
-  private int copy(byte[] key, CurrentTree fresh) {
-    @Nullable Version now = old.get(key);
-    @Nullable Version copied = fresh.get(key);
-    if (now == null) {
-      if (copied != null) {
+  private int copyChunk() {
+    byte[] start = backlog.beginChunk();
+    CurrentTree.Chunk chunk =
+        old.ascending(
+            start,
+            RevisionReader.NO_END,
+            limits.stepKeys(),
+            limits.stepBytes(),
+            CurrentTree.Values.ALL);
+    backlog.endChunk(chunk);
+    isScanned = chunk.last() == null;
+    List<KeyVersion> rows = chunk.rows();
+    Iterator<KeyVersion> next = rows.iterator();
+    fresh.putSorted(
+        rows.stream().map(KeyVersion::key).toList(),
+        (key, previous, isAdjacent) -> next.next().version());
+    return rows.stream().mapToInt(row -> row.key().length + row.version().value().length).sum();
+  }
+
+  private int copyStale() {
+    int bytes = 0;
+    for (byte[] key : backlog.takeStale()) {
+      Version now = old.get(key);
+      Version copied = fresh.find(key);
+      if (now == null && copied != null) {
         fresh.put(key, copied, Version.tombstone(copied.modRevision() + 1));
+      } else if (now != null && (copied == null || copied.modRevision() != now.modRevision())) {
+        fresh.put(key, copied, now);
       }
-      return key.length;
+      bytes += key.length + (now == null ? 0 : now.value().length);
     }
-    if (copied == null || copied.modRevision() != now.modRevision()) {
-      fresh.put(key, copied, now);
-    }
-    return key.length + now.value().length;
-  }
-
-  private Iterator<Row> paced(Iterator<Row> rows) {
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return rows.hasNext();
-      }
-
-      @Override
-      public Row next() {
-        stale.requireWithinLimits();
-        Row row = rows.next();
-        pace.pass(row.key().length + row.versions().get(0).value().length, cancelled);
-        return row;
-      }
-    };
+    return bytes;
   }
 }

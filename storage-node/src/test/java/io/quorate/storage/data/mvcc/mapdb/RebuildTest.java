@@ -3,6 +3,7 @@ package io.quorate.storage.data.mvcc.mapdb;
 import static io.quorate.storage.data.mvcc.Mutator.bytes;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.data.mvcc.InMemoryStores;
@@ -10,6 +11,7 @@ import io.quorate.storage.data.mvcc.Mutator;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.data.mvcc.StoreFailedException;
+import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.data.mvcc.mapdb.TreeRebuild.Limits;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
@@ -19,7 +21,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,32 +35,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A store that is rebuilt while it is used. The pace is asked after every row that is copied: there
+ * A store that is rebuilt while it is used. The pace is asked after every step of the copy: there
  * the tests do what others would do at that moment.
  */
 final class RebuildTest {
   private static final int KEYS = 300;
-  private static final Limits FEW = new Limits(1_000, 1 << 20, 3, 20);
+  private static final Limits FEW = new Limits(3, 1 << 20, 1 << 20);
+
+  /** The writer runs steps after each write that adds work. */
+  private static final Limits NO_DEBT = new Limits(3, 1 << 20, 0);
 
   @TempDir Path directory;
 
   private final InMemoryStores twins = new InMemoryStores();
   private Runnable meanwhile = () -> {};
-  private Runnable betweenRounds = () -> {};
   private MvccStore store;
   private MvccStore twin;
   private Mutator write;
   private Mutator writeTwin;
 
   private MapDbStores stores(Limits limits) {
-    BackgroundRateLimit pace =
-        (bytes, cancelled) -> {
-          if (bytes > 0) {
-            meanwhile.run();
-          } else {
-            betweenRounds.run();
-          }
-        };
+    BackgroundRateLimit pace = (bytes, cancelled) -> meanwhile.run();
     return new MapDbStores(new RebuildPolicy(pace, tree -> true, 0, limits), MergePolicy.DEFAULT);
   }
 
@@ -177,7 +176,6 @@ final class RebuildTest {
     try (PinnedView pinned = store.pin()) {
       List<String> before = Mutator.rows(pinned);
       meanwhile = () -> change(random);
-      // As many writes as rows: it takes rounds to catch up, or is given up; both must be right.
       rebuild();
       assertThat(Mutator.rows(pinned)).isEqualTo(before);
     }
@@ -185,16 +183,47 @@ final class RebuildTest {
   }
 
   @Test
-  void whatIsWrittenTooMuchStaysAsItIs() throws IOException {
+  void theWriterFinishesACopyWhoseThreadIsPaused() throws IOException {
     Random random = new Random(13);
-    fill(new Limits(20, 1 << 20, 3, 20), random);
-    meanwhile = () -> change(random);
+    fill(NO_DEBT, random);
+    int[] pauses = {0};
+    meanwhile =
+        () -> {
+          pauses[0]++;
+          IntStream.range(0, 2 * KEYS).forEach(i -> change(random));
+        };
     rebuild();
-    assertThat(trees(home())).containsExactly("current-0.mapdb");
+    assertThat(pauses[0]).isOne();
+    assertThat(trees(home())).containsExactly("current-1.mapdb");
     assertEqualToTwin();
-    meanwhile = () -> {};
+  }
+
+  @Test
+  void aCopyThatTheWriterHasFinishedOutlastsItsCancellation() throws IOException {
+    Random random = new Random(20);
+    fill(NO_DEBT, random);
+    meanwhile =
+        () -> {
+          IntStream.range(0, 2 * KEYS).forEach(i -> change(random));
+          throw new CancellationException("cancelled");
+        };
     rebuild();
     assertThat(trees(home())).containsExactly("current-1.mapdb");
+    assertEqualToTwin();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 20_000, 1 << 20})
+  void copiesRaceWithAWriterOnAnotherThread(long debtBytes) {
+    Random random = new Random(debtBytes);
+    fill(new Limits(3, 10_000, debtBytes), random);
+    CompletableFuture<Void> writes =
+        CompletableFuture.runAsync(() -> IntStream.range(0, 2_000).forEach(i -> change(random)));
+    do {
+      rebuild();
+    } while (!writes.isDone());
+    writes.join();
+    assertThat(home().resolve("current-0.mapdb")).doesNotExist();
     assertEqualToTwin();
   }
 
@@ -220,7 +249,7 @@ final class RebuildTest {
   @Tag(Suite.RAFT)
   void aKillAtAnyPointLeavesNothingThatIsTrusted() throws IOException {
     Random random = new Random(15);
-    fill(FEW, random);
+    fill(new Limits(2, 1 << 20, 1 << 20), random);
     int[] rows = {0};
     meanwhile =
         () -> {
@@ -263,7 +292,7 @@ final class RebuildTest {
           while (isOpen()) {
             Thread.onSpinWait();
           }
-          throw new java.util.concurrent.CancellationException("cancelled");
+          throw new CancellationException("cancelled");
         };
     rebuild();
     closing[0].join(60_000);
@@ -285,7 +314,7 @@ final class RebuildTest {
   void writersDoNotWaitWhileItPauses() throws IOException {
     Random random = new Random(18);
     fill(FEW, random);
-    betweenRounds =
+    meanwhile =
         () -> CompletableFuture.runAsync(() -> change(random)).orTimeout(20, SECONDS).join();
     rebuild();
     assertThat(trees(home())).containsExactly("current-1.mapdb");
@@ -315,7 +344,7 @@ final class RebuildTest {
   @ParameterizedTest
   @ValueSource(strings = {"a", "z"})
   void itEndsBesideABusyQueue(String queue) throws IOException {
-    fill(new Limits(20, 1 << 20, 10, 20), new Random(19));
+    fill(FEW, new Random(19));
     IntStream.range(0, 600).forEach(i -> writeBoth(to -> to.put("more" + i, "value")));
     int[] jobs = {0};
     meanwhile =
@@ -330,39 +359,58 @@ final class RebuildTest {
   }
 
   @Test
-  void aHopelessCopyEndsEarlyAndIsNotRepeatedAtOnce() {
-    int[] rows = {0};
+  void aFailedCopyIsNotRepeatedAtOnce() {
     BackgroundRateLimit pace =
         (bytes, cancelled) -> {
-          write.next();
-          write.put("a" + rows[0]++, "value");
-          write.publish();
+          throw new InternalError("a page of a full disk");
         };
-    RebuildPolicy policy =
-        new RebuildPolicy(pace, tree -> true, SECONDS.toNanos(300), new Limits(20, 1 << 20, 3, 20));
+    RebuildPolicy policy = new RebuildPolicy(pace, tree -> true, SECONDS.toNanos(300), FEW);
     store = new MapDbStores(policy, MergePolicy.DEFAULT).create(home());
     write = new Mutator(store);
     write.next();
     IntStream.range(0, KEYS).forEach(i -> write.put("key" + i, "value"));
     write.publish();
     rebuild();
-    assertThat(rows[0]).isEqualTo(21);
-    assertThatThrownBy(() -> store.erase(0)).hasMessageContaining("too much");
+    assertThatThrownBy(() -> store.erase(0)).hasMessageContaining("full disk");
     assertThatThrownBy(() -> store.erase(0)).hasMessageContaining("last rebuilds failed");
   }
 
   @Test
-  void aKeyThatAChunkOrARoundMayHaveCopiedStaysStale() {
-    StaleKeys stale = new StaleKeys(FEW);
-    stale.beginChunk();
-    stale.changed(bytes("a"), true, false);
-    stale.changed(bytes("y"), true, false);
-    stale.endChunk(bytes("m"));
-    stale.changed(bytes("a"), false, true);
-    stale.changed(bytes("z"), true, false);
-    assertThat(stale.nextRound()).map(Mutator::text).containsExactly("a");
-    stale.changed(bytes("a"), true, false);
-    stale.changed(bytes("a"), false, true);
-    assertThat(stale.nextRound()).map(Mutator::text).containsExactly("a");
+  void aFailureInTheWritersStepEndsOnlyTheCopy() {
+    CurrentTree old = TreeFiles.create(directory.resolve("old"));
+    CurrentTree fresh = TreeFiles.create(directory.resolve("fresh"));
+    Version version = new Version(1, 1, 1, 0, 0, new byte[1]);
+    old.put(bytes("a"), null, version);
+    TreeRebuild copy =
+        new TreeRebuild(
+            old,
+            fresh,
+            new ReentrantLock(),
+            NO_DEBT,
+            taken -> {
+              throw new InternalError("a page of a full disk");
+            });
+    BackgroundRateLimit writing =
+        (bytes, cancelled) -> {
+          copy.changed(CopyBacklog.Write.of(bytes("a"), null, version));
+          assertThatCode(copy::assist).doesNotThrowAnyException();
+        };
+
+    assertThatThrownBy(() -> copy.run(writing, () -> false)).isInstanceOf(InternalError.class);
+
+    assertThat(fresh.file).doesNotExist();
+    old.discard();
+  }
+
+  @Test
+  void aKeyThatAChunkMayHaveMissedIsStale() {
+    CopyBacklog backlog = new CopyBacklog(FEW);
+    var unused = backlog.beginChunk();
+    backlog.changed(new CopyBacklog.Write(bytes("a"), 0, 1));
+    backlog.changed(new CopyBacklog.Write(bytes("y"), 0, 1));
+    backlog.endChunk(new CurrentTree.Chunk(List.of(), bytes("m"), 1));
+    backlog.changed(new CopyBacklog.Write(bytes("m"), 0, 1));
+    backlog.changed(new CopyBacklog.Write(bytes("z"), 0, 1));
+    assertThat(backlog.takeStale()).map(Mutator::text).containsExactly("a", "m");
   }
 }

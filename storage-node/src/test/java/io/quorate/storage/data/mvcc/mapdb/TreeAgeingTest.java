@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,7 +170,9 @@ final class TreeAgeingTest {
       put(key("job", i), 8);
       delete(key("job", i - 100));
     }
-    tree.rows(Supplier::get).forEachRemaining(row -> {});
+    tree.forgetWear();
+    var unused =
+        tree.ascending(NONE, NONE, Integer.MAX_VALUE, Long.MAX_VALUE, CurrentTree.Values.ALL);
     assertThat(tree.isWasteful()).as("after an aborted rebuild").isFalse();
     assertThat(jobs(1).leaves()).isLessThanOrEqualTo(3);
   }

@@ -9,6 +9,7 @@ import io.quorate.storage.data.apply.state.StateChecksum;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.Mutator;
+import io.quorate.storage.data.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.data.mvcc.MvccStores.Row;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.mvcc.RowView;
@@ -18,11 +19,9 @@ import io.quorate.storage.data.mvcc.Version;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,9 +117,11 @@ final class TreeWalkTest {
     RowTotals decoded = new RowTotals();
     long keys = 0;
     long checksum = 0;
-    for (Iterator<Row> rows = tree.rows(Supplier::get); rows.hasNext(); ) {
-      Row row = rows.next();
-      Version version = row.versions().get(0);
+    byte[] none = {};
+    for (KeyVersion row :
+        tree.ascending(none, none, Integer.MAX_VALUE, Long.MAX_VALUE, CurrentTree.Values.ALL)
+            .rows()) {
+      Version version = row.version();
       keys += StoreKeys.isUserKey(row.key()) ? 1 : 0;
       checksum += new StateChecksum().ofKey(row.key(), version);
       if (!StoreKeys.isOwn(row.key())) {
