@@ -23,6 +23,7 @@ import picocli.CommandLine;
       BackupBench.class,
       ReplacementBench.class,
       MoveBench.class,
+      ErasureBench.class,
       RestartBench.class,
       CliBench.class,
       TenantsBench.class,

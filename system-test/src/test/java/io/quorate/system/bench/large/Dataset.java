@@ -65,7 +65,7 @@ public record Dataset(int keys, int valueBytes, boolean isText) {
   }
 
   /** Writes the input of {@code quorate kv import}. */
-  void write(Path file) throws IOException {
+  public void write(Path file) throws IOException {
     byte[] beforeKey = "{\"key\":\"".getBytes(US_ASCII);
     byte[] beforeValue = ("\",\"value\":" + (isText ? "\"" : "{\"base64\":\"")).getBytes(US_ASCII);
     byte[] end = (isText ? "\"}\n" : "\"}}\n").getBytes(US_ASCII);
