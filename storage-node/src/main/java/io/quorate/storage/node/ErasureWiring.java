@@ -1,12 +1,16 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.background.backup.archive.Archiver;
 import io.quorate.storage.background.erase.Eraser;
 import io.quorate.storage.control.job.backup.BackupHolds;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.snapshot.SnapshotArchive;
+import java.util.concurrent.CompletionStage;
 
 /** Connects the {@link Eraser} to the node's catalog, backups and files. */
 record ErasureWiring(ProcessWiring process, ReplicaWiring local, Archiver archiver)
@@ -20,6 +24,19 @@ record ErasureWiring(ProcessWiring process, ReplicaWiring local, Archiver archiv
             this);
     local.onDeleted = eraser::replicaDeleted;
     return eraser;
+  }
+
+  @Override
+  public String nodeId() {
+    return process.nodeId;
+  }
+
+  @Override
+  public CompletionStage<NodeStatus> pollErasures(String nodeId, long timeoutMs) {
+    // A node of an earlier release knows only the second flag, which keeps its response small.
+    StatusRequest request =
+        StatusRequest.newBuilder().setErasuresOnly(true).setDiskOnly(true).build();
+    return local.peerScrubs.calls().call(nodeId, Methods.NODE_STATUS, request, timeoutMs);
   }
 
   @Override

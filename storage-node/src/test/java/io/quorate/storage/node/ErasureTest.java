@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.DeleteTenantRequest;
+import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.key.KeptNames;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
@@ -13,6 +14,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.storage.data.apply.state.ErasureState;
 import io.quorate.storage.data.apply.state.StateView;
@@ -98,6 +100,17 @@ class ErasureTest {
       awaitErased(nodeId, purgedMs + DEADLINE_MS - MonotonicClock.nowMs());
     }
     assertPlanted(absent);
+    // The other nodes take their turns by this report.
+    StatusRequest poll = StatusRequest.newBuilder().setErasuresOnly(true).setDiskOnly(true).build();
+    Await.until(
+        () ->
+            cluster
+                    .call(restarted, Methods.NODE_STATUS, poll)
+                    .getErasures()
+                    .getReplicasOrThrow("g1")
+                    .getErasedRound()
+                > 0,
+        60);
     cluster.start(absent);
     awaitErased(absent, DEADLINE_MS);
     assertThat(cluster.group(absent, "g1").orElseThrow().replica().copiedBytes()).isPositive();

@@ -1,7 +1,10 @@
 package io.quorate.storage.background.erase;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.ErasureReport;
 import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ReplicaErasure;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.data.group.Group;
@@ -14,6 +17,7 @@ import io.quorate.storage.platform.finding.Findings;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +34,11 @@ public final class Eraser implements AutoCloseable {
 
   /** What an erasure needs of its node. */
   public interface Host {
+    String nodeId();
+
+    /** Requests another node's {@link Eraser#report}; fails if there is no response in time. */
+    CompletionStage<NodeStatus> pollErasures(String nodeId, long timeoutMs);
+
     /** Whether all nodes can apply the steps of a round. */
     boolean hasFormatLevel();
 
@@ -115,6 +124,16 @@ public final class Eraser implements AutoCloseable {
 
   public double overdueSeconds() {
     return Math.max(0, pendingSeconds() - times.deadlineMs() / 1e3);
+  }
+
+  /** What other nodes need to know to take turns with this one. */
+  public ErasureReport report() {
+    return passes.report();
+  }
+
+  /** The number of this node's replicas that have their group's turn. */
+  public double activeReplicas() {
+    return report().getReplicasMap().values().stream().filter(ReplicaErasure::getHasTurn).count();
   }
 
   /** A warning for the erasure that is most overdue, if any is. */

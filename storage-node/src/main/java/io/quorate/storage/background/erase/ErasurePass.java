@@ -1,11 +1,14 @@
 package io.quorate.storage.background.erase;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.data.apply.saving.SnapshotErasure;
 import io.quorate.storage.data.apply.state.ErasureState;
 import io.quorate.storage.data.group.Group;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,10 @@ final class ErasurePass {
   /** The space that a requested snapshot may still take. */
   long pendingBytes() {
     return snapshot == null || snapshot.isDone() ? 0 : group.machine().upkeep().sizeBytes();
+  }
+
+  boolean awaitsSnapshot() {
+    return snapshot != null;
   }
 
   /** Whether a pass of a later round should take over. One that awaits its snapshot goes on. */
@@ -102,7 +109,14 @@ final class ErasurePass {
         return true;
       }
       snapshot = null;
-      requested.join();
+      try {
+        requested.join();
+      } catch (CompletionException e) {
+        // A busy group is often writing another snapshot, so the request is simply repeated.
+        if (!(e.getCause() instanceof QuorateException busy && busy.code() == ErrorCode.CONFLICT)) {
+          throw e;
+        }
+      }
     }
     return false;
   }
@@ -123,6 +137,7 @@ final class ErasurePass {
       host.appendEntry(group); // Raft takes no second snapshot at the same index.
       return "a full snapshot needs a new log entry from the group's leader";
     }
+    group.machine().saver().erasure().requireFullSnapshotSince(round());
     snapshot = group.replica().snapshot().toCompletableFuture();
     return "a full snapshot is being written";
   }

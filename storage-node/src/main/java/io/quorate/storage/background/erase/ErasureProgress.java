@@ -34,12 +34,15 @@ record ErasureProgress(
         needsPass() ? passAgeMs + elapsedMs : 0);
   }
 
-  /** Follows the group's state. A round leaves only the purges that came after its beginning. */
+  /**
+   * Follows the group's state. A round leaves only the purges that came after its beginning. A
+   * state from before the erased round has come from other files, so that pass no longer counts.
+   */
   ErasureProgress seeing(long lastRound, boolean isDue, boolean isInRound) {
     boolean isNew = lastRound != round;
     return new ErasureProgress(
         lastRound,
-        erasedRound,
+        lastRound < erasedRound ? 0 : erasedRound,
         isDue ? Math.max(1, isNew ? begunAgeMs : purgeAgeMs) : 0,
         isInRound ? Math.max(1, isNew ? 0 : begunAgeMs) : 0,
         isNew ? ageMs() : passAgeMs);

@@ -6,7 +6,8 @@
  *   <li>After a quarter of the deadline, its leader proposes a <i>round</i> for all purges so far.
  *       The round drops stored responses, and compacts the purged history once nothing holds it.
  *   <li>Each replica that has a finished round in its state makes a <i>pass</i>: it takes a full
- *       snapshot, drops the earlier snapshots and log, and rebuilds its store.
+ *       snapshot, drops the earlier snapshots and log, and rebuilds its store. The replicas of a
+ *       group take {@linkplain io.quorate.storage.background.erase.PassTurns turns}.
  *   <li>The node rewrites its shared log, once for all passes that have dropped their entries.
  * </ol>
  *

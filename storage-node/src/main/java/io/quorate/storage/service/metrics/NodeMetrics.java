@@ -76,6 +76,10 @@ public final class NodeMetrics implements AutoCloseable {
         "quorate_erasure_overdue_seconds",
         "How late the erasure of purged data is; 0 within its deadline",
         eraser::overdueSeconds);
+    gauge(
+        "quorate_erasure_active_replicas",
+        "Replicas of the node that have their group's turn to erase purged data",
+        eraser::activeReplicas);
   }
 
   public void bindClock(ClusterClock clock) {

@@ -78,6 +78,9 @@ public record StatusService(
           .setTimeMs(System.currentTimeMillis())
           .build();
     }
+    if (request.getErasuresOnly()) {
+      return NodeStatus.newBuilder().setErasures(eraser.report()).build();
+    }
     if (request.getDiskOnly()) {
       return disk();
     }

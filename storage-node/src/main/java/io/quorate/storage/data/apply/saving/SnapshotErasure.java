@@ -10,12 +10,13 @@ import java.util.function.ToLongFunction;
 
 /**
  * Tells which snapshots may have purged data: all that do not begin with a full snapshot since the
- * last round of erasure. A replica that is short of space still writes them, so that its log is
- * truncated, and its followers may install them. Thread-safe.
+ * last round of erasure. A replica that waits for its turn or is short of space still writes them,
+ * so that its log is truncated, and its followers may install them. Thread-safe.
  */
 public final class SnapshotErasure {
   private final SnapshotFiles files;
   private final AtomicBoolean hasLoadedPurgedData = new AtomicBoolean();
+  private volatile long requiredRound;
   private volatile ToLongFunction<Path> freeBytes =
       directory ->
           UncheckedIo.get(
@@ -31,7 +32,7 @@ public final class SnapshotErasure {
     return 2 * storeBytes;
   }
 
-  static long lastRound(MvccStore store) {
+  private static long lastRound(MvccStore store) {
     return ErasureState.of(store.latest(ErasureState.storeKey()))
         .map(ErasureState::finishedIndex)
         .orElse(0L);
@@ -41,8 +42,17 @@ public final class SnapshotErasure {
     this.freeBytes = freeBytes;
   }
 
-  boolean isFullSnapshotDue(long round, long storeBytes, Path directory) {
+  /**
+   * Makes the next snapshot a full one if there is space, unless one follows that round already.
+   */
+  public void requireFullSnapshotSince(long round) {
+    requiredRound = round;
+  }
+
+  boolean isFullSnapshotDue(long index, long storeBytes, Path directory) {
+    long round = requiredRound;
     return round > 0
+        && index >= round
         && !files.increments().hasFullSnapshotSince(round)
         && freeBytes.applyAsLong(directory) >= neededBytes(storeBytes);
   }

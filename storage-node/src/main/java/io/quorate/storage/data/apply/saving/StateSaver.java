@@ -150,8 +150,7 @@ public final class StateSaver {
     PendingSnapshot snapshot;
     try {
       handle.store().keepChangesAfter(increments.position().revision());
-      long erasedIndex = SnapshotErasure.lastRound(handle.store());
-      snapshot = new PendingSnapshot(handle, handle.pin(), unsaved.mark(), erasedIndex);
+      snapshot = new PendingSnapshot(handle, handle.pin(), unsaved.mark());
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
       handle.release();
@@ -165,8 +164,7 @@ public final class StateSaver {
     }
   }
 
-  private record PendingSnapshot(
-      StoreHandle handle, PinnedView view, LogBytes appliedBytes, long erasedIndex) {}
+  private record PendingSnapshot(StoreHandle handle, PinnedView view, LogBytes appliedBytes) {}
 
   private void release(PendingSnapshot snapshot) {
     try {
@@ -205,7 +203,7 @@ public final class StateSaver {
         !needsFull
             && increments.position().appliedIndex() <= position.appliedIndex()
             && increments.suitsSnapshot(store.sizeBytes())
-            && !erasure.isFullSnapshotDue(snapshot.erasedIndex(), store.sizeBytes(), directory)
+            && !erasure.isFullSnapshotDue(position.appliedIndex(), store.sizeBytes(), directory)
             && tryIncrements(
                 () -> {
                   if (increments.isAtLimit()) {

@@ -93,6 +93,7 @@ final class FullDiskSavingTest {
     replica.saveSnapshot();
     long round = replica.finishErasureRound();
     SnapshotErasure erasure = replica.machine.saver().erasure();
+    erasure.requireFullSnapshotSince(round);
     replica.reportFreeBytes(70_000);
     Path incremental = replica.saveSnapshot();
     assertThat(erasure.baseIndex(incremental)).isEqualTo(1);
