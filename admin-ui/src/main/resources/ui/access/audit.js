@@ -22,7 +22,12 @@ const FILTERS = /** @type {const} */ ([
   ['until', 'Until', '2026-12-31 14:05'],
 ]);
 /** Any other result is an error's code. @type {Record<string, {tone: string, words: string}>} */
-const RESULTS = { ok: { tone: 'ok', words: 'Succeeded' }, begun: { tone: 'off', words: 'Started' } };
+const RESULTS = {
+  ok: { tone: 'ok', words: 'Succeeded' },
+  begun: { tone: 'off', words: 'Started' },
+  failed: { tone: 'bad', words: 'Failed' },
+  cancelled: { tone: 'off', words: 'Cancelled' },
+};
 /** What the cluster logs by itself while it runs a job. */
 const JOB_STEPS = 'job.advance,job.end';
 const SIGN_INS = 'session.start,session.end,session.switch';
@@ -170,7 +175,7 @@ class Audit extends Page {
             .map((action) => html`<option value=${action}></option>`)}
         </datalist>
         <datalist id="results">
-          ${['ok', 'begun', 'unauthenticated', 'permission_denied'].map((result) => html`<option value=${resultText(result)}></option>`)}
+          ${[...Object.keys(RESULTS), 'unauthenticated', 'permission_denied'].map((result) => html`<option value=${resultText(result)}></option>`)}
         </datalist>
       </form>
       <div class="maker">

@@ -46,6 +46,23 @@ public final class RestoreTally {
     name(ByteString.copyFrom(key), effect);
   }
 
+  /** Counts a key that is skipped because a client has changed it during the restore. */
+  public void addConflict(byte[] key) {
+    add(key, RevertEffect.SKIP);
+    counts.setConflicts(counts.getConflicts() + 1);
+  }
+
+  /** Turns keys that were added with an effect into conflicts, since their writes did not apply. */
+  public void turnIntoConflicts(RevertEffect effect, long keys) {
+    switch (effect) {
+      case UNDELETE -> counts.setUndeleted(counts.getUndeleted() - keys);
+      case OVERWRITE -> counts.setOverwritten(counts.getOverwritten() - keys);
+      case DELETE -> counts.setDeleted(counts.getDeleted() - keys);
+      case SKIP, NONE -> throw new IllegalArgumentException(effect + " writes nothing");
+    }
+    counts.setSkipped(counts.getSkipped() + keys).setConflicts(counts.getConflicts() + keys);
+  }
+
   /** Adds a group's result. Of several reasons, the first is kept. */
   public void add(RestoreDifferences group) {
     counts.mergeFrom(sum(counts.build(), group.getCounts()));
@@ -84,6 +101,7 @@ public final class RestoreTally {
         .setOverwritten(one.getOverwritten() + other.getOverwritten())
         .setDeleted(one.getDeleted() + other.getDeleted())
         .setSkipped(one.getSkipped() + other.getSkipped())
+        .setConflicts(one.getConflicts() + other.getConflicts())
         .build();
   }
 

@@ -116,6 +116,11 @@ public record BackupJob(JobRecord record) implements Job {
     if (!record.getWarning().isEmpty()) {
       limits.add(record.getWarning());
     }
+    if (work.getCounts().getConflicts() > 0) {
+      limits.add(
+          "clients changed %s of the keys meanwhile; those were skipped, so a transaction may be undone only in part; check the keys, or stop the writers and restore again"
+              .formatted(work.getCounts().getConflicts()));
+    }
     if (work.getByClocks()) {
       limits.add(
           "an earlier version wrote these files, so each group is restored to a time of its own");

@@ -73,6 +73,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       CatalogChanged answer =
           ConditionalRights.apply(change, catalog, () -> apply(change, catalog));
       AuditLog.append(catalog, audit.getResult().isEmpty() ? audit.setResult("ok") : audit);
+      catalog.laterLines().forEach(line -> AuditLog.append(catalog, line.toBuilder()));
       return new Decision(catalog.toCommand(), answer, Optional.empty());
     } catch (QuorateException refused) {
       CatalogTransaction nothing = new CatalogTransaction(reader, time);

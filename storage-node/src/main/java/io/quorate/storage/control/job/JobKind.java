@@ -6,7 +6,9 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The rules of one kind of job, at the leader of {@code meta}. The job's record holds all its
@@ -75,6 +77,20 @@ public interface JobKind {
 
   /** Updates the records that depend on a job, each time that it is saved. */
   default void saved(JobRecord job, CatalogTransaction catalog) {}
+
+  /** The details of the audit line with the outcome of a job, besides its error and warning. */
+  default Map<String, String> auditDetails(JobRecord ended) {
+    return Map.of();
+  }
+
+  /**
+   * The tenants whose audit logs get the job's lines, besides the one that its first line names, in
+   * the order of their ids.
+   */
+  default Stream<AffectedTenants.Affected> furtherTenants(
+      JobRecord job, CatalogTransaction catalog) {
+    return Stream.empty();
+  }
 
   /** Begins what follows a job that an event has ended, and returns the job's final record. */
   default JobRecord followUp(JobRecord ended, CatalogTransaction catalog, TenantLimits limits) {

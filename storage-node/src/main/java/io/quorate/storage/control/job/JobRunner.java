@@ -108,7 +108,17 @@ public final class JobRunner {
                     .plan(task(EXPIRE, job), () -> expiry(job, context))
                     .or(() -> tasks.plan(task(ADVANCE, job), () -> event(job, context)))
                     .stream())
-        .findFirst();
+        .findFirst()
+        .or(() -> ofTenants ? Optional.empty() : pendingOutcome(context));
+  }
+
+  private Optional<PlannedChange> pendingOutcome(JobContext context) {
+    return tasks.plan(
+        "audit the outcome of a job",
+        () ->
+            context.view().getCluster().getUnauditedJobsList().stream()
+                .findFirst()
+                .map(jobId -> CatalogChange.newBuilder().setAuditOutcome(jobId)));
   }
 
   private static Optional<CatalogChange.Builder> event(JobRecord job, JobContext context) {

@@ -61,6 +61,8 @@ public final class Jobs {
       answer.setJob(update(change.getUpdateJob(), catalog));
     } else if (change.hasCancelJob()) {
       answer.setJob(cancel(change.getCancelJob(), catalog));
+    } else if (change.hasAuditOutcome()) {
+      AffectedTenants.resume(change.getAuditOutcome(), catalog);
     } else if (KINDS.stream().noneMatch(kind -> kind.apply(change, answer, catalog, limits))) {
       throw AdminErrors.unknownChange();
     }
@@ -108,8 +110,11 @@ public final class Jobs {
         .orElseThrow(() -> conflict("the job has ended"));
   }
 
-  /** Stores a job, and ends it if no work remains. */
+  /** Stores a job, and ends it if no work remains. Audits its beginning and its outcome. */
   public static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
+    if (catalog.getBytes(CatalogKeys.runningJob(job.getJobId())).isEmpty()) {
+      JobAudit.begin(job, catalog);
+    }
     JobRecord next = job.build();
     JobKind kind = kindOf(next);
     boolean hasWork = kind.hasWork(next);
@@ -122,6 +127,8 @@ public final class Jobs {
           job.setEndedAtMs(catalog.nowMs())
               .setResult(job.getResult().isEmpty() ? "ok" : job.getResult())
               .build();
+      JobAudit.end(next, kind, catalog);
+      next = AffectedTenants.writeOutcome(next, catalog);
       catalog.delete(CatalogKeys.runningJob(next.getJobId()));
       catalog.put(CatalogKeys.endedJob(next.getJobId()), next);
     }
@@ -143,8 +150,8 @@ public final class Jobs {
     if (next.getEndedAtMs() == 0) {
       return next;
     }
-    // A kind may have audited the end under its own name.
-    if (!catalog.audit().getAction().equals(next.getKind())) {
+    // The steps of a job that any writer can start would flood the log.
+    if (!kind.isStartedByTenants()) {
       catalog.audit().setAction("job.end").setResult(next.getResult());
     }
     return kind.followUp(next, catalog, limits);

@@ -201,7 +201,7 @@ final class JobRunnerTest {
         .isEqualTo("deadline_exceeded: nothing was changed: it waited an hour for the groups g1");
     assertThat(cluster.catalog.records.auditLines(MoveCatalog.TENANT).stream().map(AuditLine::read))
         .extracting(line -> line.getAction() + " " + line.getResult())
-        .containsExactly("kv.revert begun", "kv.revert failed");
+        .containsExactly("kv.revert begun", "job.cancel ok", "kv.revert failed");
   }
 
   @Test

@@ -96,11 +96,16 @@ final class InPlaceRestore {
             if (!hasChanged) {
               write(difference, view, replicasKeepDeletions);
             }
-            boolean isRestored = !hasChanged || isWritten(difference.wanted(), current);
-            reader.tally.add(
-                difference.key(), isRestored ? difference.effect() : RevertEffect.SKIP);
+            if (!hasChanged
+                || difference.effect() == RevertEffect.SKIP
+                || isWritten(difference.wanted(), current)) {
+              reader.tally.add(difference.key(), difference.effect());
+            } else {
+              reader.tally.addConflict(difference.key());
+            }
           });
       reader.batch.flush();
+      reader.batch.failedConditions().forEach(reader.tally::turnIntoConflicts);
     }
   }
 

@@ -2,6 +2,9 @@ package io.quorate.storage.background.backup.rows;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.kv.RevertEffect;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.data.command.Command;
@@ -10,7 +13,9 @@ import io.quorate.storage.data.group.WaitingCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -40,6 +45,7 @@ final class InFlightBatches {
   private final BooleanSupplier cancelled;
   private final LongSupplier nanoTime;
   private final Deque<SentBatch> inFlight = new ArrayDeque<>();
+  private final Map<RevertEffect, Long> failedConditions = new EnumMap<>(RevertEffect.class);
   private int bytesInFlight;
 
   private record SentBatch(
@@ -70,6 +76,11 @@ final class InFlightBatches {
     while (!inFlight.isEmpty()) {
       awaitOldest();
     }
+  }
+
+  /** It includes a write that is retried after an unknown outcome, and had been applied. */
+  Map<RevertEffect, Long> failedConditions() {
+    return Map.copyOf(failedConditions);
   }
 
   private CompletableFuture<Reply<Outcome>> attempt(List<Command.Data> writes) {
@@ -103,7 +114,7 @@ final class InFlightBatches {
     return reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.OVERLOADED;
   }
 
-  private static List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {
+  private List<Command.Data> rejected(List<Command.Data> batch, Reply<Outcome> reply) {
     if (reply instanceof Reply.Failed<Outcome> failed) {
       requireRetryable(failed.code());
       return batch;
@@ -115,9 +126,26 @@ final class InFlightBatches {
         // The routing epoch is stale until the group learns that it holds the tenant's shards.
         requireRetryable(refused.code());
         rejected.add(batch.get(i));
+      } else if (outcomes.get(i) instanceof Outcome.Ingested block && block.skipped() > 0) {
+        failedConditions.merge(intent(batch.get(i)), (long) block.skipped(), Long::sum);
+      } else if (outcomes.get(i) instanceof Outcome.ConditionFailed) {
+        failedConditions.merge(intent(batch.get(i)), 1L, Long::sum);
       }
     }
     return rejected;
+  }
+
+  private static RevertEffect intent(Command.Data write) {
+    Operation operation = write.operation();
+    if (operation instanceof Operation.Delete) {
+      return RevertEffect.DELETE;
+    }
+    boolean replaces =
+        operation instanceof Operation.Ingest block
+            ? block.mode() == Operation.Ingest.Mode.IF_UNCHANGED
+            : operation instanceof Operation.Put put
+                && put.condition().kind() == Condition.Kind.REVISIONS;
+    return replaces ? RevertEffect.OVERWRITE : RevertEffect.UNDELETE;
   }
 
   private static void requireRetryable(ErrorCode code) {

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Author;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
@@ -280,6 +281,11 @@ public final class WriteBatch {
       send();
     }
     window.drain();
+  }
+
+  /** How many of the applied writes changed nothing since their condition failed, by intent. */
+  public Map<RevertEffect, Long> failedConditions() {
+    return window.failedConditions();
   }
 
   private void send() {

@@ -54,6 +54,7 @@ public final class CatalogTransaction {
   private final CatalogReader reader;
   private final ClusterTime time;
   private final AuditRecord.Builder audit;
+  private final List<AuditRecord> laterLines = new ArrayList<>();
   private final Map<List<String>, List<CatalogRecord>> wholeListings = new HashMap<>();
   private final Map<String, Long> guards = new TreeMap<>();
   private final NavigableMap<String, Optional<byte[]>> writes = new TreeMap<>();
@@ -89,6 +90,15 @@ public final class CatalogTransaction {
   /** Names the change in its audit line. Comes first, before anything can reject the change. */
   public AuditRecord.Builder describe(String action, String target) {
     return audit.setAction(action).setTarget(target);
+  }
+
+  /** Adds an audit line that follows the change's own, unless the change is rejected. */
+  public void auditLater(AuditRecord line) {
+    laterLines.add(line);
+  }
+
+  public List<AuditRecord> laterLines() {
+    return List.copyOf(laterLines);
   }
 
   public Actor actor() {
@@ -267,19 +277,23 @@ public final class CatalogTransaction {
   }
 
   /**
-   * Runs a nested step atomically and without an audit line. If it is rejected, rolls back its
+   * Runs a nested step atomically, with an audit line of its own. If it is rejected, rolls back its
    * writes and returns the error.
    */
   public Optional<QuorateException> attempt(Actor actor, Runnable part) {
     Map<String, Optional<byte[]>> before = new TreeMap<>(writes);
     AuditRecord line = audit.build();
-    audit.clear().setActor(actor);
+    int earlierLines = laterLines.size();
+    audit.clear().setTimeMs(nowMs()).setActor(actor).setResult("ok");
     try {
       part.run();
+      laterLines.add(earlierLines, audit.build());
       return Optional.empty();
     } catch (QuorateException rejected) {
       writes.clear();
       writes.putAll(before);
+      laterLines.subList(earlierLines, laterLines.size()).clear();
+      laterLines.add(audit.setResult(rejected.code().code()).build());
       return Optional.of(rejected);
     } finally {
       audit.clear().mergeFrom(line);

@@ -1,5 +1,9 @@
 package io.quorate.storage.control.job.backup;
 
+import io.quorate.storage.control.job.AffectedTenants.Affected;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
@@ -82,6 +86,31 @@ public final class BackupJobs implements JobKind {
       ScheduledBackups.ended(job, catalog);
       CatalogRestore.ended(job, catalog);
     }
+  }
+
+  @Override
+  public Map<String, String> auditDetails(JobRecord ended) {
+    Map<String, String> details = new LinkedHashMap<>();
+    details.put("backup", BackupWorks.last(ended).getBackupId());
+    if (ended.hasOverwrite()) {
+      details.put("saved", ended.getBackup().getBackupId());
+    }
+    return details;
+  }
+
+  /** The restore of a group or of the cluster affects each tenant whose keys it writes. */
+  @Override
+  public Stream<Affected> furtherTenants(JobRecord job, CatalogTransaction catalog) {
+    if (job.getOverwrite().hasScope()) {
+      return GroupRestores.affected(job, catalog.placement());
+    } else if (BackupJob.filledTenant(job).filter(filled -> filled.getShards() == 0).isEmpty()
+        || job.getBackup().getTrial()) {
+      return Stream.empty();
+    }
+    return catalog.placement().view().getTenantsList().stream()
+        .filter(tenant -> tenant.getShards() > 0 && tenant.getCreatedAtMs() <= job.getStartedAtMs())
+        .sorted(Comparator.comparingInt(TenantRecord::getTenantId))
+        .map(tenant -> new Affected(tenant, false, auditDetails(job)));
   }
 
   @Override
@@ -202,12 +231,16 @@ public final class BackupJobs implements JobKind {
   }
 
   private static void warnOfReplacedKeys(JobRecord.Builder job) {
-    if (!job.getError().isEmpty()
-        && job.hasOverwrite()
-        && !job.getOverwrite().getGroupsList().contains(CatalogKeys.GROUP)) {
-      job.setError(
-          "%s; some keys may be replaced already: restore again, or undo it by restoring backup %s in place"
-              .formatted(job.getError(), job.getBackup().getBackupId()));
+    if (!job.hasOverwrite() || job.getOverwrite().getGroupsList().contains(CatalogKeys.GROUP)) {
+      return;
+    }
+    String warning =
+        "some keys may be replaced already: restore again, or undo it by restoring backup %s in place"
+            .formatted(job.getBackup().getBackupId());
+    if (job.getError().isEmpty()) {
+      job.setWarning(job.getWarning().isEmpty() ? warning : job.getWarning() + "; " + warning);
+    } else {
+      job.setError(job.getError() + "; " + warning);
     }
   }
 

@@ -217,7 +217,7 @@ final class Backups {
           RestoredPlacement.keptReservations(request.getReservedGroupsList(), job, catalog);
     }
     catalog.describe("backup.restore", "tenant/" + tenant.getName());
-    if (request.getByOwner()) {
+    if (request.getByOwner() || request.getTrial()) {
       catalog.audit().setTenant(request.getSource());
     }
     job.setKind(catalog.audit().getAction());

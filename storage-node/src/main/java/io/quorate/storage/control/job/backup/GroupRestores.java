@@ -1,7 +1,6 @@
 package io.quorate.storage.control.job.backup;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
@@ -15,24 +14,23 @@ import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.catalog.VersionLosses;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.storage.control.admin.transaction.AuditLog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.job.AffectedTenants;
+import io.quorate.storage.control.job.AffectedTenants.Affected;
 import io.quorate.storage.control.job.Jobs;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * What the restore of a group's backup adds to a restore in place: its scope, and its effects on
  * each tenant. Pure.
  */
 final class GroupRestores {
-  /** Bounds a catalog transaction, since a group can have thousands of tenants. */
-  static final int AUDITED_AT_ONCE = 200;
-
   private GroupRestores() {}
 
   /**
@@ -95,35 +93,35 @@ final class GroupRestores {
     JobRecord.Builder next = job.toBuilder();
     TenantDirectory tenants = catalog.placement();
     for (Map.Entry<Integer, BitSet> shards :
-        unaudited(job).entrySet().stream().limit(AUDITED_AT_ONCE).toList()) {
-      tenants
-          .find(shards.getKey())
-          .ifPresent(
-              tenant ->
-                  AuditLog.append(
-                      catalog, tenant.getTenantId(), line(job, tenant, shards.getValue())));
+        unaudited(job).entrySet().stream().limit(AffectedTenants.AUDITED_AT_ONCE).toList()) {
+      affected(job, shards, tenants)
+          .ifPresent(tenant -> AffectedTenants.announce(job, tenant, catalog));
       next.getOverwriteBuilder().setAuditedTenantId(shards.getKey());
     }
     return Jobs.save(next, catalog);
   }
 
-  private static AuditRecord line(JobRecord job, TenantRecord tenant, BitSet shards) {
+  /** The tenants whose shards a job restores, in the order of their ids. */
+  static Stream<Affected> affected(JobRecord job, TenantDirectory tenants) {
+    return ShardScopes.byTenant(job.getOverwrite().getScope().getRangesList()).entrySet().stream()
+        .flatMap(shards -> affected(job, shards, tenants).stream());
+  }
+
+  private static Optional<Affected> affected(
+      JobRecord job, Map.Entry<Integer, BitSet> shards, TenantDirectory tenants) {
     BackupWork work = job.getOverwrite();
-    AuditRecord.Builder line =
-        AuditRecord.newBuilder()
-            .setTimeMs(job.getStartedAtMs())
-            .setActor(job.getActor())
-            .setAction(job.getKind())
-            .setTarget("tenant/" + tenant.getName())
-            .setTenant(tenant.getName())
-            .setResult("begun");
-    BiConsumer<String, String> detail =
-        (name, value) -> line.addDetailsBuilder().setName(name).setValue(value);
-    detail.accept("job", Long.toString(job.getJobId()));
-    detail.accept("backup", work.getBackupId());
-    detail.accept("group", work.getGroup());
-    detail.accept("shards", LostShards.text(shards));
-    return line.build();
+    Map<String, String> details = new LinkedHashMap<>();
+    details.put("backup", work.getBackupId());
+    details.put("group", work.getGroup());
+    details.put("shards", LostShards.text(shards.getValue()));
+    if (work.getCounts().getConflicts() > 0) {
+      // The groups count the keys of all tenants together.
+      details.put(
+          "warning",
+          "clients changed keys of the group meanwhile; if they were this tenant's, a transaction may be undone only in part");
+    }
+    boolean hasBegunLine = shards.getKey() <= work.getAuditedTenantId();
+    return tenants.find(shards.getKey()).map(tenant -> new Affected(tenant, hasBegunLine, details));
   }
 
   /** Lets the lost shards serve again that a completed restore has written. */

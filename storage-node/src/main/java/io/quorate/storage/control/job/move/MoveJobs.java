@@ -138,7 +138,7 @@ public final class MoveJobs implements JobKind {
   /** Ends all moves of a catalog that has gone back, since it may have lost their decisions. */
   @Override
   public void catalogWentBack(CatalogTransaction catalog) {
-    for (JobRecord running : catalog.claims().running()) {
+    for (JobRecord running : catalog.writtenJobs()) {
       if (running.hasMove()) {
         JobRecord.Builder job =
             running.toBuilder()

@@ -35,7 +35,9 @@ import io.quorate.storage.control.job.JobKind;
 import io.quorate.storage.control.job.Jobs;
 import io.quorate.storage.control.job.raise.LostHistory;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +109,7 @@ public final class Reverts implements JobKind {
     }
     RevertWork work = work(scope, tenant, catalog);
     JobRecord.Builder job = Jobs.create(catalog).setRevert(work);
-    audit(job, "begun", catalog);
+    origin(scope).forEach(catalog::detail);
     return Jobs.save(job, catalog);
   }
 
@@ -234,9 +236,6 @@ public final class Reverts implements JobKind {
     } else if (others.isEmpty() && !work.getWriting()) {
       beginWriting(job, catalog);
     }
-    if (work.getGroupsCount() == 0) {
-      auditEnd(job, catalog);
-    }
   }
 
   private static void add(RevertCounts more, RevertCounts.Builder sum) {
@@ -329,31 +328,28 @@ public final class Reverts implements JobKind {
     catalog.audit().setTenant(job.getActor().getTenant());
     if (job.getResult().equals(Jobs.OVERDUE)) {
       fail(job, Jobs.OVERDUE, job.getError());
-      auditEnd(job, catalog);
     }
   }
 
-  private static void auditEnd(JobRecord.Builder job, CatalogTransaction catalog) {
-    catalog
-        .describe(job.getKind(), job.getTarget())
-        .setActor(job.getActor())
-        .setTenant(job.getActor().getTenant());
-    audit(job, job.getResult().isEmpty() ? "ok" : "failed", catalog);
-    catalog.detail("restored", Long.toString(job.getRevert().getDone().getRestored()));
-    catalog.detail("deleted", Long.toString(job.getRevert().getDone().getDeleted()));
+  @Override
+  public Map<String, String> auditDetails(JobRecord ended) {
+    Map<String, String> details = origin(ended.getRevert().getScope());
+    details.put("restored", Long.toString(ended.getRevert().getDone().getRestored()));
+    details.put("deleted", Long.toString(ended.getRevert().getDone().getDeleted()));
+    return details;
   }
 
-  private static void audit(JobRecord.Builder job, String result, CatalogTransaction catalog) {
-    RevertScope scope = job.getRevert().getScope();
-    catalog.audit().setResult(result);
-    catalog.detail("job", Long.toString(job.getJobId()));
+  /** The audit details that say to which state the keys return. */
+  private static Map<String, String> origin(RevertScope scope) {
+    Map<String, String> details = new LinkedHashMap<>();
     if (scope.getAsOfMs() != 0) {
-      catalog.detail("time", Instant.ofEpochMilli(scope.getAsOfMs()).toString());
+      details.put("time", Instant.ofEpochMilli(scope.getAsOfMs()).toString());
     }
     if (scope.hasKept()) {
-      catalog.detail("source", "kept versions");
+      details.put("source", "kept versions");
     } else {
-      catalog.detail("position", Positions.of(scope.getTargetMap()).text());
+      details.put("position", Positions.of(scope.getTargetMap()).text());
     }
+    return details;
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.RevertEffect;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.storage.Await;
@@ -16,6 +17,7 @@ import io.quorate.storage.data.mvcc.Version;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -112,6 +114,20 @@ class WriteBatchTest {
     assertThat(version(1).value()).hasSize(2);
     assertThat(version(2)).isNull();
     assertThat(version(3).value()).hasSize(3);
+    assertThat(batch.failedConditions()).isEqualTo(Map.of(RevertEffect.OVERWRITE, 2L));
+  }
+
+  @Test
+  void creationsAndDeletionsThatLoseToAClientAreCounted() {
+    IntStream.range(0, 2).forEach(i -> put(i, 1, Condition.ALWAYS));
+    batch.flush();
+
+    put(0, 2, Condition.ABSENT);
+    batch.delete(SHARD, key(1), new Condition.Revisions(new long[] {version(0).modRevision()}));
+    batch.flush();
+
+    assertThat(batch.failedConditions())
+        .isEqualTo(Map.of(RevertEffect.UNDELETE, 1L, RevertEffect.DELETE, 1L));
   }
 
   @Test

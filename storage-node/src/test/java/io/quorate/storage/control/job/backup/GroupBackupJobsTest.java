@@ -18,11 +18,18 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.LostShards;
+import io.quorate.proto.job.Job;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.storage.cluster.health.NodeStates;
 import io.quorate.storage.control.admin.Administration;
 import io.quorate.storage.control.admin.MapCatalog;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.job.AffectedTenants;
+import io.quorate.storage.control.job.JobContext;
+import io.quorate.storage.control.job.JobContexts;
+import io.quorate.storage.control.job.JobRunner;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +62,7 @@ final class GroupBackupJobsTest {
   @Test
   void eachOfManyTenantsGetsOneAuditLineAlthoughTheStepIsRepeated() {
     List<TenantRecord> tenants =
-        IntStream.rangeClosed(0, GroupRestores.AUDITED_AT_ONCE)
+        IntStream.rangeClosed(0, AffectedTenants.AUDITED_AT_ONCE)
             .mapToObj(i -> create("t" + i))
             .toList();
     CatalogChange.Builder audit =
@@ -71,6 +78,85 @@ final class GroupBackupJobsTest {
           .map(AuditRecord::getAction)
           .containsExactly("tenant.create", "backup.restore_in_place");
     }
+  }
+
+  @Test
+  void eachOfManyTenantsGetsTheOutcomeOnce() {
+    List<TenantRecord> tenants =
+        IntStream.rangeClosed(0, AffectedTenants.AUDITED_AT_ONCE)
+            .mapToObj(i -> create("t" + i))
+            .toList();
+    JobRecord job = restoreFirstShards(tenants);
+    change(CatalogChange.newBuilder().setAuditRestore(job.getJobId()));
+    for (String groupId : List.of("g1", "meta", "meta", "g1")) {
+      job = advance(job, groupId, "");
+    }
+    CatalogView view = CatalogView.newBuilder().setCluster(read().cluster()).build();
+    JobContext context = JobContexts.of(view, new NodeStates(), Set.of(), 0, 0);
+
+    CatalogChange.Builder rest = new JobRunner(() -> 1).next(context, false).orElseThrow().change();
+    change(rest);
+    change(rest);
+
+    assertThat(read().cluster().getUnauditedJobsList()).isEmpty();
+    for (TenantRecord tenant : tenants) {
+      assertThat(restoreLines(tenant)).map(AuditRecord::getResult).containsExactly("begun", "ok");
+    }
+  }
+
+  @Test
+  void aTenantLearnsThatItsGroupsRestoreFailedButNotTheReason() {
+    TenantRecord acme = create("acme");
+
+    advance(restoreFirstShards(List.of(acme)), "g1", "backup_damaged");
+
+    assertThat(restoreLines(acme)).map(AuditRecord::getResult).containsExactly("begun", "failed");
+    assertThat(restoreLines(acme).get(1).getDetailsList())
+        .map(AuditRecord.Detail::getName)
+        .containsExactly("job", "error", "backup", "group", "shards");
+  }
+
+  @Test
+  void aRestoreThatWritersDisturbedWarns() {
+    TenantRecord acme = create("acme");
+    JobRecord job = restoreFirstShards(List.of(acme));
+    for (String groupId : List.of("g1", "meta", "meta")) {
+      job = advance(job, groupId, "");
+    }
+    CatalogChange.Builder step = CatalogChange.newBuilder();
+    step.getAdvanceJobBuilder()
+        .setJobId(job.getJobId())
+        .getBackupBuilder()
+        .setGroupId("g1")
+        .setBackupId("b")
+        .getCountsBuilder()
+        .setSkipped(3)
+        .setConflicts(2);
+
+    assertThat(Job.of(change(step).getJob()).info().warning())
+        .contains("clients changed 2 of the keys", "a transaction may be undone only in part");
+    assertThat(catalog.audit().get(catalog.audit().size() - 1).toString()).contains("changed 2");
+    assertThat(restoreLines(acme).get(1).toString()).contains("only in part");
+  }
+
+  @Test
+  void aRestoreThatIsCancelledWhileItWritesWarns() {
+    JobRecord job = restoreFirstShards(List.of(create("acme")));
+    for (String groupId : List.of("g1", "meta", "meta")) {
+      job = advance(job, groupId, "");
+    }
+    CatalogChange.Builder cancel = CatalogChange.newBuilder();
+    cancel.getCancelJobBuilder().setJobId(job.getJobId());
+
+    assertThat(Job.of(change(cancel).getJob()).info().warning())
+        .contains("may be replaced already");
+  }
+
+  private List<AuditRecord> restoreLines(TenantRecord tenant) {
+    return catalog.auditLines(tenant.getTenantId()).stream()
+        .map(AuditLine::read)
+        .filter(line -> line.getAction().equals("backup.restore_in_place"))
+        .toList();
   }
 
   @Test

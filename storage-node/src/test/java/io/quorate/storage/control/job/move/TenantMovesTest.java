@@ -197,10 +197,11 @@ final class TenantMovesTest {
     assertThat(catalog.records.audit())
         .extracting(line -> line.getAction() + " " + line.getTenant() + " " + line.getResult())
         .containsExactly(
-            "tenant.move acme ok",
+            "tenant.move acme begun",
             "job.cancel  ok",
             "job.end  cancelled",
-            "group.remove  ok",
+            "tenant.move acme cancelled",
+            "group.remove  begun",
             "job.advance acme ok");
   }
 
