@@ -432,7 +432,7 @@ class Access extends Page {
       ],
       this.roles,
     );
-    const none = html`<p class="empty">No custom roles. The built-in roles are owner, writer and reader.</p>`;
+    const none = html`<p class="empty">No custom roles. The built-in roles are owner, writer, reader and backup.</p>`;
     return this.section('roles', 'Custom roles', this.roles.length, create, this.roles.length > 0 ? list : none);
   }
 

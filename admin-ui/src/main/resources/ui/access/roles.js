@@ -7,12 +7,13 @@ const TENANT_ROLES = [
   ['owner', 'all keys, users and backups'],
   ['writer', 'read and write all keys'],
   ['reader', 'read all keys'],
+  ['backup', 'create and test backups'],
 ];
 const STAFF_ROLES = [
   ['admin', 'everything'],
   ['operator', 'nodes, groups and backups'],
   ['viewer', 'view the cluster'],
-  ['backup', 'create backups'],
+  ['backup', 'create and test backups'],
 ];
 
 /**

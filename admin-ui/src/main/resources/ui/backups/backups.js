@@ -142,7 +142,7 @@ export class BackupsPage extends Page {
   /** The owner's tenant, or for staff the cluster and all tenants and groups that can be backed up. */
   async scopes() {
     const { user } = this.session;
-    if (user && this.session.isOwner()) return user.tenant;
+    if (user && !this.session.isStaff()) return user.tenant;
     const tenants = await request('GET', '/admin/v1/tenants');
     const groups = (this.overview?.groups ?? []).map((group) => group.group_id).filter((id) => id !== 'meta');
     return [
@@ -152,7 +152,7 @@ export class BackupsPage extends Page {
   }
 
   backUp() {
-    this.openPrepared(async () => backUpAction(this.session.isOwner(), await this.scopes()));
+    this.openPrepared(async () => backUpAction(!this.session.isStaff(), await this.scopes()));
   }
 
   addSchedule() {
@@ -177,7 +177,7 @@ export class BackupsPage extends Page {
   }
 
   render() {
-    const owned = this.session.isOwner() ? this.session.user?.tenant : undefined;
+    const owned = this.session.isStaff() ? undefined : this.session.user?.tenant;
     return html`<div class="section-head">
         <h1 id="backups">Backups</h1>
         ${
@@ -303,7 +303,7 @@ export class BackupsPage extends Page {
     const item = (kind, words) => ({
       label: `${words}…`,
       destroys: kind === 'delete',
-      choose: () => this.open(backupAction(kind, backup.backup_id, this.session.isOwner())),
+      choose: () => this.open(backupAction(kind, backup.backup_id, !this.session.isStaff())),
     });
     const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
     if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;

@@ -216,7 +216,7 @@ final class ApplyPlanner {
     for (String role : grant.roles()) {
       if (change != null
           && !Definitions.roles(change.after()).containsKey(role)
-          && Role.ofId(role).filter(builtIn -> builtIn.isStaff() == isStaff).isEmpty()) {
+          && Role.ofId(role, isStaff).isEmpty()) {
         throw QuorateException.invalid("tenant " + grant.tenant() + " has no role " + role);
       }
     }

@@ -46,7 +46,8 @@ final class AuditFilterOptions {
   @Option(
       names = "--result",
       paramLabel = "RESULT",
-      description = "Only this result: \"ok\", \"begun\" or an error code.")
+      description =
+          "Only this result: \"ok\", \"begun\", \"failed\", \"cancelled\" or an error code.")
   @Nullable String result;
 
   @Option(names = "--address", paramLabel = "ADDRESS", description = "Only this client address.")

@@ -73,7 +73,8 @@ public final class UserCommand extends CommandGroup {
               names = "--role",
               required = true,
               paramLabel = "ROLE",
-              description = "owner, writer, reader or a role of the tenant; can be repeated.")
+              description =
+                  "owner, writer, reader, backup or a role of the tenant; can be repeated.")
           List<String> roles,
       @Option(
               names = "--password-file",

@@ -157,7 +157,7 @@ record SessionTokens(
     boolean system = session.tenantId() == Principal.SYSTEM_TENANT_ID;
     JsonArray roles = new JsonArray();
     for (String id : session.roles()) {
-      boolean isBuiltIn = Role.ofId(id).filter(role -> role.isStaff() == system).isPresent();
+      boolean isBuiltIn = Role.ofId(id, system).isPresent();
       if (isBuiltIn || (!system && CustomRoles.isName(id))) {
         roles.add(id);
       }

@@ -29,6 +29,7 @@ import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -61,14 +62,15 @@ record RoleService(CatalogClient catalog, UserService users) {
 
   /** A built-in role of tenants, in the form of a custom one. */
   static Optional<RoleRecord> builtIn(String name) {
-    return Role.ofId(name)
-        .filter(role -> !role.isStaff())
+    return Role.ofId(name, false)
         .map(
-            role ->
-                RoleRecord.newBuilder()
-                    .setName(name)
-                    .addGrants(GrantRecord.newBuilder().setRead(true).setWrite(role != Role.READER))
-                    .build());
+            role -> {
+              RoleRecord.Builder record = RoleRecord.newBuilder().setName(name);
+              if (Permission.DATA_READ.isOf(Set.of(role))) {
+                record.addGrantsBuilder().setRead(true).setWrite(role != Role.READER);
+              }
+              return record.build();
+            });
   }
 
   private Future<RoleRecord> role(int tenantId, String name) {

@@ -2,7 +2,6 @@ package io.quorate.proto.auth;
 
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -22,8 +21,10 @@ public enum Permission {
   CLUSTER_RECOVER(Role.ADMIN),
   SNAPSHOT_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP),
   /** This and the next three cover the backups of the caller's tenant; for staff, of all. */
-  BACKUP_VIEW(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.BACKUP, Role.OWNER),
-  BACKUP_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP, Role.OWNER),
+  BACKUP_VIEW(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.BACKUP, Role.OWNER, Role.TENANT_BACKUP),
+
+  /** Also verifying and testing backups, and deleting those that the caller has created. */
+  BACKUP_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP, Role.OWNER, Role.TENANT_BACKUP),
   BACKUP_MANAGE(Role.ADMIN, Role.OPERATOR, Role.OWNER),
   BACKUP_RESTORE(Role.ADMIN, Role.OWNER),
   /** The usage, traffic and limits of the caller's tenant; for staff, of all. */
@@ -45,9 +46,7 @@ public enum Permission {
 
   /** The built-in roles that grant this, for a message. */
   public String roleNames() {
-    return roles.stream()
-        .map(role -> role.name().toLowerCase(Locale.ROOT))
-        .collect(Collectors.joining(" or "));
+    return roles.stream().map(Role::id).distinct().collect(Collectors.joining(" or "));
   }
 
   /** Whether a built-in role grants this. For data permissions, that means on all keys. */

@@ -22,7 +22,10 @@ public enum Role {
   /** Tenant: reads and writes data. */
   WRITER(false),
   /** Tenant: reads data. */
-  READER(false);
+  READER(false),
+
+  /** Tenant: makes and tests the tenant's backups. It has the same name as {@link #BACKUP}. */
+  TENANT_BACKUP(false);
 
   private final boolean staff;
 
@@ -36,10 +39,17 @@ public enum Role {
 
   /** The name in tokens and in the catalog, such as {@code operator}. */
   public String id() {
-    return name().toLowerCase(Locale.ROOT);
+    return (this == TENANT_BACKUP ? BACKUP : this).name().toLowerCase(Locale.ROOT);
   }
 
-  /** The role with that name; empty for one that this version does not know. */
+  /** The role of staff or of tenants with that name; empty if there is none. */
+  public static Optional<Role> ofId(String id, boolean isStaff) {
+    return Stream.of(values())
+        .filter(role -> role.staff == isStaff && role.id().equals(id))
+        .findFirst();
+  }
+
+  /** The role with that name, that of staff if there are two; empty for an unknown name. */
   public static Optional<Role> ofId(String id) {
     return Stream.of(values()).filter(role -> role.id().equals(id)).findFirst();
   }

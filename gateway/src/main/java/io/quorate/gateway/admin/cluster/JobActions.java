@@ -15,6 +15,7 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Permission;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
@@ -108,9 +109,7 @@ public record JobActions(CatalogClient client, Supplier<Future<ClusterView>> vie
         .compose(
             found -> {
               JobRecord job =
-                  found
-                      .filter(any -> caller.isStaff() || Job.of(any).isVisibleTo(caller.tenantId()))
-                      .orElseThrow(JobActions::noJob);
+                  found.filter(any -> maySee(caller, any)).orElseThrow(JobActions::noJob);
               if (job.getEndedAtMs() > 0) {
                 return client.hasEnded(jobId).map(shown -> Job.of(job).info());
               }
@@ -123,6 +122,13 @@ public record JobActions(CatalogClient client, Supplier<Future<ClusterView>> vie
                               ? view.job(jobId).orElse(info)
                               : view.withTransfer(info));
             });
+  }
+
+  /** The target of a revert names keys, which the role {@code backup} must not learn. */
+  private static boolean maySee(Principal caller, JobRecord job) {
+    return caller.isStaff()
+        || (Job.of(job).isVisibleTo(caller.tenantId())
+            && (!job.hasRevert() || caller.has(Permission.DATA_USE)));
   }
 
   private Future<JobInfo> updateJob(Call<UpdateJob> call) {

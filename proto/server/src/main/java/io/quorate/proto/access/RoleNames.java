@@ -5,14 +5,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** The role hierarchy: which role includes which, by their names in the catalog. Pure. */
+/**
+ * The role hierarchy: which role includes which, by their names in the catalog. Nobody has roles of
+ * both staff and a tenant, so {@code backup} stands for both roles of that name. Pure.
+ */
 public final class RoleNames {
   private static final Map<String, List<String>> WIDER =
       Map.of(
           Role.WRITER.id(), List.of(Role.OWNER.id()),
           Role.READER.id(), List.of(Role.OWNER.id(), Role.WRITER.id()),
           Role.OPERATOR.id(), List.of(Role.ADMIN.id()),
-          Role.BACKUP.id(), List.of(Role.ADMIN.id(), Role.OPERATOR.id()),
+          Role.BACKUP.id(), List.of(Role.ADMIN.id(), Role.OPERATOR.id(), Role.OWNER.id()),
           Role.VIEWER.id(), List.of(Role.ADMIN.id(), Role.OPERATOR.id(), Role.BACKUP.id()));
 
   /** Custom roles only grant access to the tenant's data, all of which an owner has. */

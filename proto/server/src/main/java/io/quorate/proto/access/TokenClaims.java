@@ -87,8 +87,8 @@ public final class TokenClaims {
     Set<Role> roles = EnumSet.noneOf(Role.class);
     Set<String> customRoles = new HashSet<>();
     for (Object id : roleIds) {
-      Optional<Role> role = id instanceof String name ? Role.ofId(name) : Optional.empty();
-      if (role.isPresent() && role.get().isStaff() == system) {
+      Optional<Role> role = id instanceof String name ? Role.ofId(name, system) : Optional.empty();
+      if (role.isPresent()) {
         roles.add(role.get());
       } else if (!system && id instanceof String name && CustomRoles.isName(name)) {
         customRoles.add(name);

@@ -145,7 +145,9 @@ public final class TokenVerifier {
     refresh();
     Set<Role> roles = new HashSet<>();
     Set<String> custom = new HashSet<>();
-    roleNames.forEach(name -> Role.ofId(name).ifPresentOrElse(roles::add, () -> custom.add(name)));
+    boolean isStaff = tenantId == Principal.SYSTEM_TENANT_ID;
+    roleNames.forEach(
+        name -> Role.ofId(name, isStaff).ifPresentOrElse(roles::add, () -> custom.add(name)));
     DataRights data = DataRights.of(roles, customRoles.grants(tenantId, custom));
     TokenBasis basis = TokenBasis.getDefaultInstance();
     return new Principal(

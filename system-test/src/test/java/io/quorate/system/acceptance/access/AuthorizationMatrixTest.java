@@ -91,6 +91,7 @@ final class AuthorizationMatrixTest {
     return switch (column) {
       case "admin", "operator", "viewer", "backup" ->
           cluster.tokens().good(TwoTenants.SYSTEM, column);
+      case "tenant-backup" -> cluster.tokens().good(TwoTenants.DEFAULT, "backup");
       case "nobody" -> cluster.tokens().good(TwoTenants.DEFAULT);
       default -> cluster.tokens().good(TwoTenants.DEFAULT, column);
     };

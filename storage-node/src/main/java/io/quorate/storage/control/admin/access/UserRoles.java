@@ -6,8 +6,11 @@ import io.quorate.proto.access.CustomRoles;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
+import io.quorate.storage.control.admin.transaction.FormatLevels;
 import java.util.List;
+import java.util.Optional;
 
 /** Which roles a tenant's users can be given. Pure. */
 final class UserRoles {
@@ -31,10 +34,17 @@ final class UserRoles {
     }
   }
 
-  /** Whether the role is built in for this kind of tenant, or is one of its custom roles. */
+  /**
+   * Whether the role is built in for this kind of tenant, or is one of its custom roles.
+   *
+   * @throws io.quorate.proto.error.QuorateException CONFLICT if some nodes don't know the role yet
+   */
   static boolean exists(CatalogTransaction catalog, int tenantId, String role) {
-    boolean isStaff = tenantId == Principal.SYSTEM_TENANT_ID;
-    return Role.ofId(role).filter(known -> known.isStaff() == isStaff).isPresent()
+    Optional<Role> builtIn = Role.ofId(role, tenantId == Principal.SYSTEM_TENANT_ID);
+    if (builtIn.equals(Optional.of(Role.TENANT_BACKUP))) {
+      FormatLevels.require(FormatLevel.OPERATIONS, "the role backup of a tenant", catalog);
+    }
+    return builtIn.isPresent()
         || (CustomRoles.isName(role)
             && catalog.getBytes(CatalogKeys.role(tenantId, role)).isPresent());
   }
