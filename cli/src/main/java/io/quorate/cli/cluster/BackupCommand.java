@@ -76,10 +76,11 @@ public final class BackupCommand extends CommandGroup {
         description = "Back up the keys that all tenants have in one Raft group.")
     private @Nullable String group;
 
-    AdminRequest<JobInfo> request(@Nullable String priority) {
+    AdminRequest<JobInfo> request(@Nullable String priority, @Nullable Integer keep) {
       return group == null
-          ? new CreateBackup(tenant == null ? Principal.SYSTEM_TENANT : tenant, null, priority)
-          : new CreateGroupBackup(group, priority);
+          ? new CreateBackup(
+              tenant == null ? Principal.SYSTEM_TENANT : tenant, null, priority, keep)
+          : new CreateGroupBackup(group, priority, keep);
     }
   }
 
@@ -108,24 +109,46 @@ public final class BackupCommand extends CommandGroup {
       },
       footer = {
         "  quorate backup create --tenant acme",
+        "  quorate backup create --cluster --try --keep 7",
         "  quorate backup create --cluster --no-wait"
       })
   int create(
       @Mixin ResultOptions options,
       @ArgGroup(multiplicity = "1") Scope scope,
       @Mixin WaitOption waitOption,
-      @Mixin PriorityOption priority) {
+      @Mixin PriorityOption priority,
+      @Option(
+              names = "--keep",
+              paramLabel = "N",
+              description =
+                  "Keep the last N of the backups that you have made of the same subject with --keep, and delete the older ones.")
+          @Nullable Integer keep,
+      @Option(names = "--try", description = "Test the new backup, as `quorate backup try` does.")
+          boolean tests) {
+    if (tests && !waitOption.waits) {
+      throw CliException.usage("--try must wait for the backup; omit --no-wait");
+    }
     Admin admin = options.admin();
-    JobInfo job = admin.call(scope.request(priority.name));
+    JobInfo job = admin.call(scope.request(priority.name, keep));
     String backupId = backupIdOf(job);
     if (waitOption.waits) {
-      job = new JobWait(shell, admin).untilEnded(job);
+      JobWait wait = new JobWait(shell, admin);
+      job = wait.untilEnded(job);
+      JobWait.comment(shell, job);
+      if (tests && job.state().equals("ok")) {
+        job = wait.untilEnded(admin.call(new TryBackup(backupId, priority.name)));
+        JobWait.comment(shell, job);
+      }
       if (job.state().equals("ok")) {
         print(options, backupId, table(), admin.call(new GetBackup(backupId)));
         return ExitCode.OK;
       }
     }
     print(options, backupId, JobCommand.table(), job);
+    if (job.error() != null && options.format() != Format.TABLE) {
+      // A script reads the result, and its log gets only this.
+      shell.say("error: " + job.description() + " failed: " + job.error());
+    }
     return waitOption.waits ? ExitCode.CONFLICT : ExitCode.OK;
   }
 

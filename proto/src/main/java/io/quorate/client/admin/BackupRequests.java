@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Backup and restore requests. Owners manage their own tenant's backups, staff those of all. */
 public interface BackupRequests {
+  /** Describes the member {@code keep} of the requests that create a backup. */
+  String KEEP =
+      "Once this backup has passed a test, keep only this many of the backups of the same tenant, group"
+          + " or cluster that the caller has created with `keep`; absent: delete none";
 
   @RequiredPermission(Permission.BACKUP_CREATE)
   @AdminRoute(
@@ -22,8 +26,13 @@ public interface BackupRequests {
       @Schema(example = "default") String tenant,
       @Schema("With the tenant `system`: only the keys in this Raft group, of all tenants")
           @Nullable String group,
-      @JobPriority @Nullable String priority)
+      @JobPriority @Nullable String priority,
+      @Schema(value = KEEP, minimum = 1, maximum = 1_000) @Nullable Integer keep)
       implements AdminRequest<JobInfo> {
+    /** Creates a request that deletes no earlier backup. */
+    public CreateBackup(String tenant, @Nullable String group, @Nullable String priority) {
+      this(tenant, group, priority, null);
+    }
 
     /** Creates a request with normal priority. */
     public CreateBackup(String tenant, @Nullable String group) {
@@ -45,8 +54,14 @@ public interface BackupRequests {
               + " restored in place, to wherever its shards are then.",
       status = 201)
   record CreateGroupBackup(
-      @Schema(example = "g1") String group, @JobPriority @Nullable String priority)
+      @Schema(example = "g1") String group,
+      @JobPriority @Nullable String priority,
+      @Schema(value = KEEP, minimum = 1, maximum = 1_000) @Nullable Integer keep)
       implements AdminRequest<JobInfo> {
+    /** Creates a request that deletes no earlier backup. */
+    public CreateGroupBackup(String group, @Nullable String priority) {
+      this(group, priority, null);
+    }
 
     /** Creates a request with normal priority. */
     public CreateGroupBackup(String group) {
@@ -73,10 +88,11 @@ public interface BackupRequests {
   record VerifyBackup(@Schema(example = "default-20261231-0-1") String backup)
       implements AdminRequest<BackupInfo> {}
 
-  @RequiredPermission(Permission.BACKUP_MANAGE)
+  @RequiredPermission(Permission.BACKUP_CREATE)
   @AdminRoute(
       value = "DELETE /admin/v1/backups/{backup}",
       summary = "Delete a backup",
+      description = "The role `backup` can delete only the backups that the caller has created.",
       audit = "backup.delete")
   record DeleteBackup(@Schema(example = "default-20261231-0-1") String backup)
       implements AdminRequest<BackupInfo> {}

@@ -21,6 +21,8 @@ import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -37,11 +39,17 @@ public record BackupActions(
   /** Limit for owners on the number of manual backups, and on each keep count of a schedule. */
   static final int MAX_OWNED = 30;
 
+  private static final int MAX_KEEP = 1_000;
+
   public void mount(ActionRoutes routes) {
     routes.serve(CreateBackup.class, this::create);
     routes.serve(
         CreateGroupBackup.class,
-        call -> createOfGroup(call, call.request().group(), call.request().priority()));
+        call ->
+            backUp(
+                call,
+                options(call, call.request().priority(), call.request().keep())
+                    .setGroup(call.request().group())));
     routes.serve(ListBackups.class, call -> list(call.caller()));
     routes.serve(GetBackup.class, call -> find(call, call.request().backup()));
     routes.serve(
@@ -62,8 +70,15 @@ public record BackupActions(
 
   private Future<BackupInfo> delete(Call<DeleteBackup> call) {
     String backupId = call.request().backup();
-    // The owner of a damaged backup is unknown, so staff skip the lookup.
-    Future<?> mayDelete = call.caller().isStaff() ? Future.succeededFuture() : find(call, backupId);
+    Future<?> mayDelete;
+    if (!call.caller().has(Permission.BACKUP_MANAGE)) {
+      mayDelete =
+          find(call, backupId)
+              .compose(found -> new OwnBackups(client).require(call.caller(), found));
+    } else {
+      // The owner of a damaged backup is unknown, so staff skip the lookup.
+      mayDelete = call.caller().isStaff() ? Future.succeededFuture() : find(call, backupId);
+    }
     return mayDelete
         .compose(may -> client.backups(Methods.NODE_DELETE_BACKUP, backupId))
         .map(found -> found.get(0));
@@ -114,33 +129,39 @@ public record BackupActions(
   private Future<JobInfo> create(Call<CreateBackup> call) {
     TenantRecord tenant = catalogs.tenantOf(call.caller(), call.request().tenant());
     String group = call.request().group();
+    CreateBackupRequest.Builder create =
+        options(call, call.request().priority(), call.request().keep());
     if (group != null) {
       if (tenant.getShards() > 0) {
         throw QuorateException.invalid(
             "group", "invalid group: a group backup covers all tenants; set tenant to 'system'");
       }
-      return createOfGroup(call, group, call.request().priority());
+      // An older node ignores the group field, and fails to find a tenant.
+      return backUp(call, create.setGroup(group));
     }
-    JobPriority priority = priority(call, call.request().priority());
     return requireBelowLimit(call.caller())
-        .compose(
-            isBelow ->
-                backUp(
-                    call,
-                    CreateBackupRequest.newBuilder()
-                        .setTenant(tenant.getName())
-                        .setPriority(priority)));
+        .compose(isBelow -> backUp(call, create.setTenant(tenant.getName())));
   }
 
   private Future<JobInfo> backUp(Call<?> call, CreateBackupRequest.Builder create) {
     return begin(call, CatalogChange.newBuilder().setCreateBackup(create));
   }
 
-  /** Backs up a group. An older node ignores the group field, and fails to find a tenant. */
-  private Future<JobInfo> createOfGroup(Call<?> call, String group, @Nullable String priority) {
-    return backUp(
-        call,
-        CreateBackupRequest.newBuilder().setGroup(group).setPriority(priority(call, priority)));
+  private CreateBackupRequest.Builder options(
+      Call<?> call, @Nullable String priority, @Nullable Integer keep) {
+    CreateBackupRequest.Builder create =
+        CreateBackupRequest.newBuilder().setPriority(priority(call, priority));
+    if (keep == null) {
+      return create;
+    }
+    // The new backup needs room before an old one is deleted.
+    int most = call.caller().isStaff() ? MAX_KEEP : MAX_OWNED - 1;
+    if (keep < 1 || keep > most) {
+      throw QuorateException.invalid("keep", "invalid keep: give a number from 1 to " + most);
+    }
+    // An older node would ignore the field.
+    FormatLevel.OPERATIONS.require(catalogs.current(), "keeping the last backups");
+    return create.setKeepOwn(keep);
   }
 
   /** Parses a requested priority. Owners can't choose high, which slows down other tenants. */

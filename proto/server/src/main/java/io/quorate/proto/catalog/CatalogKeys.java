@@ -56,6 +56,7 @@ public final class CatalogKeys {
 
   public static final String ENDED_JOBS = "job/";
 
+  private static final String MANUAL_BACKUPS = "manual-backup/";
   private static final String SCHEDULED_BACKUPS = "scheduled-backup/";
 
   public static final String JOIN_TOKENS = "join-token/";
@@ -210,6 +211,11 @@ public final class CatalogKeys {
     return SCHEDULED_BACKUPS + padded(10, tenantId) + "/";
   }
 
+  /** The prefix of a tenant's manual backups; for {@code system}, of the cluster and its groups. */
+  public static String manualBackups(int tenantId) {
+    return MANUAL_BACKUPS + padded(10, tenantId) + "/";
+  }
+
   /** The prefix of the backups that a group's schedule has made. */
   public static String scheduledGroupBackups(String groupId) {
     return SCHEDULED_BACKUPS + "group/" + groupId + "/";
@@ -229,6 +235,7 @@ public final class CatalogKeys {
         apiKeys(tenantId),
         auditLines(tenantId),
         scheduledBackups(tenantId),
+        manualBackups(tenantId),
         auditHead(tenantId));
   }
 

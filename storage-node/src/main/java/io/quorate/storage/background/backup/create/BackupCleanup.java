@@ -1,9 +1,11 @@
 package io.quorate.storage.background.backup.create;
 
 import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.backup.ScheduledSubject;
@@ -11,6 +13,7 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.LostShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.background.backup.check.BackupCheck;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupTenants;
@@ -29,10 +32,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes from the store what a completed backup makes needless: the remains of abandoned backups,
- * and the backups that a schedule does not retain. It deletes only what the catalog records as its
- * own, so a copy of the cluster leaves the original's later backups alone. The catalog of a copy
- * also records the original's earlier backups, which stay because they are older than the copy.
- * Blocks.
+ * and the backups that a schedule or a {@link Rotation} does not retain. It deletes only what the
+ * catalog records as its own, so a copy of the cluster leaves the original's later backups alone.
+ * The catalog of a copy also records the original's earlier backups, which stay because they are
+ * older than the copy. Blocks.
  */
 record BackupCleanup(
     BackupStore store, BackupRecords records, Supplier<CatalogView> catalog, long copyBeganAtMs) {
@@ -42,23 +45,28 @@ record BackupCleanup(
   private static final int MAX_DELETED = 1_000;
 
   /**
-   * Cleans up after a job's backup. A failure of the store is only logged.
+   * Cleans up after a job's backup. A failure of the store is only a warning.
    *
-   * @return the schedule's recorded backups that are not in the store any more
+   * @return the members of the step's result that report the clean-up
    * @throws QuorateException BACKUP_DAMAGED if the new backup fails its verification
    */
-  List<String> after(JobRecord job, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+  BackupStep after(JobRecord job, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+    BackupStep.Builder result = BackupStep.newBuilder();
     List<String> gone = new ArrayList<>();
     try {
+      // Read before the store, so that a backup that completes meanwhile does not seem to be gone.
+      List<String> recorded = recorded(job.getBackup());
       Set<String> present = new HashSet<>(store.backupIds());
       present.forEach(this::deleteIfAbandoned);
-      records.scheduled(job.getBackup()).stream()
-          .map(ScheduledBackup::getBackupId)
-          .filter(backupId -> !present.contains(backupId))
-          .forEach(gone::add);
+      recorded.stream().filter(backupId -> !present.contains(backupId)).forEach(gone::add);
       List<String> expired = expired(job, present);
       if (!expired.isEmpty()) {
-        var unused = store.verify(job.getBackup().getBackupId(), throttle, cancelled);
+        // A rotation may leave only the new backup, so that one must pass the full test.
+        String newest = job.getBackup().getBackupId();
+        var unused =
+            job.getBackup().getKeepOwn() > 0
+                ? new BackupCheck(store, throttle, cancelled).run(newest)
+                : store.verify(newest, throttle, cancelled);
         // That can take long, and meanwhile the schedule may have been changed.
         expired = expired(job, present);
       }
@@ -71,7 +79,12 @@ record BackupCleanup(
             () -> {
               store.delete(backupId);
               gone.add(backupId);
+              result.addExpired(backupId);
             });
+        if (!gone.contains(backupId)) {
+          result.setWarning(
+              "the store did not let earlier backups be deleted, such as " + backupId);
+        }
       }
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.BACKUP_DAMAGED) {
@@ -79,8 +92,17 @@ record BackupCleanup(
         throw e;
       }
       LOG.warn("earlier backups not deleted job={} error={}", job.getJobId(), e.detail());
+      if (job.getBackup().getKeep() > 0 || job.getBackup().getKeepOwn() > 0) {
+        result.setWarning("earlier backups were not deleted: " + e.detail());
+      }
     }
-    return gone.subList(0, Math.min(gone.size(), MAX_DELETED));
+    return result.addAllDeletedBackups(gone.subList(0, Math.min(gone.size(), MAX_DELETED))).build();
+  }
+
+  private List<String> recorded(BackupWork work) {
+    return work.hasCreator()
+        ? records.manual(work).stream().map(ManualBackup::getBackupId).toList()
+        : records.scheduled(work).stream().map(ScheduledBackup::getBackupId).toList();
   }
 
   private void deleteIfAbandoned(String backupId) {
@@ -90,7 +112,7 @@ record BackupCleanup(
         .ifPresent(id -> store.cleanUp(() -> store.deleteIfIncomplete(backupId)));
   }
 
-  /** The backups that the current schedule does not keep. */
+  /** The backups that the request, or else the current schedule, does not keep. */
   private List<String> expired(JobRecord job, Set<String> present) {
     BackupWork work = job.getBackup();
     TenantRecord tenant = work.getTenant();
@@ -106,7 +128,14 @@ record BackupCleanup(
     boolean isIncomplete =
         tenant.getShards() == 0
             && catalog.get().getTenantsList().stream().anyMatch(LostShards::isDamaged);
-    if (work.getKeep() == 0 || schedule.isEmpty() || isIncomplete) {
+    if (work.getKeepOwn() > 0 && !isIncomplete) {
+      List<ManualBackup> earlier =
+          records.manual(work).stream()
+              .filter(one -> present.contains(one.getBackupId()))
+              .filter(one -> one.getCreatedAtMs() >= copyBeganAtMs)
+              .toList();
+      return Rotation.expired(work, earlier).stream().limit(MAX_DELETED).toList();
+    } else if (work.getKeep() == 0 || schedule.isEmpty() || isIncomplete) {
       return List.of();
     }
     List<ScheduledBackup> made =

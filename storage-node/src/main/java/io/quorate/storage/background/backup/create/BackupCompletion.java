@@ -3,6 +3,7 @@ package io.quorate.storage.background.backup.create;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.BackupPart;
+import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
@@ -49,9 +50,9 @@ public record BackupCompletion(BackupWriter writer, Witness witness, long copyBe
    * Completes a backup whose groups have written their parts, and cleans up the store.
    *
    * @param catalogs supplies the current catalog: schedules and jobs change while this runs
-   * @return the schedule's earlier backups that are not in the store any more
+   * @return the members of the step's result that report the clean-up
    */
-  public List<String> complete(JobRecord job, Group meta, Supplier<CatalogView> catalogs) {
+  public BackupStep complete(JobRecord job, Group meta, Supplier<CatalogView> catalogs) {
     BackupStore.throwIfCancelled(writer.cancelled());
     CatalogView catalog = catalogs.get();
     BackupWork work = job.getBackup();

@@ -1,7 +1,9 @@
 package io.quorate.storage.background.backup.create;
 
+import com.google.protobuf.Parser;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.proto.backup.ScheduledSubject;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -13,15 +15,22 @@ import java.util.List;
 /** What the catalog records of this history's backups, from the local replica of {@code meta}. */
 record BackupRecords(Group meta) {
   /** Further ones are expired in a later run, since names sort by day. */
-  private static final int MAX_SCHEDULED = 100_000;
+  private static final int MAX_LISTED = 100_000;
 
   /** The backups that the schedule of a backup's tenant or group has made and not deleted. */
   List<ScheduledBackup> scheduled(BackupWork work) {
-    byte[] start = CatalogKeys.bytes(ScheduledSubject.recordsOf(work));
-    return meta
-        .readOwnLocally(keys -> keys.list(start, KeyPrefix.end(start), MAX_SCHEDULED))
-        .stream()
-        .map(entry -> CatalogRecord.of(entry).parse(ScheduledBackup.parser()))
+    return list(ScheduledSubject.recordsOf(work), ScheduledBackup.parser());
+  }
+
+  /** The manual backups of a backup's tenant; for {@code system}, of the cluster and all groups. */
+  List<ManualBackup> manual(BackupWork work) {
+    return list(CatalogKeys.manualBackups(work.getTenant().getTenantId()), ManualBackup.parser());
+  }
+
+  private <T> List<T> list(String prefix, Parser<T> parser) {
+    byte[] start = CatalogKeys.bytes(prefix);
+    return meta.readOwnLocally(keys -> keys.list(start, KeyPrefix.end(start), MAX_LISTED)).stream()
+        .map(entry -> CatalogRecord.of(entry).parse(parser))
         .toList();
   }
 

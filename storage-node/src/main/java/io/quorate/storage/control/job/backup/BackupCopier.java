@@ -66,7 +66,7 @@ public record BackupCopier(
     BackgroundThrottle paced = (work.getRestore() ? restores : throttle).withPriority(priority);
     BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
     if (!work.getRestore() && group.isMeta()) {
-      result.addAllDeletedBackups(
+      result.mergeFrom(
           new BackupCompletion(writer, witness, copyBeganAtMs.getAsLong())
               .complete(job, group, catalog));
     } else if (!work.getRestore()) {

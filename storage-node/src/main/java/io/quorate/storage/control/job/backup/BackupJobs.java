@@ -1,9 +1,5 @@
 package io.quorate.storage.control.job.backup;
 
-import io.quorate.storage.control.job.AffectedTenants.Affected;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import static io.quorate.storage.control.admin.transaction.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
@@ -24,9 +20,13 @@ import io.quorate.proto.job.Job;
 import io.quorate.storage.control.admin.tenant.TenantLifecycle;
 import io.quorate.storage.control.admin.transaction.CatalogTransaction;
 import io.quorate.storage.control.admin.transaction.TenantLimits;
+import io.quorate.storage.control.job.AffectedTenants.Affected;
 import io.quorate.storage.control.job.JobContext;
 import io.quorate.storage.control.job.JobKind;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -35,6 +35,9 @@ import java.util.stream.Stream;
  * tenant that is being restored is suspended, and deleted if that fails. Pure.
  */
 public final class BackupJobs implements JobKind {
+  /** Bounds the job's record and its audit line. */
+  private static final int NAMED_EXPIRED = 20;
+
   @Override
   public boolean owns(JobRecord job) {
     return Job.of(job) instanceof BackupJob;
@@ -92,6 +95,7 @@ public final class BackupJobs implements JobKind {
   public Map<String, String> auditDetails(JobRecord ended) {
     Map<String, String> details = new LinkedHashMap<>();
     details.put("backup", BackupWorks.last(ended).getBackupId());
+    details.put("expired", String.join(", ", ended.getBackup().getExpiredList()));
     if (ended.hasOverwrite()) {
       details.put("saved", ended.getBackup().getBackupId());
     }
@@ -175,6 +179,10 @@ public final class BackupJobs implements JobKind {
     }
     if (!work.getRestore() && step.getGroupId().equals(CatalogKeys.GROUP)) {
       BackupStores.completed(work, job.getStartedAtMs(), step.getDeletedBackupsList(), catalog);
+      work.addAllExpired(step.getExpiredList().stream().limit(NAMED_EXPIRED).toList());
+      if (!step.getWarning().isEmpty()) {
+        warn(step.getWarning(), job);
+      }
     }
     if (work.getTrial() && others.isEmpty()) {
       remove(work, catalog);
@@ -238,10 +246,14 @@ public final class BackupJobs implements JobKind {
         "some keys may be replaced already: restore again, or undo it by restoring backup %s in place"
             .formatted(job.getBackup().getBackupId());
     if (job.getError().isEmpty()) {
-      job.setWarning(job.getWarning().isEmpty() ? warning : job.getWarning() + "; " + warning);
+      warn(warning, job);
     } else {
       job.setError(job.getError() + "; " + warning);
     }
+  }
+
+  private static void warn(String warning, JobRecord.Builder job) {
+    job.setWarning(job.getWarning().isEmpty() ? warning : job.getWarning() + "; " + warning);
   }
 
   private static void remove(BackupWork.Builder work, CatalogTransaction catalog) {

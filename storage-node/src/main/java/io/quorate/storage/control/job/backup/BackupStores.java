@@ -46,7 +46,7 @@ final class BackupStores {
   /**
    * Records a backup whose manifest is written.
    *
-   * @param deleted the schedule's earlier backups that have left the store
+   * @param deleted the recorded earlier backups that have left the store
    */
   static void completed(
       BackupWorkOrBuilder work,
@@ -58,6 +58,10 @@ final class BackupStores {
         .filter(tenant -> work.getGroup().isEmpty())
         .ifPresent(
             tenant -> catalog.put(tenant.toBuilder().setLastBackupAtMs(startedAtMs).build()));
+    if (work.hasCreator()) {
+      ManualBackups.completed(work, startedAtMs, deleted, catalog);
+      return;
+    }
     String scheduled = ScheduledSubject.recordsOf(work);
     deleted.forEach(backupId -> catalog.delete(scheduled + backupId));
     if (work.getKeep() > 0 && work.hasCut()) {

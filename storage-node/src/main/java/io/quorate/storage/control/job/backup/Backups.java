@@ -80,6 +80,9 @@ final class Backups {
     if (!request.getGroup().isEmpty()) {
       work.addGroups(BackupWorks.NEWER);
     }
+    if (!request.getScheduled()) {
+      ManualBackups.begin(request, work, catalog);
+    }
     return begin(job.setBackup(work), catalog);
   }
 

@@ -10,12 +10,14 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ManualBackup;
 import io.quorate.internal.v1.ScheduledBackup;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.background.backup.GroupHarness;
 import io.quorate.storage.background.backup.files.CountingFiles;
+import io.quorate.storage.background.backup.store.BackupFile;
 import io.quorate.storage.background.backup.store.BackupId;
 import io.quorate.storage.background.backup.store.BackupStore;
 import io.quorate.storage.background.backup.store.BackupStoreTest;
@@ -23,6 +25,7 @@ import io.quorate.storage.data.command.Command;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.mvcc.Position;
 import io.quorate.storage.data.snapshot.SnapshotMetadata;
+import io.quorate.storage.data.snapshot.SnapshotWriter;
 import io.quorate.storage.platform.config.BackupConfig;
 import io.quorate.storage.platform.throttle.BackgroundThrottle;
 import java.io.IOException;
@@ -106,7 +109,8 @@ class BackupCompletionTest {
     BackupWriter writer =
         new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), cancelled, new LongAdder());
     return new BackupCompletion(writer, witness, copyBeganAtMs)
-        .complete(job.build(), meta, catalog::build);
+        .complete(job.build(), meta, catalog::build)
+        .getDeletedBackupsList();
   }
 
   /** Completes a backup and records it as the end of its job does. */
@@ -123,6 +127,77 @@ class BackupCompletionTest {
               .toByteArray());
     }
     return work.getBackupId();
+  }
+
+  /** A manual backup with {@code keep=1}, whose part has the right checksum but no rows. */
+  private JobRecord.Builder unreadable(long jobId) throws IOException {
+    JobRecord.Builder job = job(jobId, true);
+    job.getBackupBuilder().clearKeep().setKeepOwn(1).getCreatorBuilder().setUsername("cron");
+    return job;
+  }
+
+  /** A manual backup with {@code keep=1} that passes a test. */
+  private JobRecord.Builder rotating(long jobId) throws IOException {
+    JobRecord.Builder job = unreadable(jobId);
+    String backupId = job.getBackup().getBackupId();
+    Files.delete(part(job));
+    var info = new SnapshotMetadata(backupId, "g1", DAY_MS, Position.EMPTY);
+    try (BackupFile file = store.create(backupId, "g1-n2-1.qsnap");
+        SnapshotWriter out =
+            SnapshotWriter.create(file, info, true, BackgroundThrottle.unlimited(), () -> false)) {
+      var unused = out.finish();
+      job.getBackupBuilder()
+          .getPartsBuilder(0)
+          .setSizeBytes(file.size())
+          .setSha256(ByteString.copyFrom(file.sha256()));
+    }
+    return job;
+  }
+
+  private String madeByHand(JobRecord.Builder job) {
+    var unused = complete(job, false);
+    BackupWork work = job.getBackup();
+    put(
+        CatalogKeys.manualBackups(work.getTenant().getTenantId()) + work.getBackupId(),
+        ManualBackup.newBuilder()
+            .setBackupId(work.getBackupId())
+            .setCreatedAtMs(job.getStartedAtMs())
+            .setCreator(work.getCreator())
+            .setRotates(true)
+            .build()
+            .toByteArray());
+    return work.getBackupId();
+  }
+
+  @Test
+  void aRotationAndAScheduleLeaveEachOthersBackups() throws IOException {
+    var unusedScheduled = made(job(1, true));
+    var unusedOwn = madeByHand(rotating(2));
+    String scheduled = made(job(3, true));
+    String own = madeByHand(rotating(4));
+
+    assertThat(listed()).containsExactly(own, scheduled);
+  }
+
+  @Test
+  void aRotationDeletesNothingForABackupThatFailsItsTest() throws IOException {
+    String good = madeByHand(rotating(1));
+    JobRecord.Builder job = unreadable(2);
+
+    assertThatThrownBy(() -> complete(job, false)).hasMessageContaining("can't be used");
+    assertThat(listed()).containsExactly(good);
+  }
+
+  @Test
+  void aRotationLeavesABackupThatIsInUseOrOfTheOriginalCluster() throws IOException {
+    String ofOriginal = madeByHand(rotating(1));
+    copyBeganAtMs = DAY_MS + 2;
+    String inUse = madeByHand(rotating(2));
+    catalog.addJobsBuilder().getBackupBuilder().setBackupId(inUse);
+
+    String newest = madeByHand(rotating(3));
+
+    assertThat(listed()).containsExactly(newest, inUse, ofOriginal);
   }
 
   private void put(String key, byte[] record) {
