@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -82,6 +83,28 @@ final class AuditIT {
       assertThat(lines("request_id=" + requestId + "&result=ok")).as(requestId).hasSize(1);
     }
     theLogIsWhole();
+  }
+
+  @Test
+  @Order(3)
+  void aFailedRestoreIsFailedInBothLogs() throws Exception {
+    Session owner = cluster.session();
+    quorate(owner, "kv", "put", "greeting", "hello").orFail();
+    String created = quorate(owner, "backup", "create", "--tenant", "default", "--json").out();
+    String backup = Json.parse(created).required("id").asText();
+    try (Stream<Path> files = Files.list(cluster.data().resolve("backups").resolve(backup))) {
+      for (Path part : files.filter(file -> file.toString().endsWith(".qsnap")).toList()) {
+        Files.writeString(part, "damaged");
+      }
+    }
+
+    quorate(cluster.signIn("system"), "restore", "in-place", backup, "default", "--yes");
+
+    for (String log : List.of("", "&tenant=default")) {
+      assertThat(lines("action=backup.restore_in_place" + log))
+          .map(line -> line.required("result").asText() + " " + line.at("/details/error").asText())
+          .containsExactly("failed backup_damaged", "begun ");
+    }
   }
 
   /** An export equals what is listed, and each of the logs is verified by the CLI. */

@@ -11,7 +11,10 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -164,6 +167,26 @@ final class AccessUiIT {
     screen.page.getByLabel("Show job steps").check();
     screen.waitForText("End job");
     screen.open("/ui/audit?action=job.*").waitForText("End job");
+  }
+
+  @Test
+  void theFilterFailedFindsAJobThatFailed() throws IOException {
+    staff("backup create --tenant default");
+    try (Stream<Path> files = Files.walk(cluster.data().resolve("backups"))) {
+      for (Path part : files.filter(file -> file.toString().endsWith(".qsnap")).toList()) {
+        Files.writeString(part, "damaged");
+      }
+    }
+    String backup = cluster.admin().get("/admin/v1/backups").at("/items/0/backup_id").asText();
+    new Cli(cluster, cluster.session()).runInProcess("restore", "start", backup);
+    open("default", "/ui/audit").waitForText("backup.restore");
+
+    screen.page.getByLabel("Result").fill("Failed");
+    screen.page.getByLabel("Result").press("Enter");
+
+    screen.page.waitForURL("**result=failed");
+    screen.waitForText("error: backup_damaged");
+    assertThat(screen.page.locator("tbody .badge.bad").first().innerText()).isEqualTo("Failed");
   }
 
   private Screen open(String tenant, String path) {
