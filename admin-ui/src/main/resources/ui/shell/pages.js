@@ -23,7 +23,12 @@ const PAGES = [
   { path: '/ui/groups', name: 'Groups', icon: 'leader', isFor: staff },
   { path: '/ui/tenants', name: 'Tenants', icon: 'people', isFor: staff },
   { path: '/ui/access', name: 'Users and API keys', icon: 'people', isFor: owners },
-  { path: '/ui/backups', name: 'Backups', icon: 'camera', isFor: (session) => staff(session) || session.has(['owner', 'backup']) },
+  {
+    path: '/ui/backups',
+    name: 'Backups',
+    icon: 'camera',
+    isFor: (session) => staff(session) || session.has(['owner', 'backup']),
+  },
   { path: '/ui/jobs', name: 'Jobs', icon: 'clock', isFor: staff },
   { path: '/ui/metrics', name: 'Metrics', icon: 'chart', isFor: staff },
   { path: '/ui/audit', name: 'Audit log', icon: 'list', isFor: readers },
