@@ -18,6 +18,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import io.quorate.storage.cluster.rpc.GrpcFailure;
+import io.quorate.storage.data.apply.handover.MoveRun;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class MoveDriver {
   private static final long CALL_MS = 10_000;
 
-  /** If a group does not respond for this long during the pause, the move is aborted. */
-  private static final long PAUSED_CALL_MS = 3_000;
+  /** How often the source waits for the tenant's transactions before the copy is given up. */
+  static final int MAX_DRAINS = 5;
 
   /**
    * A move that neither copies nor catches up for this long is aborted, because it holds the
@@ -72,6 +73,8 @@ public final class MoveDriver {
 
   private final Ports ports;
   private final ShardMove move;
+  private final MoveWaits waits = new MoveWaits();
+  private int drains;
   private @Nullable MoveOutcome outcome;
   private @Nullable String abortReason;
 
@@ -153,7 +156,8 @@ public final class MoveDriver {
     if (abortReason != null) {
       return record(MoveEvent.newBuilder().setAbort(abortReason));
     } else if (source == null) {
-      return prepareSource(MoveCommand.newBuilder().setBeginExport(true));
+      return send(move.getSource(), MoveCommand.newBuilder().setBeginExport(true))
+          .thenApply(this::sourceReplied);
     } else if (target == null) {
       return prepareTarget(MoveCommand.newBuilder().setBeginImport(true));
     }
@@ -163,25 +167,35 @@ public final class MoveDriver {
           ? commit(source, target)
           : record(MoveEvent.newBuilder().setAbort("the source group is not frozen"));
     } else if (isCaughtUp && mayPause && !isFrozen) {
-      pausedMs = OptionalLong.of(ports.monotonicMs());
-      return prepareSource(MoveCommand.newBuilder().setFreeze(true));
+      return freeze();
     }
     return copy(target.getCursor(), mayPause || isFrozen);
   }
 
-  private CompletionStage<Pace> prepareSource(MoveCommand.Builder command) {
-    return send(move.getSource(), command)
+  private CompletionStage<Pace> freeze() {
+    pausedMs = OptionalLong.of(ports.monotonicMs());
+    return call(move.getSource(), MoveCommand.newBuilder().setFreeze(true))
         .thenApply(
-            status -> {
-              source = require(status, move.getSource(), MovePhases::isSource);
-              if (status.getPhase() != MovePhase.MOVE_PHASE_FROZEN) {
-                // The source ignores a freeze while the tenant has open transactions there.
-                pausedMs = OptionalLong.empty();
-              } else if (pausedMs.isEmpty()) {
-                pausedMs = OptionalLong.of(ports.monotonicMs());
+            reply -> {
+              if (!reply.getHasTransactions() || ++drains >= MAX_DRAINS) {
+                return sourceReplied(statusIn(reply, move.getSource()));
               }
-              return Pace.AT_ONCE;
+              // Nothing is paused, so the copy is kept. The transactions that waited run meanwhile.
+              pausedMs = OptionalLong.empty();
+              isCaughtUp = false;
+              return Pace.LATER;
             });
+  }
+
+  private Pace sourceReplied(MoveStatus status) {
+    source = require(status, move.getSource(), MovePhases::isSource);
+    if (status.getPhase() != MovePhase.MOVE_PHASE_FROZEN) {
+      // The source ignores a freeze while the tenant has open transactions there.
+      pausedMs = OptionalLong.empty();
+    } else if (pausedMs.isEmpty()) {
+      pausedMs = OptionalLong.of(ports.monotonicMs());
+    }
+    return Pace.AT_ONCE;
   }
 
   private CompletionStage<Pace> prepareTarget(MoveCommand.Builder command) {
@@ -369,19 +383,35 @@ public final class MoveDriver {
   }
 
   private CompletionStage<MoveStatus> send(String groupId, MoveCommand.Builder command) {
-    return call(groupId, MoveCall.newBuilder().setCommand(command.setMove(move)))
-        .thenApply(
-            reply -> {
-              if (reply.getStatus().getMove().getMoveId() < move.getMoveId()) {
-                throw ErrorCode.UNAVAILABLE.error(
-                    "group " + groupId + " has not applied the tenant's current routes");
-              }
-              return reply.getStatus();
-            });
+    return call(groupId, command).thenApply(reply -> statusIn(reply, groupId));
+  }
+
+  private MoveStatus statusIn(MoveReply reply, String groupId) {
+    if (reply.getHasTransactions()) {
+      throw MoveWaits.notDrained(groupId);
+    } else if (reply.getStatus().getMove().getMoveId() < move.getMoveId()) {
+      throw ErrorCode.UNAVAILABLE.error(
+          "group " + groupId + " has not applied the tenant's current routes");
+    }
+    return reply.getStatus();
+  }
+
+  private CompletionStage<MoveReply> call(String groupId, MoveCommand.Builder command) {
+    return call(groupId, MoveCall.newBuilder().setCommand(command.setMove(move)));
   }
 
   private CompletionStage<MoveReply> call(String groupId, MoveCall.Builder call) {
-    return ports.call(
-        call.setGroupId(groupId).build(), pausedMs.isPresent() ? PAUSED_CALL_MS : CALL_MS);
+    boolean isDraining = MoveRun.pauses(call.getCommand());
+    call.setGroupId(groupId).setDrainMs(isDraining ? waits.drainMs() : 0);
+    long startMs = ports.monotonicMs();
+    return ports
+        .call(call.build(), pausedMs.isPresent() ? waits.pausedCallMs(isDraining) : CALL_MS)
+        .thenApply(
+            reply -> {
+              if (!isDraining) {
+                waits.replied(ports.monotonicMs() - startMs);
+              }
+              return reply;
+            });
   }
 }

@@ -37,9 +37,6 @@ import java.util.function.Supplier;
 public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   private static final int PAGE_ROWS = 2_000;
 
-  /** Long enough to discard an orphaned intent, and shorter than a call during the pause. */
-  private static final long DRAIN_MS = 2_000;
-
   @Override
   public void bind(GrpcServer server) {
     InboundCall.serveAsync(server, Methods.MOVES_CALL, ErrorCode.DEADLINE_EXCEEDED, this::call);
@@ -70,15 +67,7 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
     }
     MoveReply.Builder reply = MoveReply.newBuilder();
     return switch (call.getCallCase()) {
-      case COMMAND ->
-          propose(group, call.getCommand())
-              .thenApply(
-                  result -> {
-                    try (StateView view = group.machine().view()) {
-                      MoveStatus status = ((CommandResult.Moved) result).status();
-                      return reply.setStatus(withHistoryId(view, status)).build();
-                    }
-                  });
+      case COMMAND -> command(group, call);
       case EXPORT ->
           group.readState(
               view -> {
@@ -98,26 +87,38 @@ public record MoveService(Groups groups, CatalogFeed feed) implements Service {
   }
 
   /** A step that pauses the tenant first waits for its transactions over several groups to end. */
-  private static CompletionStage<CommandResult> propose(Group group, MoveCommand command) {
-    Supplier<CompletionStage<CommandResult>> propose =
-        () -> group.propose(new Command.Move(command));
+  private static CompletionStage<MoveReply> command(Group group, MoveCall call) {
+    MoveCommand command = call.getCommand();
+    Supplier<CompletionStage<MoveReply>> propose =
+        () -> group.propose(new Command.Move(command)).thenApply(result -> reply(group, result));
     if (!MoveRun.pauses(command)) {
       return propose.get();
     }
+    long drainMs =
+        call.getDrainMs() <= 0
+            ? MoveWaits.MIN_DRAIN_MS
+            : Math.min(call.getDrainMs(), MoveWaits.MAX_DRAIN_MS);
     return group
         .locks()
-        .inTurn(LockWait.drain(command.getMove().getTenantId()), DRAIN_MS, propose)
+        .inTurn(LockWait.drain(command.getMove().getTenantId()), drainMs, propose)
         .exceptionally(
             failure -> {
               QuorateException error = Failures.of(failure);
-              // The caller would repeat the call, and then blame a missing leader.
-              throw error.code() != ErrorCode.KEY_LOCKED
-                  ? error
-                  : ErrorCode.CONFLICT.error(
-                      "the tenant's transactions over several groups have not ended in group "
-                          + group.groupId()
-                          + "; check quorate cluster health");
+              if (error.code() != ErrorCode.KEY_LOCKED) {
+                throw error;
+              } else if (call.getDrainMs() == 0) {
+                // An earlier version would repeat the call, and then blame a missing leader.
+                throw MoveWaits.notDrained(group.groupId());
+              }
+              return MoveReply.newBuilder().setHasTransactions(true).build();
             });
+  }
+
+  private static MoveReply reply(Group group, CommandResult result) {
+    try (StateView view = group.machine().view()) {
+      MoveStatus status = ((CommandResult.Moved) result).status();
+      return MoveReply.newBuilder().setStatus(withHistoryId(view, status)).build();
+    }
   }
 
   /** A restore needs the points at which the groups' archives join. */

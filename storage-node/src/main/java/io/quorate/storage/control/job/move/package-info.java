@@ -74,8 +74,8 @@
  *
  * <ul>
  *   <li>During the copy or the pause, the copy continues from the target's last page. The move is
- *       aborted if the target is silent for two minutes, or for three seconds in the pause. After
- *       an abort, the job sends that decision again.
+ *       aborted if the target is silent for two minutes, or for some seconds in the pause. After an
+ *       abort, the job sends that decision again.
  *   <li>After the commit, the move continues if the target is sealed or has adopted the shards. If
  *       not, the catalog routes them back to the source and aborts the move. If the source has
  *       released them already, they are marked as lost, and the job fails.

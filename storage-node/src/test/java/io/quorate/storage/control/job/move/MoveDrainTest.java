@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.internal.v1.MoveCall;
 import io.quorate.internal.v1.MoveCommand;
 import io.quorate.internal.v1.MovePhase;
+import io.quorate.internal.v1.MoveReply;
 import io.quorate.internal.v1.ShardMove;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -48,6 +49,9 @@ final class MoveDrainTest {
         .isInstanceOfSatisfying(
             QuorateException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.CONFLICT))
         .hasMessageContaining("transactions over several groups have not ended in group g3");
+    assertThat(call(MoveCommand.newBuilder().setFreeze(true), 1).getHasTransactions())
+        .as("for a driver that can wait again")
+        .isTrue();
     cluster.heal();
     var unused = await(transfer);
     assertThat(send(MoveCommand.newBuilder().setFreeze(true)))
@@ -55,6 +59,10 @@ final class MoveDrainTest {
   }
 
   private MovePhase send(MoveCommand.Builder command) {
+    return call(command, 0).getStatus().getPhase();
+  }
+
+  private MoveReply call(MoveCommand.Builder command, int drainMs) {
     command.setMove(
         ShardMove.newBuilder()
             .setMoveId(2)
@@ -64,11 +72,9 @@ final class MoveDrainTest {
             .setSource("g3")
             .setTarget("g2"));
     return await(
-            MoveService.call(
-                cluster.group("g3"),
-                MoveCall.newBuilder().setGroupId("g3").setCommand(command).build(),
-                10))
-        .getStatus()
-        .getPhase();
+        MoveService.call(
+            cluster.group("g3"),
+            MoveCall.newBuilder().setGroupId("g3").setCommand(command).setDrainMs(drainMs).build(),
+            10));
   }
 }

@@ -25,6 +25,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.cluster.health.NodeStates.LostRemoval;
 import io.quorate.storage.data.apply.MachineFixture;
+import io.quorate.storage.data.apply.handover.MoveRun;
 import io.quorate.storage.data.apply.handover.ShardExport;
 import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StateView;
@@ -43,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The real catalog rules, driver and state machines, without Raft or threads. All shards move from
@@ -57,6 +59,12 @@ final class MoveFixture implements MoveDriver.Ports {
   long nowMs;
   boolean hasAllReports = true;
   boolean isSourceDiskFull;
+
+  /** How long each call takes. */
+  long callMs;
+
+  /** How long the tenant's transactions need to end, each time that a step waits for them. */
+  LongSupplier drainMs = () -> 0;
 
   /** What the catalog and the groups have stored of the move, in order. */
   final List<MoveEvent> events = new ArrayList<>();
@@ -182,6 +190,14 @@ final class MoveFixture implements MoveDriver.Ports {
 
   @Override
   public CompletionStage<MoveReply> call(MoveCall call, long timeoutMs) {
+    nowMs += callMs;
+    if (MoveRun.pauses(call.getCommand())) {
+      assertThat(timeoutMs).isGreaterThan(call.getDrainMs() + callMs);
+      if (drainMs.getAsLong() > call.getDrainMs()) {
+        return CompletableFuture.completedStage(
+            MoveReply.newBuilder().setHasTransactions(true).build());
+      }
+    }
     return CompletableFuture.completedStage(call).thenApply(this::serve);
   }
 
