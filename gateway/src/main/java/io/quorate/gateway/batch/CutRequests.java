@@ -8,19 +8,24 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 
 /**
  * Requests consistent cuts. Any node can take one, so a request stays with the node that served the
- * last one, and moves on when that node is down or slow. On its event loop only.
+ * last one, and moves on when that node is down. If it is slow, the next node gets a hedged
+ * request, and the first cut wins. On its event loop only.
  */
 final class CutRequests {
-  /** A node that needs longer may be paused; if it waits for an election, so will the next. */
-  private static final long CALL_TIMEOUT_MS = 2_500;
+  /** A node that needs longer may be paused, unless cuts take that long over this network. */
+  private static final long MIN_HEDGE_MS = 2_500;
 
   private final NodeClient nodes;
   private final LoopTimer timer;
   private int turn;
+
+  /** How long the recent cuts have taken. It rises at once, and decays slowly. */
+  private long recentMs;
 
   CutRequests(NodeClient nodes, LoopTimer timer) {
     this.nodes = nodes;
@@ -30,37 +35,78 @@ final class CutRequests {
   Future<Cut> take(int tenantId, List<GroupRoute> groups, long deadlineNanos) {
     TakeCutRequest.Builder request = TakeCutRequest.newBuilder().setTenantId(tenantId);
     groups.forEach(group -> request.addGroups(group.groupId()));
-    return attempt(request.build(), groups.get(0).replicas(), deadlineNanos, 1);
+    Take take = new Take(request.build(), groups.get(0).replicas(), deadlineNanos);
+    take.send();
+    return take.result.future();
   }
 
-  private Future<Cut> attempt(
-      TakeCutRequest request, List<String> candidates, long deadlineNanos, int number) {
-    int tried = turn;
-    String nodeId = candidates.get(Math.floorMod(tried, candidates.size()));
-    long timeoutMs = Math.max(1, Math.min(CALL_TIMEOUT_MS, leftMs(deadlineNanos)));
-    return nodes
-        .call(nodeId, Methods.CUTS_TAKE, request, timeoutMs)
-        .recover(
-            failure -> {
-              if (!Problems.codeOf(failure).isTransient()) {
-                return Future.failedFuture(failure);
+  /** The calls for one cut. */
+  private final class Take {
+    private final Promise<Cut> result = Promise.promise();
+    private final TakeCutRequest request;
+    private final List<String> candidates;
+    private final long deadlineNanos;
+    private int sent;
+    private int inFlight;
+
+    Take(TakeCutRequest request, List<String> candidates, long deadlineNanos) {
+      this.request = request;
+      this.candidates = candidates;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    void send() {
+      int tried = turn;
+      long startNanos = timer.nanoTime();
+      String nodeId = candidates.get(Math.floorMod(tried, candidates.size()));
+      sent++;
+      inFlight++;
+      Future<Cut> call = nodes.call(nodeId, Methods.CUTS_TAKE, request, Math.max(1, leftMs()));
+      call.onComplete(
+          cut -> {
+            inFlight--;
+            if (result.tryComplete(cut)) {
+              turn = tried;
+              recentMs = Math.max((timer.nanoTime() - startNanos) / 1_000_000, recentMs * 7 / 8);
+            }
+          },
+          failure -> failed(failure, tried));
+      long hedgeMs = Math.max(MIN_HEDGE_MS, recentMs * 3 / 2);
+      if (!call.isComplete() && candidates.size() > 1 && hedgeMs < leftMs()) {
+        timer.schedule(
+            hedgeMs,
+            () -> {
+              if (!call.isComplete() && inFlight == 1 && !result.future().isComplete()) {
+                turn = tried + 1;
+                send();
               }
-              turn = tried + 1;
-              int pauseMs = timer.backoffMs(number + 1);
-              if (leftMs(deadlineNanos) <= pauseMs) {
-                return Future.failedFuture(
-                    ErrorCode.UNAVAILABLE.error(
-                        "can't take a consistent cut in time: a group has no leader, or its keys"
-                            + " change too often; retry later",
-                        failure));
-              }
-              return timer
-                  .after(pauseMs)
-                  .compose(now -> attempt(request, candidates, deadlineNanos, number + 1));
             });
-  }
+      }
+    }
 
-  private long leftMs(long deadlineNanos) {
-    return (deadlineNanos - timer.nanoTime()) / 1_000_000;
+    private void failed(Throwable failure, int tried) {
+      inFlight--;
+      if (inFlight > 0 || result.future().isComplete()) {
+        return;
+      } else if (!Problems.codeOf(failure).isTransient()) {
+        result.fail(failure);
+        return;
+      }
+      turn = tried + 1;
+      int pauseMs = timer.backoffMs(sent + 1);
+      if (leftMs() > pauseMs) {
+        timer.schedule(pauseMs, this::send);
+      } else {
+        result.fail(
+            ErrorCode.UNAVAILABLE.error(
+                "can't take a consistent cut in time: a group has no leader, or its keys"
+                    + " change too often; retry later",
+                failure));
+      }
+    }
+
+    private long leftMs() {
+      return (deadlineNanos - timer.nanoTime()) / 1_000_000;
+    }
   }
 }
