@@ -203,7 +203,8 @@ final class ControllerWiring {
             coordinator,
             process.feed,
             replicas,
-            () -> config.get().archiveMs() > 0 && !local.isDiskFull());
+            () -> config.get().archiveMs() > 0 && !local.isDiskFull(),
+            process.scheduler);
     new RepeatedTask("recording a cut", recorder::tick)
         .start(process.scheduler, 0, CutRecorder.INTERVAL_MS);
     NodeBackups backups =

@@ -1,7 +1,6 @@
 package io.quorate.storage.background.cut;
 
 import io.quorate.internal.v1.CatalogPoint;
-import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -13,19 +12,17 @@ import io.quorate.storage.data.group.OwnKeys;
 import io.quorate.storage.data.mvcc.MvccStore.KeyRange;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the catalog just before a periodic cut, from which a cluster restore takes its
  * tenants and users. So it is never newer than the keys.
  *
  * @param dataGroups the groups that exist in that state
- * @param hasChanged whether a restore may get other records from it than from the previous cut
  */
-record CatalogAtCut(CatalogPoint point, List<String> dataGroups, boolean hasChanged) {
+record CatalogAtCut(CatalogPoint point, List<String> dataGroups) {
   private static final List<KeyRange> RESTORED = OwnKeys.ranges(CatalogKeys.RESTORED);
 
-  static CatalogAtCut read(OwnKeys meta, @Nullable CutRecord previous) {
+  static CatalogAtCut read(OwnKeys meta) {
     CatalogPoint.Builder point = CatalogPoint.newBuilder();
     point
         .getPointBuilder()
@@ -39,14 +36,13 @@ record CatalogAtCut(CatalogPoint point, List<String> dataGroups, boolean hasChan
             .map(group -> group.key().substring(CatalogKeys.GROUPS.length()))
             .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
             .toList();
-    boolean hasChanged =
-        previous == null
-            || !previous
-                .getCatalog()
-                .getRestoringTenantsList()
-                .equals(point.getRestoringTenantsList())
-            || meta.view().mayHaveChanged(RESTORED, previous.getCatalog().getPoint().getRevision());
-    return new CatalogAtCut(point.build(), dataGroups, hasChanged);
+    return new CatalogAtCut(point.build(), dataGroups);
+  }
+
+  /** Whether a restore may get other records from this state than from an earlier one. */
+  boolean mayDifferFrom(CatalogPoint earlier, OwnKeys meta) {
+    return !earlier.getRestoringTenantsList().equals(point.getRestoringTenantsList())
+        || meta.view().mayHaveChanged(RESTORED, earlier.getPoint().getRevision());
   }
 
   /** Whether a restore would now get other records. */
@@ -54,11 +50,10 @@ record CatalogAtCut(CatalogPoint point, List<String> dataGroups, boolean hasChan
     return meta.view().mayHaveChanged(RESTORED, point.getPoint().getRevision());
   }
 
-  CutRecord.Builder record(Cut cut) {
-    return CutRecord.newBuilder()
-        .setCut(cut)
+  CutRecord.Builder addTo(CutRecord.Builder record) {
+    return record
         .setCatalog(point)
-        .setIsPartial(!cut.getGroupsMap().keySet().containsAll(dataGroups));
+        .setIsPartial(!record.getCut().getGroupsMap().keySet().containsAll(dataGroups));
   }
 
   /** The catalog's rules bound the numbers of groups and of running jobs. */

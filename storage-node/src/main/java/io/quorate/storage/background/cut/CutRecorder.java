@@ -3,7 +3,6 @@ package io.quorate.storage.background.cut;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
-import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
@@ -14,11 +13,13 @@ import io.quorate.storage.data.command.CommandResult;
 import io.quorate.storage.data.group.Group;
 import io.quorate.storage.data.group.Groups;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,31 +28,45 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes periodic cuts of the data groups at the leader of {@code meta}, and writes them to {@link
  * CatalogKeys#CUT}, whose history is thereby a timeline of the cluster. A cut that equals the last
- * record is written only now and then. Each write is guarded by the key's revision from before the
- * cut, so the records are in the order of their instants. A record also names the catalog's state
- * just before its cut, so a change of a tenant, user, key or grant counts like one of a data group.
+ * record is written only now and then. Each write is guarded by this recorder's previous one, or by
+ * the key's revision from before the cut, so the records are in the order of their instants. A
+ * record also names the catalog's state just before its cut, so a change of a tenant, user, key or
+ * grant counts like one of a data group.
  *
- * <p>Thread-safe. One cut is in flight at a time.
+ * <p>Thread-safe. Cuts overlap, so that slow links don't lengthen their interval, and they are
+ * saved in order.
  */
 public final class CutRecorder {
-  /** How often {@link #tick} is to be called. */
-  public static final long INTERVAL_MS = 500;
+  /**
+   * How often {@link #tick} is to be called. A tenant that one cut excludes still has a cut for
+   * each second.
+   */
+  public static final long INTERVAL_MS = 400;
+
+  private static final int MAX_IN_FLIGHT = 8;
 
   private static final Logger LOG = LoggerFactory.getLogger(CutRecorder.class);
 
   /** How often a cut is recorded while no group changes. */
   public static final long UNCHANGED_INTERVAL_MS = 10_000;
 
+  /** After this time, the catalog from before a cut must still be current. */
+  private static final long OUTDATED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private static final byte[] CUT_KEY = CatalogKeys.bytes(CatalogKeys.CUT);
   private static final byte[] MOVE_KEY = CatalogKeys.bytes(CatalogKeys.LAST_MOVE);
 
-  private final CutCoordinator cuts;
+  private final PeriodicCuts cuts;
+  private final Executor executor;
   private final CatalogFeed feed;
   private final Groups groups;
   private final BooleanSupplier isEnabled;
-  private final AtomicBoolean inFlight = new AtomicBoolean();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private volatile @Nullable Written written;
+
+  /** Completes when the last cut that has begun is saved or dropped. Guarded by this. */
+  private CompletionStage<Boolean> lastSaved = CompletableFuture.completedStage(false);
 
   /**
    * This recorder's last record.
@@ -65,6 +80,8 @@ public final class CutRecorder {
 
     boolean hasStateOf(CutRecord.Builder next) {
       return record.getIsPartial() == next.getIsPartial()
+          && record.getBusyTenantsList().equals(next.getBusyTenantsList())
+          && record.getBusyGroupsList().equals(next.getBusyGroupsList())
           && cut().getExcludedTenantsList().equals(next.getCut().getExcludedTenantsList())
           && cut().getGroupsMap().equals(next.getCut().getGroupsMap());
     }
@@ -74,10 +91,16 @@ public final class CutRecorder {
    * Creates a recorder that does nothing until it is ticked.
    *
    * @param isEnabled while false, no cuts are taken
+   * @param executor runs the ticks that are due between the periodic ones
    */
   public CutRecorder(
-      CutCoordinator cuts, CatalogFeed feed, Groups groups, BooleanSupplier isEnabled) {
-    this.cuts = cuts;
+      CutCoordinator cuts,
+      CatalogFeed feed,
+      Groups groups,
+      BooleanSupplier isEnabled,
+      Executor executor) {
+    this.cuts = cuts.periodic(() -> executor.execute(this::tick));
+    this.executor = executor;
     this.feed = feed;
     this.groups = groups;
     this.isEnabled = isEnabled;
@@ -89,65 +112,89 @@ public final class CutRecorder {
   }
 
   /**
-   * Takes a cut and records it if needed, if this node leads {@code meta} and no cut is in flight.
+   * Takes a cut and records it if needed, if this node leads {@code meta}.
    *
    * @return completes when that has ended; a failure is logged, and the next tick retries
    */
-  public CompletionStage<?> tick() {
+  public synchronized CompletionStage<?> tick() {
     CatalogView view = feed.current().filter(FormatLevel.RECOVERY::isActiveIn).orElse(null);
     Group meta = groups.led(CatalogKeys.GROUP).orElse(null);
     if (view == null
         || meta == null
         || !isEnabled.getAsBoolean()
-        || !inFlight.compareAndSet(false, true)) {
+        || inFlight.get() >= MAX_IN_FLIGHT) {
+      return CompletableFuture.completedStage(false);
+    }
+    // The applied state is current enough, because a former leader can't write the record.
+    Start start =
+        new Start(
+            meta,
+            meta.replica().status().term(),
+            modRevision(meta, CUT_KEY),
+            meta.readOwnLocally(CatalogAtCut::read),
+            System.nanoTime());
+    CompletionStage<PeriodicCut> taken =
+        cuts.next(Set.copyOf(Memberships.dataGroupIds(view.getGroupsList()))).orElse(null);
+    if (taken == null) {
       return CompletableFuture.completedStage(false);
     }
     boolean isForced = isRequested.getAndSet(false);
-    return CompletableFuture.completedStage(meta)
-        .thenCompose(leader -> record(leader, view, isForced))
-        .handle(
-            (isRecorded, error) -> {
-              if (error != null) {
-                LOG.debug("cut not recorded, retrying at the next tick", error);
-              }
-              if (isForced && !Boolean.TRUE.equals(isRecorded)) {
-                isRequested.set(true);
-              }
-              inFlight.set(false);
-              return true;
-            });
+    inFlight.incrementAndGet();
+    lastSaved =
+        lastSaved
+            .thenCompose(previous -> taken)
+            .thenCompose(cut -> save(start, cut, isForced))
+            .handle((isRecorded, error) -> ended(isForced, Boolean.TRUE.equals(isRecorded), error));
+    return lastSaved.thenCombine(taken, (saved, cut) -> cut.isVoid()).thenCompose(this::repeatIf);
+  }
+
+  /** The state of {@code meta} before a cut. */
+  private record Start(Group meta, long term, long modRevision, CatalogAtCut catalog, long nanos) {}
+
+  private CompletionStage<?> repeatIf(boolean isVoid) {
+    CompletionStage<Boolean> done = CompletableFuture.completedStage(true);
+    return isVoid ? done.thenComposeAsync(again -> tick(), executor) : done;
+  }
+
+  private boolean ended(boolean isForced, boolean isRecorded, @Nullable Throwable error) {
+    if (error != null) {
+      LOG.debug("cut not recorded, retrying at the next tick", error);
+    }
+    if (isForced && !isRecorded) {
+      isRequested.set(true);
+    }
+    inFlight.decrementAndGet();
+    return isRecorded;
   }
 
   /** Completes with whether a record was written. */
-  private CompletionStage<Boolean> record(Group meta, CatalogView view, boolean isForced) {
-    long term = meta.replica().status().term();
-    long modRevision = modRevision(meta, CUT_KEY);
+  private CompletionStage<Boolean> save(Start start, PeriodicCut cut, boolean isForced) {
+    if (cut.isVoid() || cut.result().getPointsCount() == 0) {
+      return CompletableFuture.completedStage(false);
+    }
+    Group meta = start.meta();
     Written last = written;
     Written own =
-        last != null && last.term() == term && last.modRevision() == modRevision ? last : null;
-    // While the cluster is idle, one round per cut is enough.
-    Map<String, HistoryPoint> expected =
-        own != null && own.untilMs() > own.cut().getAtMs() ? own.cut().getGroupsMap() : Map.of();
-    List<String> groupIds = Memberships.dataGroupIds(view.getGroupsList());
-    long startNanos = System.nanoTime();
-    BiFunction<CatalogAtCut, Cut, CompletionStage<Boolean>> save =
-        (catalog, cut) -> {
-          CutRecord.Builder next = catalog.record(cut);
-          if (System.nanoTime() - startNanos > INTERVAL_MS * 1_000_000
-              && meta.readOwnLocally(catalog::isOutdated)) {
-            next.setIsPartial(true);
-          }
-          if (cut.getGroupsCount() == 0) {
-            return CompletableFuture.completedStage(false);
-          } else if (own != null && !catalog.hasChanged() && own.hasStateOf(next)) {
-            return confirm(meta, own, next, isForced);
-          }
-          return write(meta, term, modRevision, next, own == null ? 0 : own.untilMs());
-        };
-    return meta.readOwn(keys -> CatalogAtCut.read(keys, own == null ? null : own.record()))
-        .thenCompose(
-            catalog ->
-                cuts.takePartial(groupIds, expected).thenCompose(cut -> save.apply(catalog, cut)));
+        last != null
+                && last.term() == start.term()
+                && last.modRevision() == modRevision(meta, CUT_KEY)
+            ? last
+            : null;
+    CatalogAtCut catalog = start.catalog();
+    CutRecord.Builder next = catalog.addTo(cut.record(own == null ? null : own.cut()));
+    if (System.nanoTime() - start.nanos() > OUTDATED_NANOS
+        && meta.readOwnLocally(catalog::isOutdated)) {
+      next.setIsPartial(true);
+    }
+    if (own == null) {
+      return write(meta, start.term(), start.modRevision(), next, 0);
+    }
+    boolean isUnchanged =
+        own.hasStateOf(next)
+            && !meta.readOwnLocally(keys -> catalog.mayDifferFrom(own.record().getCatalog(), keys));
+    return isUnchanged
+        ? confirm(meta, own, next, isForced)
+        : write(meta, own.term(), own.modRevision(), next, own.untilMs());
   }
 
   /** Notes that nothing has changed since the last record, and now and then records that. */
@@ -163,7 +210,6 @@ public final class CutRecorder {
 
   private CompletionStage<Boolean> write(
       Group meta, long term, long modRevision, CutRecord.Builder next, long previousUntilMs) {
-
     long lastMove = modRevision(meta, MOVE_KEY);
     CutRecord record =
         next.setLastMoveRevision(lastMove).setPreviousUntilMs(previousUntilMs).build();

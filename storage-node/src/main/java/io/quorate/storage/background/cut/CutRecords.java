@@ -23,6 +23,19 @@ public final class CutRecords {
             .toByteArray();
   }
 
+  /**
+   * The last time at which the cut before a record was still the current state; 0 if unknown.
+   *
+   * @param tenantId whose keys are of interest; 0 for all
+   */
+  public static long previousUntilMs(CutRecord record, int tenantId) {
+    boolean isQuiet =
+        tenantId != 0
+            && record.hasChanged()
+            && !record.getChanged().getTenantsList().contains(tenantId);
+    return isQuiet ? record.getCut().getAtMs() : record.getPreviousUntilMs();
+  }
+
   public static CutRecord decode(byte[] stored) throws InvalidProtocolBufferException {
     CutRecord record = CutRecord.parseFrom(stored);
     return record.hasCutWithExclusions()

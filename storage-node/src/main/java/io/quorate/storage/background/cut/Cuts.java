@@ -12,7 +12,7 @@ public interface Cuts {
    *
    * @param tenantId 0 for all keys, internal ones included
    * @return completes on a thread that must not be blocked. Fails with a retryable {@link
-   *     io.quorate.proto.error.QuorateException} after about five seconds without a cut, and at
+   *     io.quorate.proto.error.QuorateException} after five to eight seconds without a cut, and at
    *     once while some nodes run a version without cuts.
    */
   CompletionStage<Cut> take(Collection<String> groupIds, int tenantId);

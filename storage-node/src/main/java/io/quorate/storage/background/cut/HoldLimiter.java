@@ -7,10 +7,14 @@ import java.util.concurrent.TimeUnit;
 /**
  * Rate limit on the time for which groups are held, by the generic cell rate algorithm. A tenant
  * may hold a group for a tenth of the time. All tenants together may hold it for a quarter, so that
- * one of them cannot use up the others' share. Cuts of all keys have a tenth of their own. A hold
- * is charged in full when it begins, and the unused part is refunded. Thread-safe.
+ * one of them cannot use up the others' share. Backups of all keys have a tenth of their own, and
+ * so have periodic cuts. A hold is charged in full when it begins, and the unused part is refunded.
+ * Thread-safe.
  */
 final class HoldLimiter {
+  /** Stands for the tenant of periodic cuts. */
+  static final int PERIODIC = -2;
+
   private static final int ALL_TENANTS = -1;
   private static final int TENANT_FACTOR = 10;
   private static final int ALL_TENANTS_FACTOR = 4;
@@ -35,12 +39,18 @@ final class HoldLimiter {
       sweptAtNanos = nowNanos;
       paidAtNanos.values().removeIf(paidAt -> paidAt - nowNanos <= 0);
     }
-    if (debt(new Account(groupId, tenantId), nowNanos) > BURST_NANOS
-        || (tenantId != 0 && debt(new Account(groupId, ALL_TENANTS), nowNanos) > BURST_NANOS)) {
+    if (waitNanos(groupId, tenantId, nowNanos) > 0) {
       return false;
     }
     charge(groupId, tenantId, holdNanos, nowNanos);
     return true;
+  }
+
+  /** The time until the limit allows a hold. */
+  synchronized long waitNanos(String groupId, int tenantId, long nowNanos) {
+    long shared = tenantId > 0 ? debt(new Account(groupId, ALL_TENANTS), nowNanos) : 0;
+    long own = debt(new Account(groupId, tenantId), nowNanos);
+    return Math.max(0, Math.max(own, shared) - BURST_NANOS);
   }
 
   synchronized void refund(String groupId, int tenantId, long unusedNanos, long nowNanos) {
@@ -49,7 +59,7 @@ final class HoldLimiter {
 
   private void charge(String groupId, int tenantId, long nanos, long nowNanos) {
     add(new Account(groupId, tenantId), nanos * TENANT_FACTOR, nowNanos);
-    if (tenantId != 0) {
+    if (tenantId > 0) {
       add(new Account(groupId, ALL_TENANTS), nanos * ALL_TENANTS_FACTOR, nowNanos);
     }
   }

@@ -23,6 +23,7 @@ import io.quorate.storage.data.apply.state.Ownership;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.StoreKeys;
 import io.quorate.storage.data.apply.state.StoredHolds;
+import io.quorate.storage.data.apply.state.TenantChanges;
 import io.quorate.storage.data.apply.state.TenantRevision;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.apply.state.UsageCounts;
@@ -125,6 +126,11 @@ final class Applier {
     this.revision = position.revision();
     this.compactRevision = position.compactRevision();
     this.stampMs = position.stampMs();
+  }
+
+  /** For any thread. */
+  TenantChanges tenantChanges() {
+    return writer.tenantChanges();
   }
 
   /** The size of the blocks that this applier has applied and that could only create keys. */

@@ -22,6 +22,7 @@ import io.quorate.storage.data.apply.state.RequestRow;
 import io.quorate.storage.data.apply.state.StateView;
 import io.quorate.storage.data.apply.state.StoreHandle;
 import io.quorate.storage.data.apply.state.StoredHolds;
+import io.quorate.storage.data.apply.state.TenantChanges;
 import io.quorate.storage.data.apply.state.TenantRevision;
 import io.quorate.storage.data.apply.state.TimeMark;
 import io.quorate.storage.data.apply.state.Usage;
@@ -199,6 +200,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** A tenant's revision record in this group, as of the last applied entry. */
   public TenantRevision tenantRevision(int tenantId) {
     return applier.tenantRevision(tenantId);
+  }
+
+  /** The tenants' last changes, as of the last applied entry. */
+  public TenantChanges tenantChanges() {
+    return applier.tenantChanges();
   }
 
   /** The group's shards, as of the last applied entry. */

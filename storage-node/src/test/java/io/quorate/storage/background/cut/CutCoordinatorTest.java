@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.ObserveRequest;
+import io.quorate.internal.v1.RoundReply;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.Await;
 import java.nio.file.Path;
@@ -66,6 +68,61 @@ class CutCoordinatorTest {
 
     assertThat(revisionOf(cut, "g2")).isEqualTo(3);
     assertThat(fixture.calls).contains("hold n1", "hold n2");
+  }
+
+  @Test
+  void aHoldIsLongEnoughForTheRoundsThatWereMeasured() {
+    fixture.beforeNextConfirm(
+        () -> {
+          await(fixture.put("g2", 1));
+          fixture.measuredMs.addAndGet(450);
+        });
+
+    await(fixture.cuts.take(GROUPS, 1));
+
+    assertThat(fixture.holdsMs).isNotEmpty().allMatch(holdMs -> holdMs > 800);
+  }
+
+  @Test
+  void aCheckBeforeTheQuorumsReplyCountsOnlyIfThatConfirmsTheLeader() {
+    fixture.replica("g2").hold();
+    CompletionStage<RoundReply> reply = confirmSecondGroup();
+
+    fixture.replica("g2").leader = false;
+    fixture.replica("g2").release();
+
+    assertThat(await(reply).getFailedMap()).containsOnlyKeys("g2");
+  }
+
+  @Test
+  void aCheckOfAnEarlierTermIsRepeated() {
+    fixture.replica("g2").hold();
+    long term = fixture.group("g2").leaderTerm();
+    CompletionStage<RoundReply> reply = confirmSecondGroup();
+
+    fixture.replica("g2").electAgain(() -> {});
+    var unused = fixture.put("g2", 1);
+    fixture.replica("g2").release();
+
+    assertThat(fixture.group("g2").leaderTerm()).isGreaterThan(term);
+    assertThat(await(reply).getChangedList()).containsExactly("g2");
+  }
+
+  @Test
+  void aWriteAfterTheArrivalOfRoundTwoDoesNotMatter() {
+    fixture.replica("g2").hold();
+    CompletionStage<RoundReply> reply = confirmSecondGroup();
+
+    var unused = fixture.put("g2", 1);
+    fixture.replica("g2").release();
+
+    assertThat(await(reply).getPointsMap()).containsOnlyKeys("g2");
+  }
+
+  private CompletionStage<RoundReply> confirmSecondGroup() {
+    ConfirmRequest.Builder request =
+        ConfirmRequest.newBuilder().setTenantId(1).setTimeoutMs(30_000);
+    return fixture.participant("n2").confirm(request.putRevisions("g2", 2).build());
   }
 
   @Test

@@ -42,7 +42,14 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CutFixture implements CutRounds, AutoCloseable {
   final CatalogFeed feed = new CatalogFeed();
   final AtomicLong clockMs = new AtomicLong(1_000_000);
-  final CutCoordinator cuts = new CutCoordinator(feed, this, clockMs::get);
+
+  /** The clock that measures rounds. It stands still unless a test advances it. */
+  final AtomicLong measuredMs = new AtomicLong();
+
+  final CutCoordinator cuts =
+      new CutCoordinator(
+          feed, new LeaderRounds(feed, this, () -> measuredMs.get() * 1_000_000), clockMs::get);
+  final List<Integer> holdsMs = new CopyOnWriteArrayList<>();
   final List<String> calls = new CopyOnWriteArrayList<>();
 
   /** Runs when round two reaches n2. */
@@ -57,7 +64,7 @@ final class CutFixture implements CutRounds, AutoCloseable {
 
   CutFixture(Path directory) {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(1);
-    view.setCluster(ClusterRecord.newBuilder().setFormatLevel(FormatLevel.RECOVERY.number()));
+    view.setCluster(ClusterRecord.newBuilder().setFormatLevel(FormatLevel.SUPPORTED.number()));
     for (String groupId : List.of("meta", "g1", "g2", "g3")) {
       view.addGroups(GroupRecord.newBuilder().setGroupId(groupId).addReplicas(nodeOf(groupId)));
       groups.put(groupId, open(groupId, directory.resolve(groupId)));
@@ -104,6 +111,21 @@ final class CutFixture implements CutRounds, AutoCloseable {
     };
   }
 
+  void activate(FormatLevel level) {
+    CatalogView.Builder view = feed.require().toBuilder();
+    view.setRevision(view.getRevision() + 1).getClusterBuilder().setFormatLevel(level.number());
+    feed.publish(view.build());
+  }
+
+  /** Runs an action when the next round two reaches n2. */
+  void beforeNextConfirm(Runnable action) {
+    beforeConfirm =
+        () -> {
+          beforeConfirm = () -> {};
+          action.run();
+        };
+  }
+
   Group group(String groupId) {
     return Optional.ofNullable(groups.get(groupId)).orElseThrow();
   }
@@ -133,6 +155,9 @@ final class CutFixture implements CutRounds, AutoCloseable {
   @Override
   public CompletionStage<RoundReply> observe(
       String nodeId, ObserveRequest request, long timeoutMs) {
+    if (request.getHoldMs() > 0) {
+      holdsMs.add(request.getHoldMs());
+    }
     calls.add((request.getHoldMs() > 0 ? "hold " : "observe ") + nodeId);
     return nodeId.equals(paused) ? new CompletableFuture<>() : participant(nodeId).observe(request);
   }

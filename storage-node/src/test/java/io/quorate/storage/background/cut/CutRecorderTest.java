@@ -7,9 +7,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.data.command.Command;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +39,8 @@ class CutRecorderTest {
   }
 
   private CutRecorder newRecorder() {
-    return new CutRecorder(fixture.cuts, fixture.feed, fixture.hostedBy("n1"), () -> true);
+    return new CutRecorder(
+        fixture.cuts, fixture.feed, fixture.hostedBy("n1"), () -> true, Runnable::run);
   }
 
   /** Returns the stored record after a tick. */
@@ -44,7 +48,7 @@ class CutRecorderTest {
     fixture.clockMs.set(START_MS + offsetMs);
     fixture.calls.clear();
     await(recorder.tick());
-    return CutRecord.parseFrom(
+    return CutRecords.decode(
         fixture.group("meta").readOwnLocally(keys -> keys.get(KEY)).orElseThrow().value());
   }
 
@@ -70,6 +74,86 @@ class CutRecorderTest {
 
     assertThat(record.getCut().getGroupsOrThrow("g2").getRevision()).isEqualTo(3);
     assertThat(record.getPreviousUntilMs()).isEqualTo(START_MS + 500);
+  }
+
+  @Test
+  void aTenantThatWritesDuringACutIsTheOnlyOneExcluded() throws Exception {
+    fixture.beforeNextConfirm(() -> await(fixture.put("g2", 2)));
+
+    CutRecord record = tickAt(400);
+
+    assertThat(record.getCut().getGroupsMap()).containsOnlyKeys("g1", "g2", "g3");
+    assertThat(record.getCut().getExcludedTenantsList()).containsExactly(2);
+    assertThat(record.getBusyTenantsList()).containsExactly(2);
+    assertThat(record.getBusyGroupsList()).containsExactly("g2");
+  }
+
+  @Test
+  void duringAnUpgradeItsGroupIsLeftOutInstead() throws Exception {
+    fixture.activate(FormatLevel.LONG_RUNNING);
+    fixture.beforeNextConfirm(() -> await(fixture.put("g2", 2)));
+
+    assertThat(tickAt(400).getCut().getGroupsMap()).containsOnlyKeys("g1", "g3");
+    assertThat(tickAt(800).getCut().getGroupsMap()).containsOnlyKeys("g1", "g2", "g3");
+    assertThat(fixture.calls).contains("hold n2");
+  }
+
+  @Test
+  void cutsHoldWritesFromAnExclusionUntilTheWritesEnd() throws Exception {
+    fixture.beforeNextConfirm(() -> await(fixture.put("g2", 2)));
+    tickAt(400);
+    assertThat(fixture.calls).doesNotContain("hold n2");
+
+    assertThat(tickAt(800).getCut().getExcludedTenantsList()).isEmpty();
+    assertThat(fixture.calls).contains("hold n2");
+
+    tickAt(1_200);
+    tickAt(1_600);
+    assertThat(fixture.calls).doesNotContain("hold n2");
+  }
+
+  @Test
+  void theCutBeforeALongIntervalRemainsTheStateOfTheTenantsThatDidNotWrite() throws Exception {
+    await(fixture.put("g2", 2));
+
+    CutRecord record = tickAt(5_000);
+
+    assertThat(CutRecords.previousUntilMs(record, 1)).isEqualTo(START_MS + 5_000);
+    assertThat(CutRecords.previousUntilMs(record, 2)).isEqualTo(START_MS);
+    assertThat(CutRecords.previousUntilMs(record, 0)).isEqualTo(START_MS);
+  }
+
+  @Test
+  void nothingIsKnownAboutTheChangesOfAGroupThatIsLeftOut() throws Exception {
+    await(fixture.put("g2", 1));
+    fixture.replica("g2").leader = false;
+
+    assertThat(CutRecords.previousUntilMs(tickAt(5_000), 1)).isEqualTo(START_MS);
+  }
+
+  @Test
+  void aCutBeginsWhileTheOneBeforeItWaitsForItsConfirmation() throws Exception {
+    CompletableFuture<Boolean> hasArrived = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayConfirm = new CompletableFuture<>();
+    fixture.beforeNextConfirm(
+        () -> {
+          hasArrived.complete(true);
+          await(mayConfirm);
+        });
+    await(fixture.put("g1", 1));
+    fixture.clockMs.set(START_MS + 400);
+    recorder.tick();
+    await(hasArrived);
+    await(fixture.put("g1", 1));
+    fixture.clockMs.set(START_MS + 800);
+
+    CompletionStage<?> second = recorder.tick();
+    mayConfirm.complete(true);
+    await(second);
+
+    CutRecord record = tickAt(900);
+    assertThat(record.getCut().getAtMs()).isEqualTo(START_MS + 800);
+    assertThat(record.getPreviousUntilMs()).isEqualTo(START_MS + 400);
   }
 
   @Test

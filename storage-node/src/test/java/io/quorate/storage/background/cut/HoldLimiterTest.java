@@ -34,4 +34,13 @@ class HoldLimiterTest {
     assertThat(heldShare(20, 50)).isBetween(0.24, 0.27);
     assertThat(limiter.tryAcquire("g1", 0, 50 * MS, 59_990 * MS)).isTrue();
   }
+
+  @Test
+  void periodicCutsLeaveBackupsTheirShareAndLearnHowLongToWait() {
+    assertThat(limiter.tryAcquire("g1", HoldLimiter.PERIODIC, 500 * MS, 0)).isTrue();
+
+    assertThat(limiter.waitNanos("g1", HoldLimiter.PERIODIC, 0)).isEqualTo(2_000 * MS);
+    assertThat(limiter.waitNanos("g1", 0, 0)).isZero();
+    assertThat(limiter.waitNanos("g1", 1, 0)).isZero();
+  }
 }

@@ -25,11 +25,14 @@ import io.quorate.testreport.SlowTest;
 import io.quorate.testreport.Suite;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +48,7 @@ class TransactionCutTest {
   private TxnCluster cluster;
   private CutParticipant participant;
   private CutCoordinator cuts;
+  private PeriodicCuts periodic;
   private final AtomicInteger holds = new AtomicInteger();
 
   @BeforeEach
@@ -53,7 +57,7 @@ class TransactionCutTest {
     participant = new CutParticipant(cluster);
     CatalogFeed feed = new CatalogFeed();
     CatalogView.Builder view = cluster.view().toBuilder();
-    view.getClusterBuilder().setFormatLevel(FormatLevel.LONG_RUNNING.number());
+    view.getClusterBuilder().setFormatLevel(FormatLevel.SUPPORTED.number());
     feed.publish(view.build());
     cuts =
         new CutCoordinator(
@@ -73,6 +77,7 @@ class TransactionCutTest {
               }
             },
             System::currentTimeMillis);
+    periodic = cuts.periodic(() -> {});
   }
 
   @AfterEach
@@ -109,8 +114,52 @@ class TransactionCutTest {
         .containsKey("g1");
   }
 
+  /** The first periodic cut that passes a test. */
+  private CutRecord periodicCut(Predicate<CutRecord> isWanted) {
+    AtomicReference<CutRecord> last = new AtomicReference<>();
+    Await.until(
+        () ->
+            periodic
+                .next(Set.copyOf(TxnCluster.GROUPS))
+                .map(TxnCluster::await)
+                .filter(cut -> !cut.isVoid())
+                .map(cut -> last.updateAndGet(before -> cut.record(null).build()))
+                .filter(isWanted)
+                .isPresent());
+    return Objects.requireNonNull(last.get());
+  }
+
   private Cut periodicCut() {
-    return await(cuts.takePartial(TxnCluster.GROUPS, Map.of()));
+    return periodicCut(record -> record.getBusyTenantsCount() == 0).getCut();
+  }
+
+  @Test
+  void aPeriodicCutDoesNotWaitForACommitAndExcludesItsTenant() {
+    var unused = cluster.commitWithoutResolve(TRANSFER);
+
+    CutRecord record = periodicCut(any -> true);
+
+    assertThat(record.getCut().getGroupsMap()).containsOnlyKeys(TxnCluster.GROUPS);
+    assertThat(record.getBusyTenantsList()).containsExactly(SPREAD);
+    assertThat(holds).hasValue(0);
+  }
+
+  @Test
+  void aPauseJoinsARunningOneInsteadOfWaitingForTheCommitsBehindIt() {
+    ObserveRequest.Builder pause =
+        ObserveRequest.newBuilder().setPause(true).addGroups("g1").setDrainMs(60_000);
+    await(participant.observe(pause.addAllCutGroups(TxnCluster.GROUPS).setHoldId(1).build()));
+    var transfer = cluster.run(TRANSFER);
+    Await.until(() -> cluster.group("g1").locks().waiting() == 1);
+
+    assertThat(participant.observe(pause.setTenantId(SPREAD).setHoldId(2).build())).isCompleted();
+
+    ConfirmRequest.Builder end = ConfirmRequest.newBuilder().putRevisions("g1", homeRevision());
+    await(participant.confirm(end.setHoldId(1).build()));
+    assertThat(cluster.group("g1").locks().waiting()).isOne();
+    await(participant.confirm(end.setHoldId(2).build()));
+    assertThat(cluster.group("g1").locks().waiting()).isZero();
+    await(transfer);
   }
 
   @Test
@@ -137,6 +186,7 @@ class TransactionCutTest {
   void onlyTheFirstPauseWaitsForAStuckCommit() {
     var unused = cluster.commitWithoutResolve(TRANSFER);
     periodicCut();
+    periodicCut();
     holds.set(0);
 
     periodicCut();
@@ -156,7 +206,7 @@ class TransactionCutTest {
         .hasMessageContaining("transaction of tenant t1")
         .satisfies(error -> assertThat(Failures.of(error).code()).isEqualTo(ErrorCode.OVERLOADED));
 
-    assertThat(holds).as("a pause and its round one").hasValue(2);
+    assertThat(holds).as("round one after the pause").hasValue(1);
   }
 
   @Test
@@ -188,7 +238,10 @@ class TransactionCutTest {
       for (int i = 0; i < 20; i++) {
         long seen = homeRevision();
         Await.until(() -> homeRevision() > seen + 20);
-        Cut cut = await(cuts.take(TxnCluster.GROUPS, i % 2));
+        Cut cut =
+            i % 3 == 2
+                ? periodicCut(record -> record.getCut().getExcludedTenantsCount() == 0).getCut()
+                : await(cuts.take(TxnCluster.GROUPS, i % 3));
         assertThat(IntStream.range(0, KEYS.size()).mapToLong(shard -> valueAt(cut, shard)).sum())
             .isZero();
       }

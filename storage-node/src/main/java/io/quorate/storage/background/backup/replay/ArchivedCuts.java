@@ -40,6 +40,7 @@ final class ArchivedCuts {
   private final ChangeArchive archive;
   private final SegmentChain chain;
   private final ArchivedMoves moves;
+  private final int tenantId;
 
   /**
    * A cut that the groups were seen at from its own time until a later one.
@@ -61,6 +62,7 @@ final class ArchivedCuts {
         cut.isPresent()
             ? SegmentChain.after(archive, cut.get().getGroupsOrThrow(CatalogKeys.GROUP), savedMs)
             : SegmentChain.afterUpgrade(archive, savedMs);
+    this.tenantId = tenantId;
     moves = new ArchivedMoves(archive, chain, backup, tenantId);
   }
 
@@ -160,8 +162,9 @@ final class ArchivedCuts {
     List<CutSpan> spans = new ArrayList<>();
     for (Row row : archive.changesOf(ChangeArchive.cutKey(), segment).values()) {
       CutRecord record = parse(row.versions().get(0));
-      if (record.getPreviousUntilMs() > 0 && row.versions().size() > 1) {
-        add(parse(row.versions().get(1)), record.getPreviousUntilMs(), segment, spans);
+      long previousUntilMs = CutRecords.previousUntilMs(record, tenantId);
+      if (previousUntilMs > 0 && row.versions().size() > 1) {
+        add(parse(row.versions().get(1)), previousUntilMs, segment, spans);
       }
       add(record, record.getCut().getAtMs(), segment, spans);
     }

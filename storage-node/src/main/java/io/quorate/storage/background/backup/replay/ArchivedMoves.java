@@ -58,9 +58,10 @@ final class ArchivedMoves {
 
   /**
    * A recorded cut with only the groups that have the keys, and with the moves that lead there. It
-   * is empty if it lacks such a group, or is older than the backup. It lists excluded tenants only
-   * if the restore needs one of them, and can then not be restored. In the restore of a cluster,
-   * new tenants can be in any group, so the cut keeps all groups, and gets the catalog's point.
+   * is empty if it lacks such a group, if the keys were being written, or if it is older than the
+   * backup. It lists excluded tenants only if the restore needs one of them, and can then not be
+   * restored. In the restore of a cluster, new tenants can be in any group, so the cut keeps all
+   * groups, and gets the catalog's point.
    */
   Optional<Cut> narrow(CutRecord record, Segment segment) throws IOException {
     Cut all = record.getCut();
@@ -102,7 +103,12 @@ final class ArchivedMoves {
       }
       cut.putGroups(owner.getKey(), point);
     }
-    if (mayTear(all.getExcludedTenantsList(), cut.clearExcludedTenants().build())) {
+    boolean hasBusyGroup = owners.keySet().stream().anyMatch(record.getBusyGroupsList()::contains);
+    if (mayTear(record.getBusyTenantsList(), cut.build())
+        || (tenantId == 0 && backup.group() != null && hasBusyGroup)) {
+      return Optional.empty();
+    }
+    if (mayTear(all.getExcludedTenantsList(), cut.build())) {
       cut.addAllExcludedTenants(all.getExcludedTenantsList());
     }
     return Optional.of(cut.build());

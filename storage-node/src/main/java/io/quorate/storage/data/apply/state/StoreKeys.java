@@ -175,6 +175,11 @@ public final class StoreKeys {
     return of(OWN_TENANT, kind, of(tenantId));
   }
 
+  /** The tenant of an internal record whose key begins as {@link #ownOfTenant} does. */
+  static int subjectOf(byte[] storeKey) {
+    return (int) INT.get(storeKey, PREFIX_BYTES);
+  }
+
   /** The store key without its tenant: shard and key. */
   public static byte[] withoutTenant(byte[] storeKey) {
     return Arrays.copyOfRange(storeKey, Integer.BYTES, storeKey.length);

@@ -6,6 +6,7 @@ import io.quorate.proto.op.WriteContext;
 import io.quorate.storage.data.apply.state.DeletedValues;
 import io.quorate.storage.data.apply.state.StateChecksum;
 import io.quorate.storage.data.apply.state.StoreKeys;
+import io.quorate.storage.data.apply.state.TenantChanges;
 import io.quorate.storage.data.apply.state.UsageCounts;
 import io.quorate.storage.data.mvcc.MvccStore;
 import io.quorate.storage.data.mvcc.Position;
@@ -32,6 +33,7 @@ public final class KeyWriter {
   private final MoveTable moves;
   private final AuthorIds authors;
   private final VersionKeeper keeper;
+  private final TenantChanges tenantChanges;
 
   // What the current command records about the keys that it changes.
   private Stamp stamp = Stamp.NONE;
@@ -56,6 +58,7 @@ public final class KeyWriter {
     this.expirations = new ExpirationIndex(store, this);
     this.authors = new AuthorIds(store, this);
     this.keeper = new VersionKeeper(store, this);
+    this.tenantChanges = new TenantChanges(store.position().revision());
     this.keys = store.position().keys();
     this.checksum = store.position().checksum();
   }
@@ -172,6 +175,10 @@ public final class KeyWriter {
             value);
   }
 
+  public TenantChanges tenantChanges() {
+    return tenantChanges;
+  }
+
   /** Writes the next version of a key; {@code previous} is what {@link #present} returned. */
   public void write(byte[] storeKey, @Nullable Version previous, Version written) {
     Stamp stored = stampOf(storeKey, written.stamp(), written.modRevision());
@@ -252,6 +259,7 @@ public final class KeyWriter {
       checksum -= hash.ofKey(storeKey, previous);
     }
     checksum += hash.ofKey(storeKey, next);
+    tenantChanges.record(storeKey, next.modRevision());
     notifyListener(storeKey, previous, next);
   }
 
@@ -273,6 +281,7 @@ public final class KeyWriter {
     if (previous.expires()) {
       expirations.changed(storeKey, previous, null, revision);
     }
+    tenantChanges.record(storeKey, revision);
     notifyListener(storeKey, previous, null);
     deleted.countKept(keptBytes(rules, storeKey, previous));
     keep(storeKey, previous, tombstone);

@@ -43,6 +43,9 @@ final class ArchivedCluster implements AutoCloseable {
   /** The tenants that the next cuts exclude. */
   List<Integer> excluded = List.of();
 
+  /** The other fields of the next records. */
+  CutRecord template = CutRecord.getDefaultInstance();
+
   private final BackupStore store;
   private final Map<String, Group> groups = new TreeMap<>();
   private final Map<String, ArchiveWriter> writers = new TreeMap<>();
@@ -123,11 +126,17 @@ final class ArchivedCluster implements AutoCloseable {
     recordCut();
   }
 
+  /** Lets time pass in which no cut is taken, and records one. */
+  void advanceWithoutCuts(long ms) {
+    nowMs += ms;
+    recordCut();
+  }
+
   private void recordCut() {
     lastCut = cut();
     byte[] record =
         CutRecords.encode(
-            CutRecord.newBuilder()
+            template.toBuilder()
                 .setLastMoveRevision(removalRevision)
                 .setCut(lastCut.toBuilder().addAllExcludedTenants(excluded))
                 .setPreviousUntilMs(lastCutUntilMs)

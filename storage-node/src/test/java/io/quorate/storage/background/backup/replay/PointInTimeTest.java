@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogPoint;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CommitCommand;
 import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -127,6 +128,35 @@ class PointInTimeTest {
 
   private List<Segment> segments(String groupId) throws IOException {
     return new ChangeArchive(store, ArchivedCluster.CLUSTER, groupId).list(0).segments();
+  }
+
+  @Test
+  void theLatestStateOfABusyTenantIsItsLastCut() {
+    cluster.put("g1", "a");
+    cluster.excluded = List.of(GroupHarness.TENANT);
+    cluster.template = CutRecord.newBuilder().addBusyTenants(GroupHarness.TENANT).build();
+    for (int i = 0; i < 4; i++) {
+      cluster.put("g1", "half");
+    }
+    cluster.archive();
+
+    assertThat(restored(PointInTime.LATEST)).isEqualTo("[a] at 1500");
+  }
+
+  @Test
+  void aCutLastsUntilTheNextForATenantThatHasNotChanged() {
+    cluster.put("g1", "a");
+    CutRecord.Builder template = CutRecord.newBuilder();
+    template.getChangedBuilder().addTenants(GroupHarness.TENANT + 1);
+    cluster.template = template.build();
+    cluster.advanceWithoutCuts(5_000);
+    template.getChangedBuilder().addTenants(GroupHarness.TENANT);
+    cluster.template = template.build();
+    cluster.advanceWithoutCuts(5_000);
+    cluster.archive();
+
+    assertThat(restored(START + 4_000)).isEqualTo("[a] at 4000");
+    assertRefused(START + 9_000, "no state between");
   }
 
   @Test

@@ -134,7 +134,7 @@ public enum Plant {
   /** One group contributes a revision of an earlier moment to each cut. */
   CUT_UNCONFIRMED(
       Server.NODE,
-      new Graft("background.cut.CutParticipant", "confirmed", 4, RecoveryBugs.OwnMoment.class)),
+      new Graft("background.cut.CutParticipant", "confirmGroup", 3, RecoveryBugs.OwnMoment.class)),
   /** A purge leaves the tenant's grants, and the issuer's next change binds them by name. */
   STALE_GRANT_BOUND(
       Server.NODE,

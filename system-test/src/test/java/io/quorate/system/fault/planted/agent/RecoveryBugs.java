@@ -55,8 +55,8 @@ final class RecoveryBugs {
     @Advice.OnMethodEnter
     static void enter(
         @Advice.Argument(0) String groupId,
-        @Advice.Argument(value = 2, readOnly = false) long revision,
-        @Advice.Argument(value = 3, readOnly = false) ConfirmRequest request) {
+        @Advice.Argument(value = 1, readOnly = false) long revision,
+        @Advice.Argument(value = 2, readOnly = false) ConfirmRequest request) {
       if (groupId.equals("g1") && revision > 5 && Switch.strikes(Plant.CUT_UNCONFIRMED)) {
         revision -= 5;
         // No key of this tenant ever changes, so the earlier revision is confirmed.

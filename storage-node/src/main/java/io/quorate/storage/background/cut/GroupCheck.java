@@ -1,0 +1,103 @@
+package io.quorate.storage.background.cut;
+
+import io.quorate.internal.v1.ConfirmRequest;
+import io.quorate.internal.v1.GroupActivity;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.RoundReply;
+import io.quorate.internal.v1.TxnRecord;
+import io.quorate.storage.data.apply.GroupStateMachine;
+import io.quorate.storage.data.apply.state.StateView;
+import io.quorate.storage.data.apply.state.TenantChanges;
+import io.quorate.storage.data.apply.state.TimeMark;
+import io.quorate.storage.data.mvcc.RevisionException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Round two in one group: compares its applied state with the revision of round one. The result
+ * counts only if that state had all committed entries, and a quorum has then confirmed the leader.
+ *
+ * @param verdict the reply without points
+ * @param activity since the previous periodic cut, without its history id
+ */
+record GroupCheck(
+    String groupId, long revision, RoundReply verdict, Optional<GroupActivity> activity) {
+
+  /** Reads only memory. */
+  static GroupCheck of(
+      String groupId,
+      GroupStateMachine machine,
+      long revision,
+      ConfirmRequest request,
+      StuckCommits stuck) {
+    int tenantId = request.getTenantId();
+    long current = machine.position().revision();
+    // A transaction can be applied in only some groups while its home group has the record. The
+    // changes are read later, so they include the end of any record that is missing here.
+    Map<Integer, TxnRecord> open =
+        machine.transactions().oldestRecordsWithin(tenantId, request.getCutGroupsList());
+    TenantChanges changes = machine.tenantChanges();
+    Set<Integer> written = changes.withDataAfter(revision, tenantId);
+    Set<Integer> committed = changes.withCommitsAfter(revision, tenantId);
+    boolean isKnown = revision <= current && changes.reachesBackTo(revision);
+
+    Map<Integer, Long> stuckMs = stuck.among(open);
+    Set<Integer> committing = new TreeSet<>(open.keySet());
+    committing.removeAll(request.getMayExclude() ? stuckMs.keySet() : Set.of());
+    committing.addAll(committed);
+    RoundReply.Builder verdict = RoundReply.newBuilder().putAllStuckTenants(stuckMs);
+    if (isKnown && request.getMayExcludeBusy()) {
+      verdict.addAllBusyTenants(written).addAllBusyTenants(committing);
+      verdict.addAllBusyGroups(written.isEmpty() ? Set.of() : Set.of(groupId));
+    } else if (!committing.isEmpty()) {
+      verdict.addChanged(groupId).setHasTransactions(true);
+    } else if (!isKnown || (tenantId == 0 ? current != revision : !written.isEmpty())) {
+      verdict.addChanged(groupId);
+    }
+    Optional<GroupActivity> activity =
+        Optional.ofNullable(request.getPreviousRevisionsMap().get(groupId))
+            .filter(previous -> previous <= revision)
+            .flatMap(previous -> activity(changes, previous, open.keySet()));
+    return new GroupCheck(groupId, revision, verdict.build(), activity);
+  }
+
+  private static Optional<GroupActivity> activity(
+      TenantChanges changes, long previous, Set<Integer> withOpenCommits) {
+    GroupActivity.Builder activity =
+        GroupActivity.newBuilder()
+            .setSince(HistoryPoint.newBuilder().setRevision(previous))
+            .addAllChangedTenants(changes.withDataAfter(previous, 0))
+            .addAllCommittingTenants(changes.withCommitsAfter(previous, 0))
+            .addAllCommittingTenants(withOpenCommits);
+    return changes.reachesBackTo(previous) ? Optional.of(activity.build()) : Optional.empty();
+  }
+
+  /** Adds the history ids, which it reads from the store. */
+  RoundReply reply(StateView view) {
+    RoundReply.Builder reply = verdict.toBuilder();
+    if (verdict.getChangedCount() == 0) {
+      pointAt(view, revision)
+          .ifPresentOrElse(
+              point -> reply.putPoints(groupId, point), () -> reply.addChanged(groupId));
+    }
+    activity
+        .flatMap(
+            known ->
+                pointAt(view, known.getSince().getRevision())
+                    .map(since -> known.toBuilder().setSince(since).build()))
+        .ifPresent(known -> reply.putActivity(groupId, known));
+    return reply.build();
+  }
+
+  private static Optional<HistoryPoint> pointAt(StateView view, long revision) {
+    try {
+      long historyId = TimeMark.historyIdAt(view, revision);
+      return Optional.of(
+          HistoryPoint.newBuilder().setRevision(revision).setHistoryId(historyId).build());
+    } catch (RevisionException compactedMeanwhile) {
+      return Optional.empty();
+    }
+  }
+}
