@@ -74,9 +74,10 @@ final class GroupBackupIT {
     JobInfo job = restore(backup, null);
     assertThat(job.group()).isEqualTo("g3");
     assertThat(kv.scan("")).isEqualTo(keys("saved", "moved"));
-    assertThat(attempt("default", "audit list -o json").orFail().out())
-        .containsOnlyOnce("backup.restore_in_place")
-        .contains(backup, "0-7");
+    String lines = "audit list --action backup.restore_in_place -o jsonl";
+    assertThat(attempt("default", lines).orFail().out())
+        .hasLineCount(2)
+        .contains(backup, "0-7", "\"begun\"", "\"ok\"");
 
     cli("cluster remove-group g3 --yes");
     kv.putAll(keys("later", "later"));

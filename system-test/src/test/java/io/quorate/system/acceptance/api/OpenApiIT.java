@@ -150,11 +150,19 @@ final class OpenApiIT {
   private void isInTheAuditLog(Example example, String requestId)
       throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(gateway.resolve("/admin/v1/audit?result=ok&request_id=" + requestId))
+        HttpRequest.newBuilder(gateway.resolve("/admin/v1/audit?request_id=" + requestId))
             .header("Authorization", staff.authorization())
             .build();
     String lines = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    assertThat(Json.parse(lines).required("items")).as(example.operationId()).hasSize(1);
+    // The outcome of a job comes later, and has the same request id.
+    assertThat(Json.parse(lines).required("items"))
+        .as(example.operationId())
+        .filteredOn(
+            line ->
+                line.required("result")
+                    .asText()
+                    .equals(line.path("details").has("job") ? "begun" : "ok"))
+        .hasSize(1);
   }
 
   private HttpRequest request(Example example) throws IOException, InterruptedException {
