@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.admin.AdminRequest;
+import io.quorate.client.admin.BackupFileRequests.SendBackupPiece;
 import io.quorate.client.admin.BackupRequests.ScheduleBackups;
 import io.quorate.client.admin.BackupRequests.ScheduleGroupBackups;
 import io.quorate.client.admin.ClusterInfo;
@@ -123,6 +124,13 @@ public final class Admin {
   }
 
   private static HttpCall callOf(AdminAction<?> action, AdminRequest<?> request) {
+    if (request instanceof SendBackupPiece piece) {
+      // Its body is not JSON, and the node ignores a piece that it has.
+      String target = action.path().replace("{upload}", PercentEncoding.query(piece.upload()));
+      return new HttpCall(
+              action.method(), target + "?offset=" + piece.offset(), HttpCall.Effect.REPEATABLE)
+          .bytes(piece.content());
+    }
     ObjectNode members = ApiJson.MAPPER.valueToTree(request);
     ObjectNode body = ApiJson.MAPPER.createObjectNode();
     String path = action.path();
@@ -152,14 +160,16 @@ public final class Admin {
     }
     String method = action.method();
     return switch (method) {
-      case "GET" -> HttpCall.get(path + query);
+      case "GET" -> new HttpCall(method, path + query, headers, null, HttpCall.Effect.NONE);
       case "DELETE" ->
           new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT);
       // These set a desired state, so they are idempotent.
       case "PUT", "PATCH" ->
           new HttpCall(method, path + query, headers, null, HttpCall.Effect.OVERWRITING)
               .json(Json.body(body));
-      default -> HttpCall.post(path + query).json(Json.body(body));
+      default ->
+          new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT)
+              .json(Json.body(body));
     };
   }
 
@@ -183,6 +193,11 @@ public final class Admin {
     Download content = new Download(transport.timeout());
     Blocking.read(transport.stream(callOf(action, request))).subscribe(content);
     return content;
+  }
+
+  /** Returns the API that downloads and uploads backups as files. */
+  public BackupTransfers backupTransfers() {
+    return new BackupTransfers(this);
   }
 
   public ClusterInfo cluster() {

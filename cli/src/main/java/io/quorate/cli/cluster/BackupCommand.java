@@ -8,6 +8,7 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Format;
@@ -57,6 +58,9 @@ public final class BackupCommand extends CommandGroup {
 
   /** Verifying reads all of a backup. */
   private static final int TIMEOUT_SECONDS = 600;
+
+  /** A download waits for the store before each piece. */
+  private static final int TRANSFER_SECONDS = 90;
 
   /** The scope of a backup: a tenant, a group or the cluster. */
   static final class Scope {
@@ -224,6 +228,62 @@ public final class BackupCommand extends CommandGroup {
         intact ->
             "%s is intact: %s keys, %s"
                 .formatted(intact.backupId(), intact.keys(), Units.bytes(intact.sizeBytes())));
+  }
+
+  @Command(
+      name = "download",
+      header = "Download a backup as one encrypted file.",
+      description = {
+        "The file is encrypted with the cluster's backup key. To take it to another cluster, give a",
+        "key of your own, which needs the right to restore the backup. The file appears only when",
+        "it is complete and matches its checksum."
+      },
+      footer = {
+        "  quorate backup download acme-20261231-3f9a1c-12 acme.qbackup",
+        "  quorate backup download acme-20261231-3f9a1c-12 acme.qbackup --key-file transport.key"
+      })
+  void download(
+      @Mixin GatewayOptions options,
+      @Parameters(paramLabel = "BACKUP", description = ID) String backup,
+      @Parameters(paramLabel = "FILE", description = "The file to write; - is standard output.")
+          Path file,
+      @Option(
+              names = "--key-file",
+              paramLabel = "FILE",
+              description = "Encrypt with this key, made by `openssl rand -base64 32`.")
+          @Nullable Path keyFile)
+      throws IOException {
+    options.timeoutAtLeast(TRANSFER_SECONDS);
+    new BackupTransfer(shell, options.admin(), keyFile).download(backup, file);
+  }
+
+  @Command(
+      name = "upload",
+      header = "Upload a downloaded file as a new backup.",
+      description = {
+        "The cluster checks all of the file before it lists the backup, which gets a new id. With",
+        "-o json, the result has that id. Only admins can upload the backup of a cluster or group."
+      },
+      footer = {
+        "  quorate backup upload acme.qbackup",
+        "  quorate backup upload acme.qbackup --key-file transport.key"
+      })
+  void upload(
+      @Mixin ResultOptions options,
+      @Parameters(paramLabel = "FILE", description = "The file to read; - is standard input.")
+          Path file,
+      @Option(
+              names = "--key-file",
+              paramLabel = "FILE",
+              description =
+                  "The key that the file was downloaded with, unless this cluster has it.")
+          @Nullable Path keyFile)
+      throws IOException {
+    UsageChecks.check(
+        keyFile == null || !Shell.isStream(keyFile) || !Shell.isStream(file),
+        "standard input can't have both the key and the file");
+    BackupInfo backup = new BackupTransfer(shell, options.admin(), keyFile).upload(file);
+    print(options, backup.backupId(), manifests(), backup);
   }
 
   @Command(

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 record BackupStates(List<JobInfo> restores) {
   String kind(BackupInfo backup) {
+    if (backup.upload() != null) {
+      return "uploaded";
+    }
     if (backup.scheduled()) {
       return "scheduled";
     }

@@ -21,6 +21,7 @@ public record LastBackup(@Nullable BackupInfo backup, @Nullable String error) {
     try {
       Stream<BackupInfo> backups =
           admin.call(new ListBackups()).stream()
+              .filter(backup -> backup.upload() == null)
               .filter(backup -> backup.group() == null && backup.tenant().equals(tenant));
       if (tenant.equals(Principal.SYSTEM_TENANT)) {
         // The store can also have the backups of an earlier cluster.

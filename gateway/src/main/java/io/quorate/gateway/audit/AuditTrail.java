@@ -81,6 +81,11 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
     return failure == null ? "ok" : Problems.codeOf(failure).code();
   }
 
+  /** Writes the result line of an action. If that fails repeatedly, it is only logged. */
+  public Future<Void> conclude(AuditEvent event) {
+    return conclude(event, 1);
+  }
+
   private Future<Void> conclude(AuditEvent event, int attempt) {
     return catalog
         .record(List.of(event))

@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
@@ -15,6 +16,9 @@ import io.vertx.ext.web.impl.RoutingContextInternal;
  */
 public final class BoundedBody {
   public static final int MAX_BYTES = 64 << 10;
+
+  /** The route of these paths reads its larger bodies itself, once it knows the caller. */
+  private static final String UPLOADS = "/admin/v1/backup-uploads/";
 
   private final RoutingContext context;
   private final Buffer body = Buffer.buffer();
@@ -30,6 +34,10 @@ public final class BoundedBody {
    */
   public static void read(RoutingContext context) {
     HttpServerRequest request = context.request();
+    if (request.method().equals(HttpMethod.PUT) && context.normalizedPath().startsWith(UPLOADS)) {
+      context.next();
+      return;
+    }
     Bodies.accept(request, MAX_BYTES);
     if (request.version() != HttpVersion.HTTP_2
         && !request.headers().contains(HttpHeaders.CONTENT_LENGTH)

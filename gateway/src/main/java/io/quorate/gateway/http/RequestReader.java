@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
  * Unknown members are rejected, since a caller would wrongly rely on an ignored one. Pure.
  */
 public final class RequestReader {
+  /** The key under which a routing context has a body that is not JSON. */
+  public static final String BYTES = "quorate.bytes";
 
   private RequestReader() {}
 
@@ -35,7 +37,10 @@ public final class RequestReader {
    * @throws QuorateException INVALID_ARGUMENT
    */
   public static <Q> Q read(Class<Q> type, AdminAction<?> action, RoutingContext context) {
-    ObjectNode request = body(action.membersIn(Location.BODY), bytes(context));
+    ObjectNode request =
+        action.takesBytes()
+            ? ApiJson.MAPPER.createObjectNode().put(AdminAction.CONTENT, context.<byte[]>get(BYTES))
+            : body(action.membersIn(Location.BODY), bytes(context));
     request.setAll(query(action.membersIn(Location.QUERY), context));
     for (Member member : action.membersIn(Location.HEADER)) {
       List<String> values = context.request().headers().getAll(AdminAction.nameOf(member));

@@ -1,6 +1,7 @@
 package io.quorate.gateway.openapi;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.quorate.client.admin.BackupFileRequests;
 import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.Schema;
 import io.quorate.client.admin.Tagged;
@@ -35,7 +36,8 @@ final class AdminDescription {
               Map.entry(429, "TooManyRequests"),
               Map.entry(500, "InternalError"),
               Map.entry(503, "Unavailable"),
-              Map.entry(504, "TimedOut")));
+              Map.entry(504, "TimedOut"),
+              Map.entry(507, "QuotaExceeded")));
 
   private static final String TIME_SPAN =
       "^([0-9]{1,12}([.][0-9]{1,9})? *([dhmsDHMS]|[mM][sS]) *){1,5}$";
@@ -69,7 +71,11 @@ final class AdminDescription {
       operation.put("parameters", parameters);
     }
     List<Member> body = action.membersIn(Location.BODY);
-    if (!body.isEmpty()) {
+    if (action.takesBytes()) {
+      JsonObject media = JsonObject.of("schema", new JsonObject(), "example", "QBACKUP");
+      JsonObject bytes = JsonObject.of("application/octet-stream", media);
+      operation.put("requestBody", JsonObject.of("required", true, "content", bytes));
+    } else if (!body.isEmpty()) {
       operation.put("requestBody", requestBody(body));
     }
     if (!paths.containsKey(action.path())) {
@@ -131,16 +137,19 @@ final class AdminDescription {
     }
     JsonObject answers = new JsonObject().put(Integer.toString(action.route().status()), success);
     boolean isRead = action.method().equals("GET");
+    // Any request of a transfer reports its failure, also a read.
+    boolean isTransfer = action.request().getEnclosingClass() == BackupFileRequests.class;
     ERRORS.forEach(
         (status, name) -> {
           boolean isPossible =
               switch (status) {
-                case 400 -> !isRead || names(action, Location.QUERY);
+                case 400 -> !isRead || isTransfer || names(action, Location.QUERY);
                 case 404 -> names(action, Location.PATH) || names(action, Location.QUERY);
-                case 412 -> names(action, Location.HEADER);
+                case 412 -> names(action, Location.HEADER) && !isTransfer;
                 case 410, 414 ->
                     !isRead && action.request().getEnclosingClass() == RevertRequests.class;
-                case 409, 413, 415, 422, 429 -> !isRead;
+                case 409, 413, 415, 422, 429 -> !isRead || isTransfer;
+                case 507 -> isTransfer;
                 default -> true;
               };
           if (isPossible) {

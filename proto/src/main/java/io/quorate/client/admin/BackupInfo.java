@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 public record BackupInfo(
     @Schema("Format version of the files") int format,
     String backupId,
-    @Schema("The cluster that created the backup") String clusterId,
+    @Schema(
+            "The cluster that created the backup; for an uploaded one, `upload-` and the id of the cluster that received it")
+        String clusterId,
     @Schema("`system`: the whole cluster") String tenant,
     @Schema("The tenant's shard count; 0 for a cluster backup") int shards,
     @Schema(format = "date-time") String createdAt,
@@ -30,7 +32,10 @@ public record BackupInfo(
             format = "date-time")
         @Nullable String stateAt,
     @Schema("Which history of the cluster the backup belongs to; empty from an earlier version")
-        List<History> history) {
+        List<History> history,
+    @Schema("Present if the backup was uploaded as a file")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable Upload upload) {
   /**
    * The format that this version writes. In format 1, keys began with the shard instead of the
    * tenant, and a backup held one tenant.
@@ -74,11 +79,41 @@ public record BackupInfo(
         tenants, group, null, List.of());
   }
 
+  /** Creates a backup that was not uploaded. */
+  public BackupInfo(
+      int format,
+      String backupId,
+      String clusterId,
+      String tenant,
+      int shards,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      boolean scheduled,
+      List<Part> parts,
+      List<Tenant> tenants,
+      @Nullable String group,
+      @Nullable String stateAt,
+      List<History> history) {
+    this(
+        format, backupId, clusterId, tenant, shards, createdAt, keys, sizeBytes, scheduled, parts,
+        tenants, group, stateAt, history, null);
+  }
+
   public BackupInfo {
     parts = Lists.copyOrEmpty(parts);
     tenants = Lists.copyOrEmpty(tenants);
     history = Lists.copyOrEmpty(history);
   }
+
+  /** Where an uploaded backup comes from. */
+  public record Upload(
+      @Schema(format = "date-time") String uploadedAt,
+      @Schema("The id of the sender's tenant") int tenantId,
+      @Schema("The id of the backup that was downloaded") String backupId,
+      @Schema("The cluster that created it") String clusterId,
+      @Schema("Whether this cluster's backup key proves that; otherwise the file only claims it")
+          boolean authentic) {}
 
   /** The point in one group's history at which the backup was taken. */
   public record History(

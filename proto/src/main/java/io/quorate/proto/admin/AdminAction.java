@@ -5,6 +5,7 @@ import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.AdminRoute;
 import io.quorate.client.admin.AuditRequests;
 import io.quorate.client.admin.AutopilotRequests;
+import io.quorate.client.admin.BackupFileRequests;
 import io.quorate.client.admin.BackupRequests;
 import io.quorate.client.admin.ClusterRequests;
 import io.quorate.client.admin.DefinitionRequests;
@@ -43,11 +44,19 @@ public record AdminAction<R>(
     List<Member> members,
     JavaType response) {
 
+  public static final String CONTENT = "content";
+
   /** Members that are query parameters for every HTTP method, unless the path names them. */
-  private static final Set<String> IN_QUERY = Set.of("tenant", "dry_run", "plan_id");
+  private static final Set<String> IN_QUERY = Set.of("tenant", "dry_run", "plan_id", "offset");
 
   private static final Map<String, String> HEADERS =
-      Map.of("if_match", "If-Match", "if_none_match", "If-None-Match");
+      Map.of(
+          "if_match",
+          "If-Match",
+          "if_none_match",
+          "If-None-Match",
+          "backup_key",
+          "Quorate-Backup-Key");
 
   /** The part of the HTTP request that carries a member. */
   public enum Location {
@@ -89,6 +98,7 @@ public record AdminAction<R>(
     return Stream.of(
             AuditRequests.class,
             AutopilotRequests.class,
+            BackupFileRequests.class,
             BackupRequests.class,
             ClusterRequests.class,
             DefinitionRequests.class,
@@ -135,6 +145,12 @@ public record AdminAction<R>(
 
   public List<Member> membersIn(Location place) {
     return members.stream().filter(member -> placeOf(member) == place).toList();
+  }
+
+  /** Whether the request's body is not JSON, but the bytes of its member {@link #CONTENT}. */
+  public boolean takesBytes() {
+    return members.stream()
+        .anyMatch(member -> member.name().equals(CONTENT) && member.rawType() == byte[].class);
   }
 
   /** The name of a parameter in HTTP. */

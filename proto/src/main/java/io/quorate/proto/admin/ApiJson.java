@@ -90,6 +90,9 @@ public final class ApiJson {
     public byte[] deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
       JsonNode json = parser.readValueAsTree();
+      if (json.isBinary()) {
+        return json.binaryValue();
+      }
       try {
         return json.isTextual()
             ? Utf8.encode(json.textValue())

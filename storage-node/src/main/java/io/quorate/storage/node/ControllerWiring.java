@@ -10,6 +10,8 @@ import io.quorate.proto.clock.ClockPoll;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.background.backup.store.BackupStoreReload;
+import io.quorate.storage.background.backup.transfer.ResultAudit;
+import io.quorate.storage.background.backup.transfer.Transfers;
 import io.quorate.storage.background.cut.CutCoordinator;
 import io.quorate.storage.background.cut.CutParticipant;
 import io.quorate.storage.background.cut.CutRecorder;
@@ -75,6 +77,7 @@ final class ControllerWiring {
   final QuorumProbe quorums;
   final AutopilotService autopilot;
   final NodeBackups backups;
+  final Transfers transfers;
   final RangeDeletionJournal deletions;
   final Founding founding;
 
@@ -183,6 +186,19 @@ final class ControllerWiring {
     members.onProgress(() -> process.scheduler.execute(report));
     backups.onProgress(() -> process.scheduler.execute(report));
     process.everySecond("reporting to the leader of meta", 1, reports::tick);
+
+    this.transfers =
+        new Transfers(
+            backups.store(),
+            process.nodeId,
+            local.throttle.limitedTo(() -> process.live.get().backup().bytesPerSecond()),
+            process.clock::nowMs,
+            new ResultAudit(meta::audit),
+            Transfers.IDLE_TIMEOUT);
+    process.everySecond(
+        "deleting the remains of uploads",
+        1,
+        () -> feed.current().ifPresent(view -> transfers.tick(view.getCluster().getClusterId())));
 
     this.deletions = new RangeDeletionJournal(meta::audit);
     process.everySecond("auditing range deletions", 1, deletions::flush);
@@ -339,6 +355,7 @@ final class ControllerWiring {
     follower.stop();
     reconciler.stop();
     backups.stop();
+    transfers.stop();
     moveDrivers.stop();
   }
 

@@ -28,6 +28,7 @@ import io.quorate.storage.service.api.HealthService;
 import io.quorate.storage.service.api.KvService;
 import io.quorate.storage.service.api.ReflectionService;
 import io.quorate.storage.service.internal.BackupService;
+import io.quorate.storage.service.internal.BackupTransferService;
 import io.quorate.storage.service.internal.DataService;
 import io.quorate.storage.service.internal.GatewayRelay;
 import io.quorate.storage.service.internal.PlanService;
@@ -207,6 +208,7 @@ public final class StorageNode {
         new ReplicaService(replicas, local.archives),
         new ScrubService(replicas, local.scrubber),
         new BackupService(controller.backups.store(), feed),
+        new BackupTransferService(controller.transfers),
         controller.backups.previews(),
         new PlanService(),
         controller.autopilot,

@@ -7,6 +7,8 @@ import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.http.Bodies;
+import io.quorate.gateway.http.BoundedBody;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
@@ -129,6 +131,33 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   public <Q extends AdminRequest<byte[]>> void serveFile(
       Class<Q> type, BiFunction<Call<Q>, HttpServerRequest, Future<byte[]>> handler) {
     serve(type, (call, context) -> handler.apply(call, context.request()), (context, sent) -> {});
+  }
+
+  /**
+   * Serves requests whose body is bytes, and may be larger than {@link BoundedBody} reads. The
+   * caller is authorized first, and the body counts against its tenant's share of a budget.
+   */
+  public <R, Q extends AdminRequest<R>> void serveBytes(
+      Class<Q> type, Bodies bodies, int maxBytes, Function<Call<Q>, Future<R>> handler) {
+    AdminAction<R> action = AdminAction.of(type);
+    route(action.method(), action.path())
+        .handler(
+            context -> {
+              Exchange exchange = new Exchange(context.request(), CorrelationId.of(context));
+              exchange.letIn(access.require(context.request(), action.permission()).tenantId());
+              bodies.read(
+                  exchange, maxBytes, body -> context.put(RequestReader.BYTES, body).next());
+              context.request().resume();
+            });
+    serve(
+        type,
+        (call, context) -> {
+          Future<R> done = handler.apply(call);
+          bodies.retain(
+              call.caller().tenantId(), context.<byte[]>get(RequestReader.BYTES).length, done);
+          return done;
+        },
+        (context, response) -> send(context, action.route(), response));
   }
 
   private static void fail(RoutingContext context, Throwable failure) {

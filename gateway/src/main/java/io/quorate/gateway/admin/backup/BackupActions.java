@@ -22,6 +22,7 @@ import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.access.Principal;
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.backup.BackupOwners;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
@@ -95,21 +96,17 @@ public record BackupActions(
   }
 
   /**
-   * Whether the caller may see the backup. Compares cluster and tenant ids, since tenant names are
-   * reused, also by other clusters that share the store. A deleted tenant's tokens have yet to
-   * expire, and must not reach what may be the only copy of its keys.
+   * Whether the caller may see the backup. A deleted tenant's tokens have yet to expire, and must
+   * not reach what may be the only copy of its keys.
    */
   private boolean isOf(Principal caller, BackupInfo backup) {
     return caller.isStaff()
-        || (backup.clusterId().equals(catalogs.current().getCluster().getClusterId())
-            && catalogs
-                .tenant(caller.tenantId())
-                .filter(own -> own.getRemoveAtMs() == 0)
-                .isPresent()
-            && backup.tenant().equals(caller.tenant())
-            && !backup.tenants().isEmpty()
-            && backup.tenants().stream()
-                .allMatch(tenant -> tenant.tenantId() == caller.tenantId()));
+        || (catalogs.tenant(caller.tenantId()).filter(own -> own.getRemoveAtMs() == 0).isPresent()
+            && BackupOwners.isOf(
+                backup,
+                catalogs.current().getCluster().getClusterId(),
+                caller.tenant(),
+                caller.tenantId()));
   }
 
   /** Looks up a backup. To an owner, another tenant's backup is reported as not found. */

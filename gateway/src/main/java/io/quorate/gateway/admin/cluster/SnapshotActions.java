@@ -4,6 +4,7 @@ import static io.quorate.gateway.admin.cluster.GroupActions.leaderOf;
 import static io.quorate.gateway.admin.cluster.GroupActions.memberOf;
 import static io.quorate.proto.error.QuorateException.invalid;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupRequests.CreateSnapshot;
 import io.quorate.client.admin.GroupRequests.DeleteSnapshot;
@@ -16,6 +17,7 @@ import io.quorate.client.admin.SnapshotInfo;
 import io.quorate.client.admin.SnapshotList;
 import io.quorate.gateway.admin.action.ActionRoutes;
 import io.quorate.gateway.admin.action.ActionRoutes.Call;
+import io.quorate.gateway.admin.action.FileResponse;
 import io.quorate.gateway.admin.action.NodeFanOut;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CreateSnapshotRequest;
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** Actions on the snapshots that the members of a group keep. One per event loop. */
 public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSource clusterTime) {
   private static final long SNAPSHOT_TIMEOUT_MS = 120_000;
+  private static final long PIECE_TIMEOUT_MS = 10_000;
   private static final long SLOWEST_SNAPSHOT_BYTES_PER_MS = 1_000;
 
   /** More snapshots than a node ever has, so that all are kept. */
@@ -121,7 +124,29 @@ public record SnapshotActions(NodeClient nodes, GroupActions groups, InstantSour
         .group(wanted.group())
         .compose(this::snapshots)
         .map(found -> find(wanted.snapshot(), wanted.node(), found).get(0))
-        .compose(snapshot -> new SnapshotDownload(nodes, snapshot, request).start());
+        .compose(
+            snapshot ->
+                new FileResponse(request, snapshot.sizeBytes(), offset -> piece(snapshot, offset))
+                    .start());
+  }
+
+  private Future<ByteString> piece(SnapshotInfo snapshot, long offset) {
+    SnapshotRequest piece =
+        SnapshotRequest.newBuilder()
+            .setGroupId(snapshot.groupId())
+            .setSnapshotId(snapshot.snapshotId())
+            .setCreatedAtMs(createdAt(snapshot).toEpochMilli())
+            .setOffset(offset)
+            .build();
+    return nodes
+        .callAside(snapshot.nodeId(), Methods.NODE_READ_SNAPSHOT, piece, PIECE_TIMEOUT_MS)
+        .map(
+            read -> {
+              if (read.getContent().isEmpty()) {
+                throw ErrorCode.SNAPSHOT_DAMAGED.error("the file is truncated");
+              }
+              return read.getContent();
+            });
   }
 
   /** Returns the snapshots with this id, on one node or on all; fails if there is none. */

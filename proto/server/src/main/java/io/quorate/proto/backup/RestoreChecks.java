@@ -61,6 +61,13 @@ public final class RestoreChecks {
 
   /** Fails unless a backup can be restored over the current keys of a tenant or group. */
   public static void requireTarget(String target, BackupInfo backup, CatalogView catalog) {
+    boolean isOwn = BackupOwners.isMadeBy(backup, catalog.getCluster().getClusterId());
+    if (!isOwn && backup.upload() != null) {
+      // Its tenant ids may be made up, so comparing them would reveal which tenants exist.
+      throw ErrorCode.CONFLICT.error(
+          "backup %s was taken from another cluster, or downloaded with another key than this cluster's%s"
+              .formatted(backup.backupId(), otherwise(backup)));
+    }
     boolean isTarget =
         backup.group() == null
             ? hasCurrent(target, backup, catalog)
@@ -75,7 +82,7 @@ public final class RestoreChecks {
                       ? otherwise(backup)
                       : ": name " + backup.group() + ", and the restore follows its shards"));
     }
-    if (!backup.clusterId().equals(catalog.getCluster().getClusterId())) {
+    if (!isOwn) {
       throw ErrorCode.CONFLICT.error(
           "backup %s was taken from another cluster%s"
               .formatted(backup.backupId(), otherwise(backup)));

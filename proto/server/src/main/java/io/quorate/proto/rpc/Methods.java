@@ -9,6 +9,7 @@ import io.quorate.internal.v1.BackfillRequest;
 import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
+import io.quorate.internal.v1.BeginTransferRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
@@ -61,6 +62,8 @@ import io.quorate.internal.v1.TrafficReply;
 import io.quorate.internal.v1.TrafficRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.internal.v1.TransferLeaderResponse;
+import io.quorate.internal.v1.TransferReply;
+import io.quorate.internal.v1.TransferRequest;
 import io.quorate.internal.v1.TruncateLogRequest;
 import io.quorate.internal.v1.TruncateLogResponse;
 import io.quorate.internal.v1.TxnCall;
@@ -196,6 +199,10 @@ public final class Methods {
       protobuf(NODE, "DeleteBackup", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupFilesRequest, BackupList> NODE_FIND_BACKUP_FILES =
       protobuf(NODE, "FindBackupFiles", BackupFilesRequest.parser(), BackupList.parser());
+  public static final Method<BeginTransferRequest, TransferReply> NODE_BEGIN_TRANSFER =
+      protobuf(NODE, "BeginTransfer", BeginTransferRequest.parser(), TransferReply.parser());
+  public static final Method<TransferRequest, TransferReply> NODE_CONTINUE_TRANSFER =
+      protobuf(NODE, "ContinueTransfer", TransferRequest.parser(), TransferReply.parser());
   public static final Method<PreviewRestoreRequest, RestoreDifferences> NODE_PREVIEW_RESTORE =
       protobuf(NODE, "PreviewRestore", PreviewRestoreRequest.parser(), RestoreDifferences.parser());
   public static final Method<CompareRestoreRequest, RestoreDifferences> NODE_COMPARE_RESTORE =

@@ -137,7 +137,7 @@ final class RowCursor implements Iterator<Row> {
   }
 
   private List<Version> readVersions() {
-    int count = in.boundedVarint("versions", in.remaining());
+    int count = in.boundedVarint("versions", Math.min(in.remaining(), file.maxVersions()));
     if (count == 0) {
       throw new SnapshotDamagedException("a key without a version");
     }
@@ -166,7 +166,7 @@ final class RowCursor implements Iterator<Row> {
       if (packing > SnapshotFormat.LZ4
           || packedLength < 0
           || packedLength > end - blockOffset
-          || length > SnapshotFormat.MAX_BLOCK_BYTES
+          || Math.max(length, packedLength) > file.maxBlockBytes()
           || length < (packing == SnapshotFormat.PLAIN ? packedLength : 1)
           || length > (packing == SnapshotFormat.PLAIN ? packedLength : LZ4_MOST * packedLength)
           || rows < 1) {

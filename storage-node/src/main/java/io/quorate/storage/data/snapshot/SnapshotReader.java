@@ -29,6 +29,11 @@ import net.jpountz.xxhash.StreamingXXHash64;
  * thread-safe.
  */
 public final class SnapshotReader implements AutoCloseable {
+  /** The limits of an untrusted file. A full block and the largest row fit into the first. */
+  private static final int UNTRUSTED_BLOCK_BYTES = 2 << 20;
+
+  private static final int UNTRUSTED_INDEX_BYTES = 64 << 20;
+
   private final SeekableByteChannel channel;
   private final long size;
   private final SnapshotMetadata info;
@@ -38,6 +43,7 @@ public final class SnapshotReader implements AutoCloseable {
   private final long versionCount;
 
   private final boolean isIncrement;
+  private boolean isUntrusted;
 
   private SnapshotReader(SeekableByteChannel channel, boolean mayBeIncrement) throws IOException {
     this.channel = channel;
@@ -121,6 +127,22 @@ public final class SnapshotReader implements AutoCloseable {
     return info;
   }
 
+  /**
+   * From now on, accepts only what a backup's part has: small blocks, and one version of each key.
+   * A forged file then can't exhaust the heap.
+   */
+  public void distrust() {
+    isUntrusted = true;
+  }
+
+  int maxBlockBytes() {
+    return isUntrusted ? UNTRUSTED_BLOCK_BYTES : SnapshotFormat.MAX_BLOCK_BYTES;
+  }
+
+  int maxVersions() {
+    return isUntrusted ? 1 : Integer.MAX_VALUE;
+  }
+
   public SnapshotMetadata info() {
     return info;
   }
@@ -146,6 +168,9 @@ public final class SnapshotReader implements AutoCloseable {
   public Iterator<Row> rows(List<KeyRange> ranges) throws IOException {
     try {
       int length = new ByteReader(bytes(indexOffset + 1, Integer.BYTES)).i32();
+      if (isUntrusted && length > UNTRUSTED_INDEX_BYTES) {
+        throw new SnapshotDamagedException("an index of " + length + " bytes");
+      }
       int end = Math.addExact(SnapshotFormat.INDEX_HEAD_BYTES, Math.max(0, length));
       byte[] index = checked(indexOffset, end, "the index");
       Blocks wanted =

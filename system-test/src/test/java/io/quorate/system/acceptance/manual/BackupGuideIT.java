@@ -36,6 +36,7 @@ final class BackupGuideIT {
       runbook.run("Restore a tenant");
       assertThat(runbook.command("quorate kv scan")).contains("greeting").doesNotContain("later");
 
+      assertThat(runbook.run("Download and upload a backup")).contains("upload-");
       runbook.run("Restore to a time", "Read a store without a cluster", "Delete a backup");
       assertThat(runbook.directory().resolve("keys.ndjson")).content().contains("greeting");
       assertThat(runbook.run("Practise a rebuild")).contains("hello");

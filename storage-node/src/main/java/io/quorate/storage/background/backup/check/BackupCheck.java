@@ -57,9 +57,23 @@ public record BackupCheck(
 
   /** Reads the rows of the parts that a manifest lists. The store need not have that manifest. */
   public void requireRows(BackupInfo backup) {
+    requireRows(backup, (part, row) -> {});
+  }
+
+  /** Further checks of a backup, which fail it by throwing. */
+  public interface Inspector {
+    /** Gets each file before its rows are read. */
+    default void opened(SnapshotReader file) {}
+
+    /** Gets each row that has passed the other checks. */
+    void row(BackupInfo.Part part, Row row);
+  }
+
+  /** Reads the rows as {@link #requireRows(BackupInfo)} does, and shows them to an inspector. */
+  public void requireRows(BackupInfo backup, Inspector inspector) {
     long keys = 0;
     for (BackupInfo.Part part : backup.parts()) {
-      store.run(() -> read(backup, part));
+      store.run(() -> read(backup, part, inspector));
       keys += isCatalog(part) ? 0 : part.keys();
     }
     if (keys != backup.keys()) {
@@ -71,11 +85,13 @@ public record BackupCheck(
     return part.groupId().equals(CatalogKeys.GROUP);
   }
 
-  private void read(BackupInfo backup, BackupInfo.Part part) throws IOException {
+  private void read(BackupInfo backup, BackupInfo.Part part, Inspector inspector)
+      throws IOException {
     Map<Integer, Integer> shardsByTenant = new HashMap<>();
     List<BackupInfo.Tenant> tenants = LegacyParts.tenants(backup);
     tenants.forEach(tenant -> shardsByTenant.put(tenant.tenantId(), tenant.shards()));
     try (SnapshotReader file = store.open(backup.backupId(), part.file())) {
+      inspector.opened(file);
       if (!file.info().groupId().equals(part.groupId())) {
         throw damaged(backup, part.file() + " has the keys of group " + file.info().groupId());
       }
@@ -95,6 +111,7 @@ public record BackupCheck(
             || !(isCatalog(part) ? isRecord(row) : isRouted(row, backup, shardsByTenant))) {
           throw damaged(backup, part.file() + " has a row that does not belong there");
         }
+        inspector.row(part, row);
         previous = row.key();
         keys += StoreKeys.isKept(row.key()) ? 0 : 1;
         unpaced += row.key().length + valueBytes(row);

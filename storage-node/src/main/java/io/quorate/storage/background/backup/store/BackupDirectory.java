@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 record BackupDirectory(BackupFiles files, String backupId) {
   static final String MANIFEST = "manifest.json";
   private static final String SUMS = "SHA256SUMS";
-  private static final Pattern PART = Pattern.compile("[a-z0-9][a-z0-9-]{0,127}\\.qsnap");
+  static final Pattern PART = Pattern.compile("[a-z0-9][a-z0-9-]{0,127}\\.qsnap");
   private static final Pattern SUM = Pattern.compile("([0-9a-f]{64})  (\\S+)");
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int MAX_MANIFEST_BYTES = 64 << 20;

@@ -7,6 +7,7 @@ import io.quorate.proto.backup.StoredBackups;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.background.backup.files.BackupFiles;
 import io.quorate.storage.background.backup.files.DirectoryFiles;
 import io.quorate.storage.background.backup.files.S3Files;
@@ -384,8 +385,24 @@ public final class BackupStore implements StoredBackups {
     return SnapshotReader.open(decrypt(directory, name));
   }
 
-  private SeekableByteChannel decrypt(String directory, String name) throws IOException {
+  /** Opens the plaintext of a file. */
+  public SeekableByteChannel decrypt(String directory, String name) throws IOException {
     return backend.encryption().decrypt(files().open(directory, name), directory + "/" + name);
+  }
+
+  /** This node's backup keys; empty if it has none. */
+  public Optional<MasterKeys> keys() {
+    return backend.encryption().keys().keys();
+  }
+
+  /** The SHA-256 of a backup's files in hexadecimal, by name. */
+  public Map<String, String> sums(String backupId) throws IOException {
+    return directory(backupId).sums();
+  }
+
+  /** Whether a part may have this file name, which then stays inside its directory. */
+  public static boolean isPartName(String name) {
+    return BackupDirectory.PART.matcher(name).matches();
   }
 
   /** The time at which the group was at a part's revision. */

@@ -1,0 +1,125 @@
+package io.quorate.storage.background.backup.transfer;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BeginTransferRequest;
+import io.quorate.proto.admin.BackupEnvelope;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.background.backup.check.BackupCheck;
+import io.quorate.storage.background.backup.store.BackupFile;
+import io.quorate.storage.background.backup.store.BackupStore;
+import io.quorate.storage.platform.throttle.BackgroundThrottle;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Turns an uploaded file into a backup of the store. The parts are written under the cluster's own
+ * key, and read back row by row. The manifest comes last, so nothing unchecked is ever listed.
+ * Blocks.
+ *
+ * @param nowMs when the upload began
+ */
+record BackupImport(
+    BackupStore store,
+    BeginTransferRequest request,
+    AbandonedUploads abandoned,
+    long nowMs,
+    BackgroundThrottle throttle,
+    BooleanSupplier cancelled) {
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  /** Returns the new backup. After a failure, the store has nothing of it. */
+  BackupInfo readFrom(InputStream file, Optional<MasterKeys> callerKey) throws IOException {
+    BackupEnvelope body = new BackupEnvelope(file);
+    body.requireSize(request.getUpload().getSizeBytes());
+    FileFormat.Opened opened = FileFormat.open(body, store.keys(), callerKey);
+    InputStream content = opened.content();
+    UploadedManifest manifest = new UploadedManifest(request, opened.isAuthentic(), nowMs);
+    int length = ByteBuffer.wrap(read(content, Integer.BYTES)).getInt();
+    BackupInfo claimed = manifest.parse(read(content, manifest.checkedLength(length)));
+    store.requireIdentity();
+    boolean isListed = false;
+    try {
+      abandoned.mark(store, request.getBackupId());
+      Map<String, byte[]> sums = new HashMap<>();
+      Map<String, Long> sizes = new HashMap<>();
+      for (BackupInfo.Part part : claimed.parts()) {
+        try (BackupFile stored = store.create(request.getBackupId(), part.file())) {
+          copyPart(content, stored);
+          sums.put(part.file(), stored.sha256());
+          sizes.put(part.file(), stored.size());
+        }
+      }
+      requireEnd(content, body);
+      BackupInfo backup = manifest.stored(claimed, sizes);
+      complete(backup, sums, sizes, opened.isAuthentic());
+      isListed = true;
+      return backup;
+    } finally {
+      if (isListed) {
+        store.cleanUp(() -> abandoned.unmark(store, request.getBackupId()));
+      } else {
+        store.cleanUp(() -> store.delete(request.getBackupId()));
+      }
+    }
+  }
+
+  private void complete(
+      BackupInfo backup, Map<String, byte[]> sums, Map<String, Long> sizes, boolean isAuthentic) {
+    UploadedRows rows =
+        new UploadedRows(backup, request.getUpload().getQuota(), isAuthentic, nowMs);
+    try {
+      new BackupCheck(store, throttle, cancelled).requireRows(backup, rows);
+    } catch (IndexOutOfBoundsException
+        | NegativeArraySizeException
+        | IllegalArgumentException
+        | ArithmeticException e) {
+      // Checksums keep damaged bytes from the decoders, but a forged file has the right ones.
+      throw ErrorCode.BACKUP_DAMAGED.error(
+          "the backup file can't be used: it has a malformed row", e);
+    }
+    BackupStore.throwIfCancelled(cancelled);
+    store.complete(backup, sums);
+    // The store may have been unmounted meanwhile, or swept by a node whose clock is wrong.
+    store.requireFiles(backup.backupId(), sizes);
+  }
+
+  private static void copyPart(InputStream content, BackupFile stored) throws IOException {
+    long left = ByteBuffer.wrap(read(content, Long.BYTES)).getLong();
+    while (left > 0) {
+      byte[] bytes = read(content, (int) Math.min(left, BUFFER_BYTES));
+      stored.write(bytes, 0, bytes.length);
+      left -= bytes.length;
+    }
+    stored.commit();
+  }
+
+  private static byte[] read(InputStream content, int length) {
+    byte[] bytes = readAtMost(content, length);
+    if (bytes.length < length) {
+      throw BackupEnvelope.damaged("it lacks a part");
+    }
+    return bytes;
+  }
+
+  /** The source fails only with unchecked exceptions, so an I/O error is the cipher's. */
+  private static byte[] readAtMost(InputStream content, int length) {
+    try {
+      return content.readNBytes(length);
+    } catch (IOException e) {
+      throw BackupEnvelope.damaged("its content is changed");
+    }
+  }
+
+  /** The envelope compares its checksum when its end is read. */
+  private static void requireEnd(InputStream content, BackupEnvelope body) throws IOException {
+    if (readAtMost(content, 1).length > 0 || body.read() >= 0) {
+      throw BackupEnvelope.damaged("it has more than its manifest lists");
+    }
+  }
+}

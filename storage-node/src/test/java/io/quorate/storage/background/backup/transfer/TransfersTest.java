@@ -1,0 +1,256 @@
+package io.quorate.storage.background.backup.transfer;
+
+import static io.quorate.storage.background.backup.transfer.FileCluster.ADMIN;
+import static io.quorate.storage.background.backup.transfer.ForgedFile.ID;
+import static io.quorate.storage.background.backup.transfer.ForgedFile.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.AuditEvent;
+import io.quorate.internal.v1.TransferRequest;
+import io.quorate.proto.backup.BackupOwners;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.background.backup.transfer.FileCluster.Sender;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Random;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Genuine files on their way out of one cluster and into another. */
+class TransfersTest {
+  private static final String KEY = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+  private static final Sender ACME = Sender.owner("acme", ForgedFile.TENANT);
+  private static final Sender SHOP = Sender.owner("shop", 8);
+
+  @TempDir Path directory;
+  private FileCluster home;
+  private FileCluster other;
+
+  @BeforeEach
+  void backUp() throws IOException {
+    home = cluster("c1", MasterKeySource.text(MasterKeys.newKey()), Transfers.IDLE_TIMEOUT);
+    other = cluster("c2", MasterKeySource.text(MasterKeys.newKey()), Transfers.IDLE_TIMEOUT);
+    home.put(small());
+  }
+
+  @AfterEach
+  void stop() {
+    home.transfers.stop();
+    other.transfers.stop();
+  }
+
+  private FileCluster cluster(String id, MasterKeySource keys, Duration idle) throws IOException {
+    return new FileCluster(id, directory.resolve(id), keys, idle);
+  }
+
+  private static ForgedFile small() {
+    return new ForgedFile().put("greeting", bytes("a secret value"));
+  }
+
+  private static ForgedFile large() {
+    ForgedFile backup = new ForgedFile();
+    for (int i = 0; i < 5; i++) {
+      byte[] value = new byte[500_000];
+      new Random(i).nextBytes(value);
+      backup.put("key" + i, value);
+    }
+    return backup;
+  }
+
+  static void fails(ErrorCode code, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            QuorateException.class, e -> assertThat(e.code()).as(e.detail()).isEqualTo(code));
+  }
+
+  private static String keys(FileCluster cluster, String backupId) {
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    cluster.store.extract(backupId, "", lines);
+    return lines.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void aFileOfSeveralPiecesTakesATenantToAClusterWithAnotherKey() throws IOException {
+    home.store.delete(ID);
+    home.put(large());
+
+    BackupInfo uploaded = other.upload(SHOP, home.download(ID, KEY), KEY);
+
+    assertThat(keys(other, uploaded.backupId())).isEqualTo(keys(home, ID));
+    assertThat(other.store.list()).containsExactly(uploaded);
+    assertThat(other.store.files().list(uploaded.backupId()))
+        .containsExactly("SHA256SUMS", ForgedFile.PART, "manifest.json");
+    assertThat(other.store.keyIdOf(uploaded.backupId(), ForgedFile.PART))
+        .contains(other.store.keyIds().get(0));
+    assertThat(other.audited).extracting(AuditEvent::getResult).containsExactly("ok");
+  }
+
+  /** These bytes never change. */
+  @Test
+  void readsFormatOne() throws IOException {
+    try (InputStream golden = TransfersTest.class.getResourceAsStream("format-1.qbackup")) {
+      BackupInfo uploaded = other.upload(ADMIN, Objects.requireNonNull(golden).readAllBytes(), KEY);
+
+      assertThat(keys(other, uploaded.backupId()))
+          .isEqualTo("{\"key\":\"greeting\",\"value\":\"a secret value\"}\n");
+    }
+  }
+
+  @Test
+  void aFileIsEncryptedEvenIfTheStoreIsNot() throws IOException {
+    FileCluster plain = cluster("c3", MasterKeySource.NONE, Transfers.IDLE_TIMEOUT);
+    plain.put(small());
+
+    fails(ErrorCode.BACKUP_KEY_UNKNOWN, () -> plain.download(ID, ""));
+    assertThat(new String(plain.download(ID, KEY), StandardCharsets.ISO_8859_1))
+        .startsWith("QBACKUP\1")
+        .doesNotContain("secret", "acme");
+  }
+
+  @Test
+  void aDamagedPartFailsTheDownload() throws IOException {
+    FileCluster plain = cluster("c3", MasterKeySource.NONE, Transfers.IDLE_TIMEOUT);
+    plain.put(small());
+    for (FileCluster cluster : new FileCluster[] {home, plain}) {
+      Path part = cluster.directory.resolve(ID).resolve(ForgedFile.PART);
+      byte[] stored = Files.readAllBytes(part);
+      stored[stored.length - 50] ^= 1;
+      Files.write(part, stored);
+
+      fails(ErrorCode.BACKUP_DAMAGED, () -> cluster.download(ID, KEY));
+    }
+  }
+
+  @Test
+  void everyChangedByteAndEveryTruncationIsRejected() throws IOException {
+    byte[] file = home.download(ID, KEY);
+    for (int at = 0; at < file.length; at += at < 130 || at > file.length - 50 ? 1 : 41) {
+      byte[] changed = file.clone();
+      changed[at] ^= 2;
+      byte[] cut = Arrays.copyOf(file, at + 1);
+      for (byte[] damaged :
+          at + 1 < file.length ? new byte[][] {changed, cut} : new byte[][] {changed}) {
+        assertThatThrownBy(() -> other.upload(SHOP, damaged, KEY))
+            .as("at " + at)
+            .isInstanceOfSatisfying(
+                QuorateException.class, e -> assertThat(e.code().code()).startsWith("backup_"));
+      }
+    }
+    assertThat(other.uploads()).isEmpty();
+  }
+
+  @Test
+  void aFileNeedsItsKey() {
+    fails(ErrorCode.BACKUP_KEY_UNKNOWN, () -> other.upload(ADMIN, home.download(ID, ""), ""));
+    fails(ErrorCode.BACKUP_KEY_UNKNOWN, () -> home.upload(ACME, home.download(ID, KEY), ""));
+  }
+
+  @Test
+  void theClusterKeyOpensAFileOnlyForItsTenantAndForAdmins() throws IOException {
+    byte[] file = home.download(ID, "");
+
+    fails(ErrorCode.PERMISSION_DENIED, () -> home.upload(SHOP, file, ""));
+    fails(ErrorCode.PERMISSION_DENIED, () -> home.upload(Sender.owner("acme", 9), file, ""));
+    assertThat(home.uploads()).isEmpty();
+    assertThat(BackupOwners.isMadeBy(home.upload(ACME, file, ""), "c1")).isTrue();
+    assertThat(BackupOwners.isMadeBy(home.upload(ADMIN, file, ""), "c1")).isTrue();
+  }
+
+  @Test
+  void aSecondDownloadDoesNotMakeAClaimAuthentic() {
+    BackupInfo claimed = home.upload(SHOP, home.download(ID, KEY), KEY);
+
+    BackupInfo again = home.upload(SHOP, home.download(claimed.backupId(), ""), "");
+
+    assertThat(BackupOwners.isMadeBy(again, "c1")).isFalse();
+  }
+
+  @Test
+  void aPieceMayBeRepeatedButNotSkipped() {
+    byte[] file = home.download(ID, KEY);
+    TransferRequest.Builder upload = other.beginUpload(SHOP, file.length, KEY);
+    other.send(upload, file, 0, 100);
+
+    assertThat(other.send(upload, file, 0, 100).getReceivedBytes()).isEqualTo(100);
+    fails(ErrorCode.INVALID_ARGUMENT, () -> other.send(upload, file, 101, 200));
+    fails(ErrorCode.NOT_FOUND, () -> other.send(upload.clone().setTenantId(9), file, 100, 200));
+    assertThat(other.finish(upload, file).keys()).isEqualTo(1);
+  }
+
+  @Test
+  void anUploadWhoseClientIsGoneLeavesNothing() throws IOException {
+    FileCluster impatient = cluster("c3", MasterKeySource.NONE, Duration.ofMillis(300));
+    byte[] file = large().sealed(KEY, false);
+    TransferRequest.Builder upload = impatient.beginUpload(SHOP, file.length, KEY);
+
+    fails(
+        ErrorCode.DEADLINE_EXCEEDED,
+        () -> {
+          impatient.send(upload, file, 0, 100_000);
+          while (true) {
+            impatient.transfers.serve(upload.build());
+          }
+        });
+
+    assertThat(impatient.uploads()).isEmpty();
+    assertThat(impatient.audited)
+        .extracting(AuditEvent::getResult)
+        .containsExactly("deadline_exceeded");
+  }
+
+  @Test
+  void theRemainsOfAKilledNodeAreSweptAndOtherUploadsStay() throws IOException {
+    byte[] file = large().sealed(KEY, false);
+    String complete = other.upload(ADMIN, home.download(ID, KEY), KEY).backupId();
+    TransferRequest.Builder running = other.beginUpload(SHOP, file.length, KEY);
+    // The third piece is taken only after the first has been written.
+    for (long sent = 0; sent < 300_000; ) {
+      sent = other.send(running, file, (int) sent, (int) sent + 100_000).getReceivedBytes();
+    }
+    String live = running.getTransferId();
+
+    other.transfers.sweep("c2");
+    other.node("n2", FileCluster.NOW_MS, Transfers.IDLE_TIMEOUT).sweep("c2");
+    assertThat(other.uploads()).containsExactlyInAnyOrder(complete, live);
+
+    other.node("n1", FileCluster.NOW_MS, Transfers.IDLE_TIMEOUT).sweep("c2");
+    assertThat(other.uploads()).as("after a restart").containsExactly(complete);
+    other.transfers.serve(running.setCancel(true).build());
+
+    new AbandonedUploads("lost").mark(other.store, "upload-20270115-000000000000");
+    long later = FileCluster.NOW_MS + Duration.ofDays(2).toMillis();
+    other.node("n2", later, Transfers.IDLE_TIMEOUT).sweep("c2");
+    assertThat(other.uploads()).as("of a node that never returns").containsExactly(complete);
+  }
+
+  @Test
+  void transfersAreBoundedAndTenantsLeaveASlotForStaff() {
+    TransferRequest.Builder first = home.beginUpload(ACME, 1_000, "");
+    fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginUpload(ACME, 1_000, ""));
+    home.beginDownload(ACME, ID, "");
+    fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginDownload(ACME, ID, ""));
+    home.beginUpload(SHOP, 1_000, "");
+    fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginDownload(SHOP, ID, ""));
+    home.beginUpload(ADMIN, 1_000, "");
+    fails(ErrorCode.TOO_MANY_REQUESTS, () -> home.beginUpload(ADMIN, 1_000, ""));
+
+    home.transfers.serve(first.clone().setCancel(true).build());
+    fails(ErrorCode.CONFLICT, () -> home.finish(first, new byte[1_000]));
+    home.beginUpload(ACME, 1_000, "");
+  }
+}
