@@ -73,7 +73,9 @@ final class TreeRebuild {
 
   /** See {@link CopyBacklog#changed}; under the write lock. */
   void changed(CopyBacklog.Write write) {
-    backlog.changed(write);
+    if (!hasEnded) {
+      backlog.changed(write);
+    }
   }
 
   /**
