@@ -42,8 +42,8 @@ final class ErasureBench extends Benchmark {
   private static final int CONNECTIONS = 64;
   private static final Duration SLICE = Duration.ofSeconds(5);
 
-  /** Each of three nodes has the data twice in its store, and twice in its snapshots. */
-  private static final int COPIES = 16;
+  /** Each node has the data twice in its store, and up to four times in snapshots and the log. */
+  private static final int COPIES = 6;
 
   @Option(
       names = "--megabytes",
@@ -59,21 +59,29 @@ final class ErasureBench extends Benchmark {
               + " (${DEFAULT-VALUE}).")
   int deadlineMinutes = 32;
 
+  @Option(names = "--nodes", paramLabel = "N", description = "Storage nodes (${DEFAULT-VALUE}).")
+  int nodes = 3;
+
   /** The writes, by the middle of their slice. */
   private final NavigableMap<Instant, LoadResult> slices = new TreeMap<>();
 
   @Override
   Requirements requirements() {
-    return Requirements.ofClusters(1).plusDisk((megabytes * COPIES) >> 10);
+    return Requirements.ofClusters(1).plusDisk((megabytes * COPIES * nodes) >> 10);
   }
 
   @Override
   void measure() throws Exception {
     Duration deadline = Duration.ofMinutes(deadlineMinutes);
     Map<String, String> settings =
-        Map.of("QUORATE_ERASURE_DEADLINE_MS", Long.toString(deadline.toMillis()));
+        Map.of(
+            "QUORATE_ERASURE_DEADLINE_MS",
+            Long.toString(deadline.toMillis()),
+            // The autopilot would move half of the data to a new group.
+            "QUORATE_AUTOPILOT_BALANCE_AFTER_MS",
+            "1d");
     try (DevCluster cluster =
-        DevCluster.start("erasure", new DevCluster.Options(3, 1, settings, false))) {
+        DevCluster.start("erasure", new DevCluster.Options(nodes, 1, settings, false))) {
       try {
         measure(cluster, deadline);
       } finally {
@@ -105,6 +113,9 @@ final class ErasureBench extends Benchmark {
       write(cluster);
     }
     print(table(ErasurePasses.ended(cluster), cluster.admin().group("g1").leader()));
+    if (cluster.admin().dataGroups().size() != 1) {
+      throw new AssertionError("a part of the data was moved to another group");
+    }
     var unusedGroups = cluster.awaitAgreement();
     var unusedEnd = cluster.stop().orFail();
     List<String> left = filesWith(cluster, secret);
